@@ -20,7 +20,8 @@ FOLDER: Path = Path(".build-check-release")
 LIMIT_SECONDS: float = 5 * 3600  # A suite that hangs is ended then.
 CLEANUP_SECONDS: float = 60
 # `make -i` or pytest's `-k` would let a suite pass without its tests. Variables of make's command line are in the environment too.
-UNINHERITED: tuple[str, ...] = ("MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS")
+# The tests' own variables choose fewer seeds, or rewrite the expected results. These are the beginnings of the names.
+UNINHERITED: tuple[str, ...] = ("MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS", "QUORUM_", "CONDITIONS_SEED", "PKI_SEEDS", "RECORD_SCENARIOS")
 # These pages report what the suites have measured, so they are written last. `make test` checks them.
 REPORTS: frozenset[bytes] = frozenset({b"CHANGELOG.md", b"docs/performance.md"})
 CHECKS_REPORTS: str = "test"
@@ -60,7 +61,7 @@ def record(suite: str, result: Result) -> None:
 
 def make(suite: str, log: Path) -> int | None:
     """Returns make's status, or None after the time limit. The output goes through a file, which a leftover process cannot hold up."""
-    environment = {name: value for name, value in os.environ.items() if name not in UNINHERITED} | {"QUORUM_STRICT": "1"}
+    environment = {name: value for name, value in os.environ.items() if not name.startswith(UNINHERITED)} | {"QUORUM_STRICT": "1"}
     deadline = time.monotonic() + LIMIT_SECONDS
     with open(log, "wb") as output, open(log, "rb") as written:
         process = subprocess.Popen(["make", "--no-print-directory", suite], env=environment, stdin=subprocess.DEVNULL, stdout=output,

@@ -18,7 +18,7 @@ good other test:
 fickle:
 \t[ -e .build-repaired ]
 strict:
-\t[ "$$QUORUM_STRICT" = 1 ]
+\t[ "$$QUORUM_STRICT" = 1 ] && [ -z "$$QUORUM_DELIVERY_SEEDS$$QUORUM_WRITE_GOLDEN$$PKI_SEEDS" ]
 editing:
 \techo >>source
 slow:
@@ -87,7 +87,8 @@ def test_a_suite_that_skips_all_its_tests_does_not_pass(clone: Path) -> None:
 
 
 def test_the_caller_cannot_make_a_suite_lenient(clone: Path) -> None:
-    assert check(clone, "fickle", "strict", MAKEFLAGS="i", QUORUM_STRICT="") == (1, {"fickle": "FAILED", "strict": "passed"})
+    lenient = {"MAKEFLAGS": "i", "QUORUM_STRICT": "", "QUORUM_DELIVERY_SEEDS": "1", "QUORUM_WRITE_GOLDEN": "1", "PKI_SEEDS": "1"}
+    assert check(clone, "fickle", "strict", **lenient) == (1, {"fickle": "FAILED", "strict": "passed"})
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
