@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 import pytest
+from abilities import need
 from programs import ROOT, Prometheus, eventually, fetch, free_addresses, start
 from test_prometheus_source import source
 
@@ -100,8 +101,9 @@ def test_labels_are_those_of_probe_success_and_the_guide_finds_each_disagreement
 def vmagent(tmp_path_factory):
     """Unpacked, because Debian's package would start a database."""
     directory = tmp_path_factory.mktemp("vmagent")
-    if not shutil.which("apt-get") or subprocess.run(["apt-get", "-qq", "download", "victoria-metrics"], cwd=directory).returncode:
-        pytest.skip("apt cannot download victoria-metrics")
+    download = ["apt-get", "-qq", "download", "victoria-metrics"]
+    is_there = bool(shutil.which("apt-get")) and subprocess.run(download, cwd=directory).returncode == 0
+    need(is_there, "apt cannot download victoria-metrics", is_privilege=False)
     subprocess.run(["dpkg", "--extract", next(directory.glob("*.deb")), directory], check=True)
     return directory / "usr/bin/vmagent"
 

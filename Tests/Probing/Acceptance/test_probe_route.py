@@ -8,6 +8,7 @@ import socket
 from urllib.parse import urlencode
 
 import pytest
+from abilities import need
 from programs import eventually, request, samples, serve
 
 FROM_VERDICT = "quorum_probe_from_verdict"
@@ -92,8 +93,7 @@ def test_every_node_serves_the_verdict_until_its_copy_is_stale(start_cluster, tm
 
 def test_hanging_requests_are_limited_and_hold_up_nothing_else(start_cluster, cleanup, tmp_path, server):
     limit = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    if limit < 8192:
-        pytest.skip("needs 8192 file descriptors")
+    need(limit >= 8192, "needs 8192 file descriptors")
     resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
     (tmp_path / "targets.json").write_text(json.dumps([{"targets": [server.address], "labels": {"module": "http_2xx"}}]))
     node = start_cluster("--web.enable-probe", "--watch.file=targets.json", "--watch.interval=500ms", names="a")
