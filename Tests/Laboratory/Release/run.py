@@ -28,6 +28,7 @@ CHECKS_REPORTS: str = "test"
 # pytest and Swift Testing exit with 0 after these last lines.
 NOTHING_RAN: re.Pattern[str] = re.compile(
     r"^(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in [\d.]+s|Test run with 0 tests|No matching test cases were run", re.MULTILINE)
+COLOUR: re.Pattern[str] = re.compile(r"\x1b\[[\d;]*m")
 
 
 class Result(NamedTuple):
@@ -36,22 +37,27 @@ class Result(NamedTuple):
     sources: str
 
 
+def known_suites() -> list[str]:
+    """Only phony targets count, because make also succeeds for the name of any file."""
+    database = subprocess.run(["make", "--print-data-base", "--question", "Makefile"], capture_output=True, text=True).stdout
+    return " ".join(re.findall(r"(?m)^\.PHONY:(.*)$", database)).split()
+
+
+def files(suite: str) -> set[tuple[bytes, bool, bytes]]:
+    """Those that git does not ignore, committed or not: the name, whether it is executable, and the hash of its content."""
+    names = set(subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]).split(b"\0"))
+    return {(name, os.access(name, os.X_OK), hashlib.sha256(Path(os.fsdecode(name)).read_bytes()).digest())
+            for name in (names if suite == CHECKS_REPORTS else names - REPORTS) if os.path.isfile(name)}
+
+
 def fingerprint(settings: str, suite: str = "") -> str:
-    """Of the files that git does not ignore, committed or not."""
-    digest = hashlib.sha256(settings.encode())
-    names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]).split(b"\0")
-    for name in sorted(set(names) if suite == CHECKS_REPORTS else set(names) - REPORTS):
-        if os.path.isfile(name):
-            content = hashlib.sha256(Path(os.fsdecode(name)).read_bytes()).digest()
-            digest.update(b"\0".join([name, b"%d" % os.access(name, os.X_OK), content]))
-    return digest.hexdigest()[:12]
+    return hashlib.sha256(repr((settings, sorted(files(suite)))).encode()).hexdigest()[:12]
 
 
 def recorded(suite: str, sources: str) -> Result:
     with suppress(OSError, ValueError, TypeError):
         result = Result(**json.loads((FOLDER / f"{suite}.json").read_text()))
-        if result.sources == sources:
-            return result
+        return result if result.sources == sources else result._replace(outcome="outdated")
     return Result("not run", 0, sources)
 
 
@@ -90,14 +96,16 @@ def run(suite: str, settings: str, sources: str) -> None:
     log, began, outcome = FOLDER / f"{suite}.log", time.monotonic(), "stopped"
     record(suite, Result(outcome, 0, sources))
     try:
+        before = files(suite)
         status = make(suite, log)
         if fingerprint(settings, suite) != sources:
-            outcome = "not run"  # It has seen a mix of two versions.
-            print(f"The sources changed during {suite}, so its result does not count.")
+            outcome = "outdated"  # It has seen a mix of two versions.
+            changed = sorted({name.decode(errors="replace") for name, _, _ in before ^ files(suite)})
+            print(f"These files changed during {suite}, so its result does not count:", *changed)
         elif status != 0:
             outcome = "TIMED OUT" if status is None else "FAILED"
         else:
-            outcome = "SKIPPED" if NOTHING_RAN.search(log.read_text(errors="replace")) else "passed"
+            outcome = "SKIPPED" if NOTHING_RAN.search(COLOUR.sub("", log.read_text(errors="replace"))) else "passed"
     finally:
         record(suite, Result(outcome, time.monotonic() - began, sources))
 
@@ -118,6 +126,8 @@ def main() -> int:
     parser.add_argument("--settings", default="", help="whatever changes the suites besides the sources")
     parser.add_argument("suites", nargs="+")
     arguments = parser.parse_args()
+    if unknown := sorted(set(arguments.suites) - set(known_suites())):
+        parser.exit(2, f"No such suite: {' '.join(unknown)}. `make release-suites` lists the suites.\n")
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, signal.default_int_handler)
     FOLDER.mkdir(exist_ok=True)

@@ -13,6 +13,7 @@ from programs import ROOT, eventually
 
 RUNNER: list[str | Path] = [sys.executable, "-B", Path(__file__).with_name("run.py")]
 MAKEFILE: str = f"""
+.PHONY: good other test fickle strict editing slow skipping partly
 good other test:
 \techo $@ >>.build-runs
 fickle:
@@ -79,11 +80,19 @@ def test_a_report_of_the_results_repeats_only_the_suite_that_checks_it(clone: Pa
 
 
 def test_an_edit_during_the_run_voids_the_results_so_far(clone: Path) -> None:
-    assert check(clone, "good", "editing", "other") == (1, {"good": "not run", "editing": "not run", "other": "passed"})
+    assert check(clone, "good", "editing", "other") == (1, {"good": "outdated", "editing": "outdated", "other": "passed"})
+    assert "does not count: source\n" in subprocess.run([*RUNNER, "editing"], cwd=clone, capture_output=True, text=True).stdout
 
 
-def test_a_suite_that_skips_all_its_tests_does_not_pass(clone: Path) -> None:
-    assert check(clone, "skipping", "partly") == (1, {"skipping": "SKIPPED", "partly": "passed"})
+@pytest.mark.parametrize("name", ["god", "source", "docs/"])
+def test_a_name_that_is_no_suite_is_refused_before_any_runs(clone: Path, name: str) -> None:
+    assert check(clone, "good", name) == (2, {})
+    assert not (clone / ".build-runs").exists()
+
+
+@pytest.mark.parametrize("colours", ["0", "1"])
+def test_a_suite_that_skips_all_its_tests_does_not_pass(clone: Path, colours: str) -> None:
+    assert check(clone, "skipping", "partly", PY_COLORS=colours) == (1, {"skipping": "SKIPPED", "partly": "passed"})
 
 
 def test_the_caller_cannot_make_a_suite_lenient(clone: Path) -> None:
