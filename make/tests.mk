@@ -10,7 +10,7 @@ test-plain: test-tools $(PYTHON_READY)
 
 ## tests the rules with Prometheus 3
 test-prometheus3: test-tools .build-prometheus3/usr/bin/promtool test-bundle
-	QUORUM_SCRAPE_LABELS=1 PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
+	QUORUM_SCRAPE_LABELS=1 PATH="$(abspath .build-prometheus3/usr/bin):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
 
 # A quarter of an hour, because the rules keep their real times.
 ## tests rules and dashboards behind remote write, federation and VictoriaMetrics
@@ -51,7 +51,7 @@ test-fallbacks: test-tools $(PYTHON_READY)
 ## compares JSON conditions with blackbox_exporter's
 test-conditions: test-tools $(BLACKBOX_WITH_CEL) $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
-	PATH="$(abspath $(<D)):$$PATH" $(PYTHON) -B -m pytest -qs --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) \
+	PATH="$(abspath .build-blackbox/usr/bin):$$PATH" $(PYTHON) -B -m pytest -qs --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) \
 		Tests/Probing/Acceptance/check_conditions.py
 
 ## tests with Debian 13's libraries

@@ -49,6 +49,10 @@ def check(clone: Path, *arguments: str, **variables: str) -> tuple[int, dict[str
     return done.returncode, table(done.stdout)
 
 
+def make(*arguments: str) -> str:
+    return subprocess.run(["make", *arguments], cwd=ROOT, env={"PATH": os.environ["PATH"]}, capture_output=True, text=True).stdout
+
+
 def runs(clone: Path) -> list[str]:
     return (clone / ".build-runs").read_text().split()
 
@@ -126,10 +130,12 @@ def test_each_suite_of_the_release_is_a_make_target_with_a_recipe() -> None:
 
 def test_each_suite_installs_the_libraries_before_it_builds() -> None:
     """The workflow gives each suite a fresh machine."""
-    def make(*arguments: str) -> str:
-        return subprocess.run(["make", *arguments], cwd=ROOT, env={"PATH": os.environ["PATH"]}, capture_output=True, text=True).stdout
-
     recipes = {suite: make("--dry-run", suite) for suite in json.loads(make("--silent", "release-suites"))}
     preparations = {suite: recipe.split("swift build")[0] for suite, recipe in recipes.items() if "swift build" in recipe}
     assert "test-waits" in preparations
     assert [suite for suite, commands in preparations.items() if "libre2-dev" not in commands] == []
+
+
+@pytest.mark.parametrize(("suite", "directory"), [("test-prometheus3", ".build-prometheus3"), ("test-conditions", ".build-blackbox")])
+def test_a_suite_about_a_newer_program_finds_that_one_first(suite: str, directory: str) -> None:
+    assert f'PATH="{ROOT / directory}/usr/bin:' in make("--dry-run", suite)
