@@ -5,15 +5,14 @@ public import Testing
 /// Plain `swift test` starts all suites in one process, and those that compute fill the pool for minutes. A server under test runs its
 /// tasks on that pool, and would miss its own timeouts. The suites that had to wait then take turns, or they would fill it again.
 public struct IdlePoolTrait: SuiteTrait, TestScoping {
-    /// Ends when several sleeps in a row have ended on time, or after half an hour. Its value is whether the pool was full for long.
+    /// Ends when the pool has room. Its value is whether the pool was full for long.
     private static let wasFull = Task.detached {
         let began = ContinuousClock.now
-        var punctual = 0
-        while punctual < 5, began.duration(to: .now) < .seconds(1_800) {
-            let slept = try await ContinuousClock().measure { try await Task.sleep(for: .milliseconds(100)) }
-            punctual = slept < .milliseconds(500) ? punctual + 1 : 0
-        }
-        return began.duration(to: .now) > .seconds(120)
+        try await waitForPunctualSleeps(5, tolerance: .milliseconds(400), limit: .seconds(7_200))
+        guard began.duration(to: .now) > .seconds(120) else { return false }
+        // The last tests that compute do so in short steps. Each delays a task only a little, but a node's shutdown awaits many times.
+        try await waitForPunctualSleeps(50, tolerance: .milliseconds(30), limit: .seconds(900))
+        return true
     }
 
     private static let turns = Turns(free: 2)
@@ -23,6 +22,17 @@ public struct IdlePoolTrait: SuiteTrait, TestScoping {
         await Self.turns.take()
         defer { Task { await Self.turns.passOn() } }
         try await function()
+    }
+
+    /// Returns when so many sleeps in a row have ended on time, or after the limit.
+    private static func waitForPunctualSleeps(_ count: Int, tolerance: Duration, limit: Duration) async throws {
+        let began = ContinuousClock.now
+        let length = Duration.milliseconds(100)
+        var punctual = 0
+        while punctual < count, began.duration(to: .now) < limit {
+            let slept = try await ContinuousClock().measure { try await Task.sleep(for: length) }
+            punctual = slept < length + tolerance ? punctual + 1 : 0
+        }
     }
 }
 
