@@ -62,6 +62,8 @@ class Cluster:
         for name in "bc":
             self.start(name)
         self.observe("label quorum_target_list_info by=file", "json /api/v1/status .targets.groups[].reason string")
+        self.observe("label quorum_page_waiting role=target", "json /api/v1/target .target.page.reason string")
+        self.observe("label quorum_finding kind=modules_differ", "label quorum_finding kind=maintenance_files_differ")
         self.administer()
         self.plan()
         self.probe()
@@ -70,6 +72,8 @@ class Cluster:
         self.silence()
         self.lose_quorum()
         self.observe("json /api/v1/view .members[].reason string", "json /api/v1/view .links[].reason string")
+        self.observe("label quorum_page_waiting role=", "json /api/v1/view .members[].page.reason string",
+                     "json /api/v1/status .members[].page.reason string")
         shutil.rmtree(self.program.directory / "c")
         self.start("c")
         self.observe("json /api/v1/status .peers[].lost_store boolean", "metric quorum_storage_snapshot_size_bytes gauge")
@@ -175,10 +179,11 @@ class Cluster:
             result = self.program.run("probe", address, "--json")
             self.seen.add(f"exit {result.returncode} probe, of a target that is {situation}")
             self.seen.update(responses.json_keys(json.loads(result.stdout), "probe "))
-        for file, key in {"a.yml": "module_file", "targets.json": "target_list", "a-windows.yml": "maintenance_file"}.items():
+        for file, key, finding in [("a.yml", "module_file", "module_file_refused"), ("targets.json", "target_list", "list_refused"),
+                                   ("a-windows.yml", "maintenance_file", "maintenance_file_refused")]:
             content = (self.program.directory / file).read_text()
             (self.program.directory / file).write_text("[")
-            self.observe(f"json /api/v1/status .{key}_errors array")
+            self.observe(f"json /api/v1/status .{key}_errors array", f"label quorum_finding kind={finding}")
             (self.program.directory / file).write_text(content)
 
     def announce(self) -> None:
@@ -219,6 +224,7 @@ class Cluster:
         self.until(lambda: self.request("a", method, path, body, admin)[0] == status, lambda: f"{status} for {method} {path}")
 
     def observe(self, *lines: str) -> None:
+        """Waits for these lines. Before a state ends, name one for each page that shows it, because the pages change at different times."""
         def has_all() -> bool:
             for name in self.program.nodes:
                 for page in PAGES:
