@@ -114,6 +114,9 @@ struct SubjectNode {
             // At once, because a round takes only 100 ms, and a busy machine needs longer for three responses.
             async let (first, second, third) = (request("/api/v1/view"), request("/numbers"), request("/api/v1/status"))
             let responses = try await [first, second, third]
+            // The node takes one request at a time, and refuses one that has waited too long for its turn.
+            faults = responses.filter { $0.status == 503 }.map(\.text)
+            guard faults.isEmpty else { continue }
             try #require(responses.map(\.status) == [200, 200, 200])
             let view = try JSONDecoder().decode(ViewDocument.self, from: Data(responses[0].body))
             let status = try JSONDecoder().decode(StatusDocument.self, from: Data(responses[2].body))
