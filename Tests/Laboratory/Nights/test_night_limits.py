@@ -88,6 +88,17 @@ def test_a_split_or_an_ended_silence_excuses_only_one_copy_from_an_alertmanager(
     assert None in excuses(*cause, told(80, "b", "firing"), told(90, "a", "firing"))
 
 
+def test_a_split_does_not_excuse_peers_that_still_reach_each_other() -> None:
+    assert None in excuses(*away("b", "split", 50, 100), told(80, "c", "firing"))
+    assert excuses(*away("a", "split", 50, 100), told(80, "c", "firing")) == {"split-peers"}
+
+
+def test_the_last_seconds_of_a_silence_excuse_only_one_copy() -> None:
+    silence = did(65, "silence", "t00", "off"), did(150, "silence", "t00", "up")
+    assert excuses(*silence, told(145, "a", "firing")) == {"unmuted"}
+    assert None in excuses(*silence, told(145, "a", "firing"), told(148, "a", "firing"))
+
+
 def test_a_silence_excuses_nothing_before_its_end() -> None:
     assert None in excuses(did(65, "silence", "t00", "off"), told(70, "a", "firing"), did(150, "silence", "t00", "up"))
 

@@ -69,7 +69,9 @@ def split_peers(night: Night, violation: Violation) -> bool:
         return False
     if violation.rule in ("false/over", "false/no-leader"):
         return mention.is_apart(night)
-    return touch(widened((span for span in night.absences if span.how == "split"), 0, GROUP_INTERVAL), violation.time, violation.time)
+    senders = {hook["node"] for hook in [mention.hook, *earlier_in_group(night, mention)]}
+    splits = (span for node in senders for span in night.spans("machine", node) if span.how == "split")
+    return touch(widened(splits, 0, GROUP_INTERVAL), violation.time, violation.time)
 
 
 def refusing_receiver(night: Night, mention: Mention) -> bool:
@@ -130,7 +132,7 @@ def unmuted(night: Night, mention: Mention) -> bool:
     for who in (other.who for other in mentions(night) if other.hook is mention.hook and other.fires):
         silences = night.spans("silence", who)
         for planned, longest in zip(silences + night.spans("maintenance", who), silences + night.excused(who), strict=True):
-            if last_copy < planned.end and planned.end - FEW_SECONDS <= mention.time <= longest.end + 2 * GROUP_INTERVAL:
+            if last_copy < max(planned.start, planned.end - FEW_SECONDS) <= mention.time <= longest.end + 2 * GROUP_INTERVAL:
                 return True
     return False
 
