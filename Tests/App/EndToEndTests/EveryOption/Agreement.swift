@@ -6,10 +6,14 @@ struct Agreement {
     let numbers: Samples
     private(set) var faults: [String] = []
 
-    init(_ numbers: Samples, _ view: ViewDocument, _ status: StatusDocument) {
+    init(_ numbers: Samples, _ view: ViewDocument) {
         self.numbers = numbers
         compare(view)
         for member in view.members { compare(member) }
+    }
+
+    init(_ numbers: Samples, _ status: StatusDocument) {
+        self.numbers = numbers
         compare(status)
     }
 

@@ -107,22 +107,30 @@ struct SubjectNode {
         try await process.command(words + ["--admin.socket=\(socket)"])
     }
 
-    /// Expects that its metrics and its API say the same. Between the answers a round may have passed, so it looks again.
+    /// Expects that its metrics and its API say the same.
     func expectAgreement() async throws {
+        try await expectAgreement(with: ViewDocument.self, at: "/api/v1/view") { Agreement($0, $1) }
+        try await expectAgreement(with: StatusDocument.self, at: "/api/v1/status") { Agreement($0, $1) }
+    }
+
+    /// A round takes only 100 ms, and may pass between the two responses. So it looks again.
+    private func expectAgreement<Document: Decodable>(
+        with type: Document.Type, at path: String, _ compare: (Samples, Document) -> Agreement
+    ) async throws {
         var faults: [String] = []
-        for _ in 0..<200 {
-            // At once, because a round takes only 100 ms, and a busy machine needs longer for three responses.
-            async let (first, second, third) = (request("/api/v1/view"), request("/numbers"), request("/api/v1/status"))
-            let responses = try await [first, second, third]
-            // The node takes one request at a time, and refuses one that has waited too long for its turn.
+        for attempt in 0..<200 {
+            // Each attempt begins at another moment of a round.
+            await pause(for: .milliseconds(attempt * 17 % 100))
+            // The scrape comes last, because it can take longer than a round. One thread sends both, so that nothing comes between.
+            let responses = try await offload { [port = process.webPort] in
+                try [path, "/numbers"].map { try HTTPClient.request(host: "127.0.0.1", port: port, path: $0, timeout: .hangLimit) }
+            }
+            // The node responds with 503 while it cannot prove that it leads.
             faults = responses.filter { $0.status == 503 }.map(\.text)
             guard faults.isEmpty else { continue }
-            try #require(responses.map(\.status) == [200, 200, 200])
-            let view = try JSONDecoder().decode(ViewDocument.self, from: Data(responses[0].body))
-            let status = try JSONDecoder().decode(StatusDocument.self, from: Data(responses[2].body))
-            faults = Agreement(try Samples(parsing: responses[1].body), view, status).faults
+            try #require(responses.map(\.status) == [200, 200])
+            faults = compare(try Samples(parsing: responses[1].body), try JSONDecoder().decode(type, from: Data(responses[0].body))).faults
             if faults.isEmpty { return }
-            await pause(for: .milliseconds(17))
         }
         expectNone(faults)
     }
