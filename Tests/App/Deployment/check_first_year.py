@@ -129,7 +129,7 @@ def test_the_first_year(start_site, cleanup):
     def is_resolved():
         assert site.webhook.statuses("QuorumServerDown") == ["firing", "firing", "resolved", "resolved"]
     eventually(is_resolved, seconds=240)
-    assert set(site.webhook.paths) == {"/pager", "/second"}
+    assert {one["path"] for one in site.webhook.notifications} == {"/pager", "/second"}
     pages = {(alert["labels"]["alertname"], alert["labels"].get("member"))
              for one in site.webhook.notifications for alert in one["alerts"] if alert["labels"]["severity"] == "critical"}
     assert pages <= {("QuorumServerDown", DOWN), ("QuorumNodeDown", "a"), ("QuorumNodeDown", "c")}

@@ -107,7 +107,7 @@ def test_a_team_commits_deploys_fixes_and_reverts(start_site):
         webhook.wait_for("resolved", "QuorumServerDown", target)
     webhook.wait_for("firing", "QuorumNodeDown", "a")
 
-    sent = list(zip(webhook.paths, webhook.notifications, strict=False))
+    sent = [(one["path"], one) for one in webhook.notifications]
     heard = {(path, alert["labels"]["alertname"], alert["labels"].get("member")) for path, one in sent for alert in one["alerts"]}
     pages = {(f"/{team}", "QuorumServerDown", target) for target, team in DEAD.items()}
     assert heard == pages | {("/ops", "QuorumNodeDown", "a"), ("/switch", "QuorumLeaderAlive", None)}

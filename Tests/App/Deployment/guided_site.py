@@ -42,10 +42,6 @@ class Outside(Webhook):
     """The receiver at https://hooks.example, and the target https://shop.example."""
 
     class Handler(Webhook.Handler):
-        def do_POST(self):
-            self.server.paths.append(self.path)
-            super().do_POST()
-
         def do_GET(self):
             self.send_response(200)
             self.end_headers()
@@ -55,7 +51,6 @@ class Outside(Webhook):
             "-subj", "/CN=outside", "-addext", "subjectAltName=DNS:hooks.example,DNS:shop.example", cwd=directory)
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.context.load_cert_chain(directory / "outside.pem", directory / "outside.key")
-        self.paths = []
         super().__init__(stack, GATEWAY, 443)
 
     def get_request(self):
@@ -111,8 +106,8 @@ class Site:
     def describe(self):
         """What the receiver has got, and what each machine knows and has logged."""
         wall = time.time() - time.monotonic()
-        lines = [f"{time.strftime('%T', time.gmtime(wall + one['at']))} {path} {one['groupKey']} {alert['status']} {alert['labels']}"
-                 for path, one in zip(self.webhook.paths, self.webhook.notifications, strict=False) for alert in one["alerts"]]
+        lines = [f"{time.strftime('%T', time.gmtime(wall + one['at']))} {one['path']} {one['groupKey']} {alert['status']} {alert['labels']}"
+                 for one in self.webhook.notifications for alert in one["alerts"]]
         return "\n".join(["== Notifications", *lines, *(f"== {name}\n{machine.sh(STATE)}" for name, machine in self.machines.items())])
 
     def check_secrets(self, *names):

@@ -13,12 +13,12 @@ HURRIED = {"group_wait: 7s": "group_wait: 1s", "group_wait: 5s": "group_wait: 1s
 
 
 class Webhook(http.server.ThreadingHTTPServer):
-    """Keeps each notification, with the time of its arrival."""
+    """Keeps each notification, with the time of its arrival and the request's path."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self):
             body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-            self.server.notifications.append(body | {"at": time.monotonic()})
+            self.server.notifications.append(body | {"at": time.monotonic(), "path": self.path})
             self.send_response(200)
             self.end_headers()
 
