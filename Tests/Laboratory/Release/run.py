@@ -25,9 +25,10 @@ UNINHERITED: tuple[str, ...] = ("MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS", "QUORUM
 # These pages report what the suites have measured, so they are written last. `make test` checks them.
 REPORTS: frozenset[bytes] = frozenset({b"CHANGELOG.md", b"docs/performance.md"})
 CHECKS_REPORTS: str = "test"
-# pytest and Swift Testing exit with 0 after these last lines.
+# pytest and Swift Testing exit with 0 after these last lines. In the middle of a line, the words are only a test's argument.
 NOTHING_RAN: re.Pattern[str] = re.compile(
-    r"^(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in [\d.]+s|Test run with 0 tests|No matching test cases were run", re.MULTILINE)
+    r"^(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in [\d.]+s"
+    r"|^\S+ +(Test run with 0 tests|No matching test cases were run)", re.MULTILINE)
 COLOUR: re.Pattern[str] = re.compile(r"\x1b\[[\d;]*m")
 
 

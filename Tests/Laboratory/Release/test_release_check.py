@@ -139,3 +139,15 @@ def test_each_suite_installs_the_libraries_before_it_builds() -> None:
 @pytest.mark.parametrize(("suite", "directory"), [("test-prometheus3", ".build-prometheus3"), ("test-conditions", ".build-blackbox")])
 def test_a_suite_about_a_newer_program_finds_that_one_first(suite: str, directory: str) -> None:
     assert f'PATH="{ROOT / directory}/usr/bin:' in make("--dry-run", suite)
+
+
+@pytest.mark.parametrize(("line", "outcome"), [
+    ("✔ Test run with 0 tests in 0 suites passed after 0.001 seconds.", "SKIPPED"),
+    ("warning: No matching test cases were run", "SKIPPED"),
+    ('◇ Test case passing 1 argument said → "✔ Test run with 0 tests in 0 suites passed" to a(said:) started.', "passed"),
+    ('◇ Test case passing 1 argument said → "warning: No matching test cases were run" to a(said:) started.', "passed"),
+], ids=["summary", "warning", "quoted-summary", "quoted-warning"])
+def test_only_swifts_own_summary_says_that_nothing_ran(clone: Path, line: str, outcome: str) -> None:
+    (clone / "said").write_bytes(f"{line}\n".encode())
+    (clone / "Makefile").write_text(".PHONY: swift\nswift:\n\tcat said\n")
+    assert check(clone, "swift")[1] == {"swift": outcome}
