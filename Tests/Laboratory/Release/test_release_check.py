@@ -115,7 +115,13 @@ def test_a_stopped_run_ends_its_suite_and_resumes_there(clone: Path, number: sig
         process = eventually(sleeper, pause=0.05)
         runner.send_signal(number)
         assert table(runner.communicate(timeout=150)[0]) == {"good": "passed", "slow": "stopped", "other": "not run"}
-    assert runner.returncode == 1 and not process.exists()
+    assert runner.returncode == 1
+
+    def has_ended() -> None:
+        """A signal takes effect later, and an orphan stays in /proc until it is reaped."""
+        assert not os.path.exists(process / "exe")
+
+    eventually(has_ended, 60, pause=0.05)  # Less than its sleep.
     (clone / ".build-repaired").touch()
     assert check(clone, "good", "slow", "other")[0] == 0
     assert runs(clone) == ["good", "other"]
