@@ -1,10 +1,11 @@
 import ExporterConfiguration
 import Foundation
+import TestSupport
 import Testing
 
 @testable import WebSecurity
 
-@Suite(.timeLimit(.minutes(5))) struct PasswordTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct PasswordTests {
     /// "secret" and "other".
     private static let users = [
         "alice": "$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW",

@@ -1,10 +1,11 @@
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import WebSecurity
 
 /// Each test holds a turn first, so that the others wait.
-@Suite(.timeLimit(.minutes(5))) struct TurnsTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct TurnsTests {
     private let turns = Turns()
 
     /// Who got in, in this order, and who was turned away.
