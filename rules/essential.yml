@@ -4,12 +4,15 @@
 # Only the leader serves the view of the cluster. It decides which alerts should fire, and exports each as quorum_alert_due.
 # Most rules follow one pattern, which the comments in QuorumNodeDown explain. quorum_posted is "true" while the cluster posts an alert
 # itself. Prometheus then does not start that alert, but keeps the alert of an outage that already fires.
+#
+# Each critical alert has its own list of labels, to which you can add. An empty value drops a label.
 
 groups:
   - name: quorum-essential
     interval: 15s
     rules:
       - alert: QuorumNodeDown
+        # To page later, change the nodes' --alert.for. This expression outlasts the outage, so a `for` would page after the recovery.
         expr: |
           # The alert fires until 75 s after its last sample, which covers a scrape interval of 60 s.
           topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumNodeDown"}[75s])
@@ -19,10 +22,10 @@ groups:
           # The annotations come from the series above, and the labels from those below.
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
           # An active alert keeps its labels, because a new leader has other scrape labels. A new alert takes those of the leader.
-          # The limit on its age spans three evaluations, because Prometheus writes no ALERTS in the first two after a restart.
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumNodeDown"}) > time() - 75
+          # The limit on its age covers a restart of Prometheus, which also writes no ALERTS in its first two evaluations.
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumNodeDown"}) > time() - 195
             or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted=""}[75s]))
-        labels: &of_cluster {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",  # An empty value drops a label.
+        labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &cluster
           summary: "Cluster {{ or $labels.cluster $labels.job }}: {{ $labels.quorum_summary }}"
@@ -31,24 +34,26 @@ groups:
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
       - alert: QuorumServerDown
+        # Add no `for` here either. Change the nodes' --alert.for instead.
         expr: |
           topk by (cluster, job, member, since) (1, last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[75s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[1h]) and on (cluster)
             # With honor_labels, a target can have a `job` of its own, which never has a view. So the nodes' job must have lost its view.
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
-          * on (cluster, job, member, since, team) group_right (quorum_summary, quorum_display_name, quorum_url)
+          * on (cluster, job, member, since) group_right (quorum_summary, quorum_display_name, quorum_url)
           max without (instance, pod, alertstate, quorum_posted) (
-            topk by (cluster, job, member, since, team) (1, timestamp(ALERTS{alertname="QuorumServerDown"}) > time() - 75
+            topk by (cluster, job, member, since) (1, timestamp(ALERTS{alertname="QuorumServerDown"}) > time() - 195
             # When a target's own labels change, its alert takes the new ones, and so reaches the new owner.
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            # The windows of 4m outlast the 195 s, so that a restart of Prometheus does not bring the former labels back.
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[4m:15s]) > 0
             # A new alert drops the leader's host, hostname, node and alias, and restores the target's from exported_NAME.
-            or on (cluster, job, member, since, team) label_replace(label_replace(label_replace(label_replace(
+            or on (cluster, job, member, since) label_replace(label_replace(label_replace(label_replace(
               max without (host, hostname, node, alias) (
-                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s])
-                and on (instance, host, hostname, node, alias) last_over_time(quorum_view_term[75s]))
-              or on (cluster, job, instance, member, since, team)
-                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s]),
+                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[4m])
+                and on (instance, host, hostname, node, alias) last_over_time(quorum_view_term[4m]))
+              or on (cluster, job, instance, member, since)
+                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[4m]),
               "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
               "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)")))
         labels: {quorum_summary: "", quorum_display_name: "", quorum_url: ""}
@@ -58,20 +63,23 @@ groups:
           page_url: "{{ $labels.quorum_url }}/?target={{ or (and (match `=` $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}"
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
-      # No leader can report the next two alerts. `and up == 1` leaves out a dead node's last samples, which federation keeps.
+      # No leader can report the next two alerts. `up == 1` leaves out a dead node's last samples, which federation keeps.
+      # Prometheus 3 can add __type__ and __unit__ to all series but `up`.
       - alert: QuorumNoLeader
         # It starts when no node's log has grown between two scrapes, and stays until a node has a leader. It links to a node that responds.
+        # `up` must be recent, because it stays 1 for five minutes when a node's agent dies with the node.
         expr: |
           (
-            max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m])) and up == 1) == 0
-            unless on (cluster, job) (quorum_alerts_delivering == 1 and up == 1)
+            max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m]))
+              and ignoring (__type__, __unit__) up * last_over_time(up[75s]) == 1) == 0
+            unless on (cluster, job) (quorum_alerts_delivering == 1 and ignoring (__type__, __unit__) last_over_time(up[75s]) == 1)
             or max by (cluster, job) (ALERTS{alertname="QuorumNoLeader", alertstate="firing"})
           )
           * on (cluster, job) group_left (url, exported_url)
-            topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) up == 1 or up)
-          unless on (cluster, job) (quorum_raft_has_leader == 1 and up == 1)
+            topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) last_over_time(up[75s]) == 1 or up)
+          unless on (cluster, job) (quorum_raft_has_leader == 1 and ignoring (__type__, __unit__) last_over_time(up[75s]) == 1)
         for: 20s
-        labels: &linked {severity: critical, url: "", exported_url: ""}
+        labels: {severity: critical, url: "", exported_url: ""}
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has lost its quorum
           description: No new outage is noticed. Start the missing nodes, or restore the network. Do not empty a storage path.
@@ -119,7 +127,9 @@ groups:
           topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"}) > time() - 105
             or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s]))
         for: 150s
-        <<: &about_cluster {labels: *of_cluster, annotations: *cluster}
+        labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
+          alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
+        annotations: *cluster
       - alert: QuorumServersUnwatched
         expr: |
           topk by (cluster, job) (1, last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s])
@@ -129,22 +139,26 @@ groups:
           topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"}) > time() - 105
             or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s]))
         for: 3m
-        <<: *about_cluster
+        labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
+          alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
+        annotations: *cluster
       - alert: QuorumNoView
         # A node knew a leader in the last 90 s, but the latest scrapes have no view, or it is more than 75 s old.
         expr: |
-          max by (cluster, job) ((max_over_time(quorum_raft_has_leader[90s]) or quorum_raft_has_leader) == 1 and up == 1)
+          max by (cluster, job) ((max_over_time(quorum_raft_has_leader[90s]) or quorum_raft_has_leader) == 1
+            and ignoring (__type__, __unit__) up == 1)
           * on (cluster, job) group_left (url, exported_url)
             topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) up == 1 or up)
-          unless on (cluster, job) (quorum_view_term and last_over_time(quorum_view_term[75s]) and up == 1)
+          unless on (cluster, job) (quorum_view_term and last_over_time(quorum_view_term[75s]) and ignoring (__type__, __unit__) up == 1)
         for: 2m
         keep_firing_for: 1m
-        labels: *linked
+        labels: {severity: critical, url: "", exported_url: ""}
         annotations:
           summary: Prometheus gets no new view of cluster {{ or $labels.cluster $labels.job }}
           description: |-
             No new outage is noticed. Check that the leader is scraped, and that the nodes' disks are not full or hanging.
             All nodes of a cluster must be in one scrape job, with the same label `cluster`.
+            An outage adds samples and labels to the leader's scrape, so check the job's `sample_limit`, label limits and `body_size_limit`.
           runbook_url: "{{ with or $labels.exported_url $labels.url }}{{ reReplaceAll `/$` `` . }}/runbooks#quorumnoview{{ end }}"
 
       - alert: QuorumMixedClusters
@@ -160,7 +174,9 @@ groups:
           description: Give each cluster its own label `cluster`, or stop the node that has bootstrapped a cluster of its own.
 
       - alert: QuorumLeaderTooOld
-        expr: max by (cluster, job) (quorum_view_term and up == 1) unless on (cluster, job) (quorum_view_cluster_time_seconds and up == 1)
+        expr: |
+          max by (cluster, job) (quorum_view_term and ignoring (__type__, __unit__) up == 1)
+          unless on (cluster, job) (quorum_view_cluster_time_seconds and ignoring (__type__, __unit__) up == 1)
         for: 1m
         keep_firing_for: 2m
         labels: {severity: critical}
@@ -262,4 +278,6 @@ groups:
           * on (cluster, job, finding) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job, finding) (1, timestamp(ALERTS{alertname="QuorumFinding"}) > time() - 195
             or on (cluster, job, finding) last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[90s]))
-        <<: *about_cluster
+        labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
+          alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
+        annotations: *cluster

@@ -526,6 +526,8 @@ groups:
             {{- if $at }},{{ end }} {{ .Labels.name }}
             {{- else }} none
             {{- end }}.
+            An outage adds samples and labels to the leader's scrape, so check the job's `sample_limit`, label limits and `body_size_limit`.
+            Each node needs a distinct `instance`, so relabel an address such as localhost.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnoview{{ end }}'
 
       - alert: QuorumNoSpare

@@ -25,7 +25,7 @@ systemctl() {
 def test_the_page_leads_to_the_alert(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
     addresses = {f"{name}.example:{port}": free_addresses(1)[0] for name in "abc" for port in (10310, 10311)}
     page = bundled("docs/node-down.md", addresses)
-    certificates, node, job, stop = re.findall(r"```\w+\n(.*?)```", page, re.DOTALL)
+    certificates, node, job, stop = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
 
     def shell(script: str) -> list[str]:
         return ["bash", "-ec", f'PATH="{binary.parent}:$PATH"\n{TOOLS}{script}']

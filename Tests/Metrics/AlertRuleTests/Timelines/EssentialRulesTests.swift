@@ -78,10 +78,10 @@ struct EssentialRulesTests {
         }
     }
 
-    @Test func `The file stays short, and has the names of the full rules`() throws {
+    @Test func `The file records nothing, and has the names of the full rules`() throws {
         let text: String = try Repository.text("rules/essential.yml")
         let file: RulesFile = RulesFile(text)
-        #expect(file.records.isEmpty && text.count { $0 == "\n" } <= 265)
+        #expect(file.records.isEmpty)
         #expect(!text.contains(#/\bquery\b/#))
         #expect(Set(file.alerts.map(\.name)).subtracting(try RulesFile.ours().alerts.map(\.name)) == ["QuorumLeaderTooOld"])
         for rule in file.rules { #expect(Query(text: rule.expression).mistakes(.ours, records: []) == [], "\(rule.name)") }

@@ -97,6 +97,9 @@ struct NotificationTextTests {
     private static let goesOn =
         "the cluster then goes on by itself. Do not empty a storage path.\n"
         + "A process that hangs needs `systemctl restart quorum-exporter`." + recovers
+    private static let scrapeErrors =
+        "\nAn outage adds samples and labels to the leader's scrape, so check the job's `sample_limit`, label limits and `body_size_limit`."
+        + "\nEach node needs a distinct `instance`, so relabel an address such as localhost."
     private static let recovers =
         "\nIf most machines or their disks are lost for good, `quorum-exporter recover` restores the cluster from one survivor."
 
@@ -154,12 +157,13 @@ struct NotificationTextTests {
         Notification(
             alert: "QuorumNoView", labels: "cluster: unseen", summary: "Prometheus does not see the members of cluster unseen",
             description:
-                "The cluster works, but no node that Prometheus reaches serves the view.\nThe leader is a. No response: a at a:10310."),
+                "The cluster works, but no node that Prometheus reaches serves the view.\nThe leader is a. No response: a at a:10310."
+                + scrapeErrors),
         Notification(
             alert: "QuorumNoView", labels: "cluster: unseen-leader",
             summary: "Prometheus does not see the members of cluster unseen-leader",
             description: "The cluster works, but no node that Prometheus reaches serves the view.\n"
-                + "The leader is d, which is not scraped: add it to the scrape configuration. No response: none."),
+                + "The leader is d, which is not scraped: add it to the scrape configuration. No response: none." + scrapeErrors),
         Notification(
             alert: "QuorumNodeNotScraped", labels: "cluster: unlisted, member: d",
             summary: "Prometheus does not scrape node d of cluster unlisted",

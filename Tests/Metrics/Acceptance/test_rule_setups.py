@@ -1,0 +1,141 @@
+"""The bundled rules as users edit and run them, by promtool's evaluation. A series is a function of the second."""
+
+import json
+import re
+import subprocess
+
+import pytest
+from programs import ROOT, bundled
+
+STEP, END = 15, 900
+ESSENTIAL = "rules/essential.yml"
+OUTAGES = ["QuorumNodeDown", "QuorumServerDown"]
+
+
+def series(name, value=1, start=0, end=END, every=STEP, ends_stale=True, gap=(), **labels):
+    """Of the node `a`, unless the labels say otherwise. The value `int` makes a clock."""
+    def at(second):
+        if second == end and ends_stale:
+            return "stale"
+        is_scraped = start <= second < end and second % every == 0 and second not in gap
+        return str(value(second) if callable(value) else value) if is_scraped else "_"
+    pairs = ",".join(f'{key}="{text}"' for key, text in ({"job": "quorum", "instance": "a"} | labels).items() if text)
+    return {"series": f"{name}{{{pairs}}}", "values": " ".join(map(at, range(0, END, STEP)))}
+
+
+def due(alert, **more):
+    return series("quorum_alert_due", int, **{"alertname": alert, "member": "db", "severity": "critical"} | more)
+
+
+def firing(count, matchers, start, end):
+    """Checks that so many alerts fire at every evaluation between these seconds."""
+    query = f'count(ALERTS{{alertstate="firing",{matchers}}}) or vector(0)'
+    return [{"expr": query, "eval_time": f"{second}s", "exp_samples": [{"value": count}]} for second in range(start, end, STEP)]
+
+
+def with_label(alert, label):
+    """The essential rules with one more label in the list that this alert has."""
+    pattern = rf"(?s)(- alert: {alert}\n(?:(?!- alert).)*?labels: (?:&\w+ )?\{{)"
+    text, count = re.subn(pattern, rf"\1{label}, ", bundled(ESSENTIAL, {}))
+    assert count == 1, f"{alert} has no labels of its own"
+    return text
+
+
+def restarted(second):
+    """The essential rules, which write no ALERTS of outages before this second. A test supplies those of the former process."""
+    pattern = r"(?s)(- alert: Quorum(?:Node|Server)Down\n.*?)(\n        labels:)"
+    return re.sub(pattern, rf"\1 and on () vector(time()) >= {second}\2", bundled(ESSENTIAL, {}))
+
+
+@pytest.fixture
+def evaluate(tmp_path):
+    def run(inputs, checks, rules=None):
+        (tmp_path / "rules.yml").write_text(rules or bundled(ESSENTIAL, {}))
+        test = {"interval": f"{STEP}s", "input_series": inputs, "promql_expr_test": checks}
+        (tmp_path / "test.yml").write_text(json.dumps({"rule_files": ["rules.yml"], "evaluation_interval": f"{STEP}s", "tests": [test]}))
+        result = subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=tmp_path, capture_output=True, text=True)
+        assert result.returncode == 0, (result.stdout + result.stderr)[:1000]
+    return run
+
+
+@pytest.mark.parametrize("alert", [*OUTAGES, "QuorumProbersMissing", "QuorumServersUnwatched", "QuorumNoLeader", "QuorumNoView"])
+def test_a_label_added_to_a_critical_alert_reaches_no_other(evaluate, alert):
+    inputs = [due(name) for name in re.findall(r"- alert: (\w+)", bundled(ESSENTIAL, {}))]
+    inputs += [series("up"), series("quorum_raft_applied_index"), series("up", job="other"), series("quorum_raft_has_leader", job="other")]
+    checks = firing(1, 'pager="x"', 240, 255) + firing(1, f'pager="x",alertname="{alert}"', 240, 255)
+    evaluate(inputs, checks, with_label(alert, "pager: x"))
+
+
+@pytest.mark.parametrize("alert", OUTAGES)
+def test_an_alert_keeps_its_labels_through_a_restart_that_misses_a_slow_scrape(evaluate, alert):
+    scrapes = {"every": 60, "gap": [180], "zone": "second"}
+    before = series("ALERTS", end=150, ends_stale=False, alertname=alert, alertstate="firing", member="db", severity="critical",
+                    instance="", zone="first")
+    evaluate([before, due(alert, **scrapes), series("quorum_view_term", **scrapes)],
+             firing(1, 'member="db"', 225, 600) + firing(1, 'zone="first"', 225, 600), restarted(225))
+
+
+@pytest.mark.parametrize("back", [135, 225, 285, 360])
+def test_an_edit_of_the_team_moves_the_alert_through_a_restart(evaluate, back):
+    """Prometheus scrapes the edit, and stops before it evaluates the rules."""
+    alert, scrapes = "QuorumServerDown", {"every": 60, "gap": range(135, back - 30)}
+    before = series("ALERTS", end=120, ends_stale=False, alertname=alert, alertstate="firing", member="db", severity="critical",
+                    instance="", team="old")
+    inputs = [before, due(alert, team="old", end=120, **scrapes), due(alert, team="new", start=120, **scrapes),
+              series("quorum_target_routing_checksum", lambda second: int(second >= 120), member="db", **scrapes),
+              series("quorum_view_term", **scrapes)]
+    evaluate(inputs, firing(1, 'team="new"', back, 600) + firing(0, 'team="old"', 420, 600), restarted(back))
+
+
+def test_an_alert_stays_when_the_quorum_is_lost_just_after_an_edit(evaluate):
+    inputs = [due("QuorumServerDown", team="old", end=120), due("QuorumServerDown", team="new", start=120, end=135),
+              series("quorum_target_routing_checksum", lambda second: int(second >= 120), member="db", end=135),
+              series("quorum_view_term", end=135)]
+    evaluate(inputs, firing(1, 'team="new"', 120, 600))
+
+
+def test_an_alert_with_a_team_from_its_rule_stays_without_a_quorum(evaluate):
+    evaluate([due("QuorumServerDown", end=120), series("quorum_view_term", end=120)], firing(1, 'team="ops"', 0, 600),
+             with_label("QuorumServerDown", "team: ops"))
+
+
+@pytest.mark.parametrize(("ends_stale", "seconds"), [(False, 120), (True, 60)], ids=["their agents die too", "they leave discovery"])
+def test_the_loss_of_two_machines_pages_although_no_scrape_fails(evaluate, ends_stale, seconds):
+    """The nodes differ only in `host`, as when each agent scrapes localhost."""
+    inputs = [series("up"), series("quorum_raft_applied_index", lambda second: min(second, 120)),
+              series("quorum_raft_has_leader", lambda second: int(second < 120))]
+    values = {"up": 1, "quorum_raft_applied_index": int, "quorum_raft_has_leader": 1, "quorum_alerts_delivering": 1}
+    inputs += [series(name, value, end=120, ends_stale=ends_stale, host=host) for host in "bc" for name, value in values.items()]
+    evaluate(inputs, firing(0, 'alertname="QuorumNoLeader"', 0, 120) + firing(1, 'alertname="QuorumNoLeader"', 120 + seconds, 600))
+
+
+def test_type_and_unit_labels_change_no_alert(evaluate):
+    """With the feature `type-and-unit-labels`, Prometheus 3 adds them to all scraped series, but not to `up`."""
+    gauge = {"__type__": "gauge"}
+    inputs = [series("up"), series("quorum_build_info", **gauge), series("quorum_view_term", end=300, **gauge),
+              series("quorum_view_cluster_time_seconds", int, end=300, __unit__="seconds", **gauge),
+              series("quorum_raft_applied_index", lambda second: min(second, 300), **gauge),
+              series("quorum_raft_has_leader", lambda second: int(not 300 <= second < 420), **gauge)]
+    evaluate(inputs, firing(0, 'severity="critical"', 0, 300) + firing(1, 'alertname="QuorumNoLeader"', 360, 420)
+             + firing(0, 'alertname="QuorumNoLeader"', 420, 600) + firing(1, 'alertname="QuorumNoView"', 570, 600))
+
+
+@pytest.mark.parametrize("alert", OUTAGES)
+def test_the_manuals_remedy_drops_a_label_that_a_ruler_adds(evaluate, alert):
+    (remedy,) = re.findall(r"`(ruler_cluster: .*?)`", bundled("docs/prometheus.md", {}))
+    rules = re.sub(r"timestamp\(ALERTS.*?\)", r'label_replace(\g<0>, "ruler_cluster", "x", "", "")', with_label(alert, remedy))
+    evaluate([due(alert), series("quorum_view_term")], firing(1, 'member="db",ruler_cluster=""', 0, 120), rules)
+
+
+@pytest.mark.parametrize(("name", "words"), [
+    ("essential.yml", "`sample_limit`"), ("quorum.rules.yml", "`sample_limit`"), ("quorum.rules.yml", "distinct `instance`")])
+def test_a_missing_view_names_the_errors_of_a_scrape_job(name, words):
+    assert words in re.search(r"(?s)- alert: QuorumNoView\n.*?description:(.*?)runbook_url", (ROOT / "rules" / name).read_text())[1]
+
+
+def test_the_guide_routes_the_watchdog_before_prometheus_loads_it(tmp_path):
+    (routes,) = re.findall(r"(?s)```yaml\n(.*?)```", bundled("docs/node-down.md", {}).partition("systemctl reload prometheus")[0])
+    (tmp_path / "routes.yml").write_text(routes.replace("route:\n", "route:\n  receiver: own\n") + "  - name: own\n")
+    for alert, receiver in {"QuorumWatchdog": "nobody", "QuorumNodeDown": "own"}.items():
+        subprocess.run(["amtool", "config", "routes", "test", "--config.file=routes.yml", f"--verify.receivers={receiver}",
+                        f"alertname={alert}"], cwd=tmp_path, check=True)
