@@ -5,11 +5,10 @@ from panels import (
     timeline, with_origin, wording,
 )
 from promql import (
-    CLUSTER, MEMBER, NO_DATA, NODE, RESPONDING, RUNNING, STEPS, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, current, current_view,
-    first, interrupted, labelled, latest, live, named, of_highest, series, view, when,
+    CLUSTER, GONE, MEMBER, NO_DATA, NODE, NOT_TARGET, RESPONDING, RUNNING, STEPS, VIEW, VIEW_INDEX, WITHOUT_VIEW, apart, coded, copied,
+    current, current_view, first, interrupted, labelled, latest, live, named, of_highest, peak, series, view, when,
 )
 
-NOT_TARGET = 'role!="target"'
 # Worst first, because the table sorts by position.
 STATES = {
     "down": ("▼ down", "red"), "suspect": ("◐ suspect", "orange"), "degraded": ("▲ degraded", "yellow"), "unknown": ("? unknown", GREY),
@@ -35,8 +34,8 @@ USAGE = {
 # By the node that has applied most, because a removed or partitioned node still lists former members.
 LISTED = of_highest(series("quorum_member_info"), series("quorum_raft_applied_index"))
 VOTERS = f"group by ({MEMBER}) " + of_highest(series("quorum_member_info", 'role="voter"'), series("quorum_raft_applied_index"))
-_GONE = f"last_over_time({series('quorum_member_info')}[$__range]) and on ({CLUSTER}) {WITHOUT_VIEW} unless on ({CLUSTER}) {RUNNING}"
-_ROWS = f"group by ({MEMBER}) ({LISTED} or {_GONE})"
+_LAST_LISTED = f"last_over_time({series('quorum_member_info')}[$__range]) and on ({CLUSTER}) ({series('up')} or {GONE})"
+_ROWS = f"group by ({MEMBER}) ({LISTED} or {_LAST_LISTED} unless on ({CLUSTER}) {RUNNING})"
 _SCRAPED = f"group by ({MEMBER}) ({latest('quorum_node_info')} and on ({NODE}) {RESPONDING})"
 
 
@@ -49,8 +48,8 @@ def in_state(state: str) -> str:
     return "(" + each("quorum_member_state", f'state="{state}"', NOT_TARGET) + " == 1)"
 
 
-def behind(seconds: int = BEHIND_SECONDS) -> str:
-    return f"({each('quorum_member_raft_lag_seconds')} > {seconds})"
+def behind() -> str:
+    return f"({each('quorum_member_raft_lag_seconds')} > {BEHIND_SECONDS})"
 
 
 def waits(*matchers: str) -> str:
@@ -67,19 +66,15 @@ def heard() -> str:
 
 def worst_state(*matchers: str) -> str:
     """The worst state in each step of a timeline. Only "down" outweighs a time without a view, which leaves the step empty."""
-    def worst(states: list[str]) -> str:
-        codes = {state: CODES[state] for state in states}
-        scraped = coded("quorum_member_state", "state", codes, *matchers, read="max_over_time({}[$__interval])".format)
-        present = coded("quorum_member_state", "state", codes, *matchers, read=current)
-        return f"min by ({MEMBER}) ({scraped} or {of_highest(present, VIEW)})"
-
-    lost, *others = STATES
-    return f"{worst([lost])} or {worst(others)} unless on ({CLUSTER}) {interrupted(VIEW, CLUSTER)}"
+    scraped = f"max_over_time({series('quorum_member_state', *matchers)}[$__interval]) == 1"
+    held = coded(f"({scraped} or {current_view('quorum_member_state', *matchers)})", "state", CODES)
+    best_shown = f"{CODES['down']} * {interrupted(VIEW, CLUSTER)} or {CODES['up']} * group by ({CLUSTER}) {peak(VIEW_INDEX)}"
+    return f"min by ({MEMBER}) {held} <= on ({CLUSTER}) group_left () ({best_shown})"
 
 
 def down() -> Panel:
     # A tile that shows names is blank without a series, so "no data" is a series too.
-    none = when(complete(f"{VIEW} unless on () {in_state('unknown')}"), 0)
+    none = when(f"{VIEW} unless on () {in_state('unknown')}", 0)
     faults = f"{in_state('down')} or {labelled(f'{NO_DATA} * {WITHOUT_VIEW}', 'no data')}"
     return tile(
         "Members down", "Members that a majority of the voters has lost. Good: none. The table 'Members' says why.",
@@ -96,7 +91,7 @@ def states() -> Panel:
 
 
 def table() -> Panel:
-    verdicts = f"min by ({MEMBER}) {of_highest(coded('quorum_member_state', 'state', CODES, NOT_TARGET), VIEW)}"
+    verdicts = f"min by ({MEMBER}) {coded(view('quorum_member_state', NOT_TARGET), 'state', CODES)}"
     state = f"{verdicts} or {NO_RESPONSE} * ({_ROWS} unless {_SCRAPED}) or {NO_DATA} * {_ROWS}"
     words = {**WORDS, NO_RESPONSE: ("✕ no verdict", "orange")}
     nodes = series("quorum_node_info")
@@ -131,10 +126,11 @@ def table() -> Panel:
 
 
 def machines() -> Panel:
-    maintained = view("quorum_member_state", 'state="maintenance"', NOT_TARGET)
-    uptime = f"avg_over_time((max by ({MEMBER}) {view('quorum_member_up', NOT_TARGET)} unless on ({MEMBER}) {maintained} == 1){STEPS})"
+    maintained = series("quorum_member_state", 'state="maintenance"', NOT_TARGET)
+    counted = f"{view('quorum_member_up', NOT_TARGET)} unless on ({NODE}, member) {maintained} == 1"
+    uptime = f"avg_over_time((max by ({MEMBER}) ({counted})){STEPS})"
     free_disk = f"{current_view('quorum_member_filesystem_available_bytes')} / {series('quorum_member_filesystem_size_bytes')}"
-    free_memory = f"{each('quorum_member_memory_available_bytes')} / {each('quorum_member_memory_total_bytes')}"
+    free_memory = f"{current_view('quorum_member_memory_available_bytes')} / {series('quorum_member_memory_total_bytes')}"
     ends = f"1000 * {each('quorum_member_maintenance_end_timestamp_seconds', NOT_TARGET)}"
     notes = f"topk by ({MEMBER}) (1, group by ({MEMBER}, reason) {current_view('quorum_member_maintenance_info', NOT_TARGET)})"
     return listing(
@@ -144,7 +140,7 @@ def machines() -> Panel:
         Column("Maintenance ends", ends, style=SINCE, width=170),
         Column("Maintenance note", notes, "reason"),
         Column("CPU", each("quorum_member_cpu_usage_ratio"), style=USAGE, width=180),
-        Column("Memory used", f"1 - {free_memory}", style=USAGE, width=180),
+        Column("Memory used", f"1 - max by ({MEMBER}) ({free_memory})", style=USAGE, width=180),
         Column("Disk used", f"max by ({MEMBER}) (1 - {free_disk})", style=USAGE, width=180),
         order=["Uptime", "-Disk used"],
     )
@@ -157,24 +153,25 @@ def _last_seen(query: str, by: str) -> str:
 
 def _reasons() -> str:
     """For each member, the first text that applies, in the label `reason`."""
-    def chosen(texts: dict[str, str]) -> str:
-        return f" or on ({MEMBER}) ".join(labelled(query, text, "reason") for text, query in texts.items())
-
+    unwell = {"degraded": "its disk hangs, or its data was deleted", "suspect": "some voters have lost it", "unknown": "has never reported"}
+    # Each member has these series in every view, so they need no `current`.
+    of_state = series("quorum_member_state", f'state=~"{"|".join(unwell)}"', NOT_TARGET) + " == 1"
+    for state, text in unwell.items():
+        of_state = f'label_replace({of_state}, "reason", "{text}", "state", "{state}")'
+    lagging = f"{current(series('quorum_member_raft_lag_seconds'))} > {LAGGING_SECONDS}"
+    of_view = f" or on ({NODE}, member) ".join([
+        current(series("quorum_member_down_info", NOT_TARGET)), current(series("quorum_member_maintenance_info", NOT_TARGET)), of_state,
+        labelled(lagging, f"is more than {LAGGING_SECONDS} s behind", "reason"),
+    ])
     links = f"max by ({MEMBER}) ({copied(heard(), 'peer', 'member')})"
-    of_view = chosen({
-        "its disk hangs, or its data was deleted": in_state("degraded"), "some voters have lost it": in_state("suspect"),
-        "has never reported": in_state("unknown"), f"is more than {LAGGING_SECONDS} s behind": behind(LAGGING_SECONDS),
-    })
-    without_view = chosen({
+    seen = {
         "responds to Prometheus, has no leader": f"{_SCRAPED} and on ({MEMBER}) {named(series('quorum_raft_has_leader'))} == 0",
         "responds to Prometheus": _SCRAPED,
         "responds to peers, not to Prometheus": f"{links} == 1",
         "is not scraped": f"{_ROWS} unless on ({CLUSTER}) {series('up')} == 0",
-        "no response to Prometheus or peers": links,
+        "no response to Prometheus or peers": f"group by ({MEMBER}) ({copied(series('quorum_link_up'), 'peer', 'member')})",
         "no response to Prometheus": _ROWS,
-    })
-    reasons = f" or on ({MEMBER}) ".join([
-        current_view("quorum_member_down_info", NOT_TARGET), current_view("quorum_member_maintenance_info", NOT_TARGET), of_view,
-        f"({without_view}) unless on ({CLUSTER}) {VIEW}",
-    ])
+    }
+    without_view = f" or on ({MEMBER}) ".join(labelled(query, text, "reason") for text, query in seen.items())
+    reasons = f"{of_highest(f'({of_view})', VIEW)} or ({without_view}) unless on ({CLUSTER}) {VIEW}"
     return f"topk by ({MEMBER}) (1, group by ({MEMBER}, reason) ({reasons}))"

@@ -4,11 +4,11 @@ from grafana_foundation_sdk.builders.common import VizTextDisplayOptions
 from grafana_foundation_sdk.builders.timeseries import Panel as Graph
 
 from board import line
-from members import NOT_TARGET, VOTERS, behind, each, heard
+from members import VOTERS, behind, each, heard
 from panels import NAME_AND_VALUE, TEXT_WIDTH, Column, Panel, graph, mappings, matrix, tile, timeline, with_origin
 from promql import (
-    CLUSTER, MEMBER, NO_DATA, NODE, RUNNING, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, current, current_view, first, interrupted,
-    labelled, latest, live, missing_seconds, named, of_highest, peak, rate, series, view, view_peak, when,
+    CLUSTER, MEMBER, NO_DATA, NODE, NOT_TARGET, RUNNING, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, current_view, first,
+    interrupted, labelled, latest, live, missing_seconds, named, peak, rate, series, view, view_peak, when,
 )
 
 TERM = series("quorum_raft_term")
@@ -70,7 +70,7 @@ def last_election() -> Panel:
     codes = {cause: code for code, cause in enumerate(CAUSES)}
     return tile(
         "Last election", "Why the leader last changed, in the worst cluster. Leaders before version 0.5.0 do not say.",
-        complete(f"max({of_highest(coded('quorum_view_election_info', 'cause', codes, read=current), VIEW)})"),
+        complete(f"max{coded(current_view('quorum_view_election_info'), 'cause', codes)}"),
         {0: "blue"}, dict(enumerate(CAUSES.values())),
     )
 
@@ -111,7 +111,7 @@ def lag() -> Panel:
 
 
 def consensus() -> list[Panel]:
-    held = coded("quorum_raft_role", "role", {role: code for code, role in enumerate(ROLES)}, read=peak)
+    held = coded(peak(series("quorum_raft_role")), "role", {role: code for code, role in enumerate(ROLES)})
     roles = f"max by ({MEMBER}) ({named(held)} unless on ({NODE}) {interrupted(RUNNING, NODE)})"
     return line(
         7,

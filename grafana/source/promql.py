@@ -3,12 +3,13 @@
 A store may hold each series once per Prometheus replica. So every `sum` or `count` of the present follows a `max` or `group`.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 
 CLUSTER = "cluster, job"
 NODE = "cluster, job, instance"
 MEMBER = "cluster, job, member"
 TARGET = 'role="target"'
+NOT_TARGET = 'role!="target"'
 # For series whose other labels are not known in advance.
 REPLICAS = "replica, prometheus_replica"
 # The labels that `apart` adds.
@@ -28,8 +29,8 @@ def series(name: str, *matchers: str) -> str:
 
 
 def of_highest(query: str, rank: str) -> str:
-    """Keeps the series of those nodes that have their cluster's highest `rank`."""
-    return f"({query} and on ({NODE}) ({rank} == on ({CLUSTER}) group_left () max by ({CLUSTER}) ({rank})))"
+    """Keeps the series of the node with its cluster's highest `rank`. That is a log index, so nodes that tie have the same series."""
+    return f"({query} and on ({NODE}) topk by ({CLUSTER}) (1, {rank}))"
 
 
 def view(name: str, *matchers: str) -> str:
@@ -117,10 +118,14 @@ def copied(query: str, source: str, label: str, text: str = "$1") -> str:
     return f'label_replace({query}, "{label}", "{text}", "{source}", "(.+)")'
 
 
-def coded(name: str, label: str, codes: Mapping[str, int], *matchers: str, read: Callable[[str], str] = str) -> str:
-    """Turns a metric with one series per state into the codes of the states that hold. `read` surrounds each selector."""
-    states = {code: read(series(name, f'{label}="{value}"', *matchers)) for value, code in codes.items()}
-    return "(" + " or ".join(f"{code} * ({state} == 1)" for code, state in states.items()) + ")"
+def code_table(label: str, codes: Mapping[str, int]) -> str:
+    """A constant series for each value of `label`."""
+    return " or ".join(labelled(f"vector({code})", value, label) for value, code in codes.items())
+
+
+def coded(query: str, label: str, codes: Mapping[str, int]) -> str:
+    """Turns one series per state into the codes of the states that hold."""
+    return f"(({query} == 1) * on ({label}) group_left () ({code_table(label, codes)}))"
 
 
 def complete(query: str) -> str:
@@ -139,12 +144,13 @@ def missing_seconds(coverage: str) -> str:
     return f"{STEP_SECONDS} * (({steps}) - sum_over_time(({coverage} or 0 * {running}){STEPS}))"
 
 
-VIEW = live(f"{series('quorum_view_term')} unless {series('quorum_raft_is_leader')} == 0")
+VIEW_INDEX = series("quorum_view_index")
+VIEW = live(f"{VIEW_INDEX} unless {series('quorum_raft_is_leader')} == 0")
 RUNNING = series("quorum_build_info")
 RESPONDING = f"({series('up')} == 1)"
 # The alert remembers a cluster that has been gone for longer than the range.
-_GONE = series("ALERTS", 'alertname="QuorumAllTargetsGone"')
+GONE = series("ALERTS", 'alertname="QuorumAllTargetsGone"')
 WITHOUT_VIEW = (
-    f"(group by ({CLUSTER}) (last_over_time({RUNNING}[$__range]) and on ({CLUSTER}) {series('up')} or {_GONE})"
+    f"(group by ({CLUSTER}) (last_over_time({RUNNING}[$__range]) and on ({CLUSTER}) {series('up')} or {GONE})"
     f" unless on ({CLUSTER}) {VIEW})"
 )

@@ -8,11 +8,11 @@ import members
 import nodes
 import targets
 from board import Board, Event, line
-from promql import MEMBER, view_peak
+from promql import MEMBER, NOT_TARGET, view_peak
 
 
 def build() -> Board:
-    down = view_peak("quorum_member_state", 'state="down"', members.NOT_TARGET)
+    down = view_peak("quorum_member_state", 'state="down"', NOT_TARGET)
     return (
         Board(
             "quorum-exporter", "Quorum cluster", "The members as a majority of the nodes sees them, and how well the nodes agree.",

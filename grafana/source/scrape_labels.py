@@ -8,7 +8,7 @@ import itertools
 import re
 from pathlib import Path
 
-from promql import NODE, TARGET, copied, labelled, series
+from promql import NODE, NOT_TARGET, TARGET, copied, labelled, series
 
 _MANUAL: str = (Path(__file__).resolve().parents[2] / "docs/metrics.md").read_text(encoding="utf-8")
 # MetricDocumentationTests keeps this table equal to the catalogue. A scrape job must not set `member`.
@@ -37,12 +37,13 @@ def tolerant(query: str) -> str:
         choices = itertools.product(*(_spellings(matcher, own, is_listed) for matcher in matchers))
         reads = [f"{read['call'] or ''}{read['name']}{{{','.join(choice)}}}{read['rest']}" for choice in choices]
         result = reads[0] if len(reads) == 1 else f"({' or '.join(reads)})"
-        if is_listed and TARGET in matchers:
+        if is_listed and NOT_TARGET not in matchers:
             return result
         for label in own:
             if label in named:
-                result = labelled(copied(result, f"exported_{label}", label), "", f"exported_{label}")
-        return result
+                result = copied(result, f"exported_{label}", label)
+        # An aggregation drops the renamed labels, but `histogram_quantile` would take each bucket for a histogram.
+        return labelled(result, "", "exported_le") if "le" in own else result
 
     return _READ.sub(rewritten, query)
 

@@ -6,11 +6,11 @@ from panels import (
     properties, tile, timeline, wording,
 )
 from promql import (
-    MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, WITHOUT_VIEW, complete, copied, current_view, first, labelled, latest, of_highest,
-    peak, series, view, when,
+    MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, WITHOUT_VIEW, code_table, complete, copied, current, current_view, first, labelled,
+    latest, of_highest, peak, series, view, when,
 )
 from scrape_labels import restored, without_role
-from selection import GRAPHED, MOST_GRAPHED, STEADY, in_state, maybe_unknown, selected
+from selection import GRAPHED, MOST_GRAPHED, NAMED, STEADY, in_state, maybe_unknown, selected
 from targets import NONE_LISTED, SOME_UNKNOWN, none_down
 
 REASONS = {
@@ -32,25 +32,21 @@ def _now(states: str) -> str:
     return f"(group by ({MEMBER}) {of_highest(in_state(states), VIEW)})"
 
 
-def _zero(state: str) -> str:
-    """What to show while no selected target is in `state`."""
-    others = selected("quorum_member_state", TARGET, f'state!="{state}"')
-    return first(when(of_highest(others, VIEW), 0), when(VIEW, NO_TARGETS))
-
-
+# What a tile shows while it has nothing to count.
+_ZERO = first(when(of_highest(selected("quorum_member_state", TARGET), VIEW), 0), when(VIEW, NO_TARGETS))
 UNKNOWN = of_highest(maybe_unknown(), VIEW)
 
 
 def down() -> Panel:
     return tile(
         "Down", "Selected targets that are down, except those in maintenance. Good: 0.",
-        first(f"count{_now('down')}", when(UNKNOWN, SOME_UNKNOWN), complete(_zero("down"))),
+        first(f"count{_now('down')}", when(UNKNOWN, SOME_UNKNOWN), complete(_ZERO)),
         {0: "green", 1: "red"}, {SOME_UNKNOWN: ("some unknown", "orange")},
     )
 
 
 def count(title: str, state: str, colour: str) -> Panel:
-    query = complete(first(f"count{_now(state)}", _zero(state)))
+    query = complete(first(f"count{_now(state)}", _ZERO))
     return tile(title, f"Selected targets that are {title.lower()}.", query, {0: GREY, 1: colour})
 
 
@@ -77,12 +73,13 @@ def uptimes() -> Panel:
 def down_list() -> Panel:
     since = f"max by ({MEMBER}) {view('quorum_member_state_since_timestamp_seconds')}"
     latest_down = f"topk(200, 1000 * {since} and {_now('down')})"
-    info = restored(current_view("quorum_member_down_info", TARGET), "address")
-    lost = f"group by ({MEMBER}) ({series('quorum_member_down_info', TARGET)})"
+    # The join with `latest_down` leaves out the members.
+    info = restored(current(series("quorum_member_down_info")), "address")
+    lost = f"group by ({MEMBER}) ({series('quorum_member_down_info')})"
     is_name = copied(lost, "member", "address")
-    addressed = f"{info} unless on ({MEMBER}, address) {is_name} or on ({MEMBER}) max without (address) ({info})"
+    addressed = f"{info} unless on ({MEMBER}, address) {is_name} or on ({NODE}, member) max without (address) ({info})"
     waiting = f"({waits()} or on ({MEMBER}) {lost})"
-    labels = without_role(restored(f"({addressed})", "reason"))
+    labels = without_role(restored(of_highest(f"({addressed})", VIEW), "reason"))
     causes = f"{labels} * on ({MEMBER}) group_left (wait) ({latest_down} * on ({MEMBER}) group_left (wait) {waiting})"
     scraped = f"topk by ({MEMBER}) (1, max without (instance, role, {REPLICAS}) ({causes}))"
     rows = labelled(copied(scraped, "exported_$column_label", "$column_label"), "", "exported_$column_label")
@@ -107,13 +104,14 @@ def warnings() -> Panel:
     lost = copied(copied(current_view("quorum_targets_without_probers"), "titles", "member"), "missing", "kind", "no data: $1")
     # A few, so that they do not push the warnings out of the table.
     unknown = labelled(f"topk(20, {_now('unknown')})", "unknown", "kind")
-    warned = f"group by ({MEMBER}, kind) {of_highest(selected('quorum_target_warning', TARGET), VIEW)}"
-    ranks = " or ".join(labelled(f"vector({rank})", kind, "kind") for rank, kind in enumerate(WARNINGS, 4))
-    ranked = f"{probers} or 2 * {lost} ^ 0 or on ({MEMBER}) 3 * {unknown} or {warned} * on (kind) group_left () ({ranks}) or 99 * {warned}"
+    warned = f"group by ({MEMBER}, kind) {of_highest(selected('quorum_target_warning'), VIEW)}"
+    known = code_table("kind", {kind: rank for rank, kind in enumerate(WARNINGS, 4)})
+    ranks = f"{known} or 99 * group by (kind) ({series('quorum_target_warning')})"
+    ranked = f"{probers} or 2 * {lost} ^ 0 or on ({MEMBER}) 3 * {unknown} or {warned} * on (kind) group_left () ({ranks})"
     # "Down now" has these rows last, below the targets of other clusters.
     unseen = labelled(labelled(f"0 * {WITHOUT_VIEW}", "all targets"), NO_VIEW, "kind")
     rows = first(
-        f"bottomk(200, min by ({MEMBER}, kind) ({unseen} or {ranked}))", labelled(when(complete(VIEW), 0), "none"),
+        f"bottomk(200, min by ({MEMBER}, kind) ({unseen} or {ranked}))", labelled(when(VIEW, 0), "none"),
         labelled("vector(0)", "no data"),
     )
     return listing(
@@ -160,7 +158,7 @@ def slowest() -> Panel:
     # No member has a space in its name.
     worst = "At worst"
     rows = f"topk({MOST_GRAPHED}, max by ({MEMBER}) {selected(LATENCY)})"
-    cells = _by_prober(f"{selected(LATENCY)} and on ({MEMBER}) {rows}")
+    cells = _by_prober(f"{current(series(LATENCY, NAMED))} and on ({MEMBER}) {rows}")
     return matrix(
         "Slowest now", f"The {MOST_GRAPHED} slowest selected targets, with a column for each prober. "
         "An empty cell: the probe failed, or the target names other probers.",
@@ -169,10 +167,10 @@ def slowest() -> Panel:
 
 
 def certificates() -> Panel:
-    expiry = of_highest(selected("quorum_member_certificate_expiry_timestamp_seconds", TARGET), VIEW)
-    days = f"bottomk(200, (min by ({MEMBER}) {expiry} - time()) / 86400)"
+    expiry = "quorum_member_certificate_expiry_timestamp_seconds"
+    days = f"bottomk(200, (min by ({MEMBER}) {of_highest(selected(expiry), VIEW)} - time()) / 86400)"
     warned = f"group by ({MEMBER}) " + current_view("quorum_target_warning", 'kind="certificate"')
-    state = f"2 * group by ({MEMBER}) ({days} <= 0) or {warned} and {days} or 0 * {days}"
+    state = f"clamp_max(2 * ({days} <= bool 0) + ({warned} or 0 * group by ({MEMBER}) ({series(expiry, NAMED)})), 2)"
     words = {0: ("valid", "blue"), 1: ("renew", "orange"), 2: ("expired", "red")}
     return listing(
         "Certificates", "The 200 selected targets whose TLS chains expire first. 'Renew' means that the cluster warns of the certificate.",

@@ -8,6 +8,7 @@ NAMED = 'member=~".*($search).*"'
 GRAPHED = 'member=~"$target"'
 STEADY = 'member=~"$steady"'
 # No series has the label `unset`. So the first matches all series while the value is "All", and the second at any other time.
+# In VictoriaMetrics the second always matches, so it may save work, but no result may depend on it.
 _UNFILTERED, _FILTERED = 'unset=~"$value"', 'unset!~"$value"'
 
 
@@ -17,6 +18,11 @@ def _labelled(own: str, renamed: str, *matchers: str) -> tuple[str, str]:
         return f"last_over_time({series('quorum_member_up', *matchers, *more)}[$__range])"
 
     return seen(own, 'exported_$label_name=""'), seen(renamed, 'exported_$label_name!=""')
+
+
+def _matching() -> str:
+    """The targets with a chosen value."""
+    return "(" + " or ".join(_labelled('$label_name=~"$value"', 'exported_$label_name=~"$value"', NAMED, _FILTERED)) + ")"
 
 
 def values() -> str:
@@ -31,11 +37,13 @@ def values() -> str:
 def selected(name: str, *matchers: str, over: str = "") -> str:
     """A metric of the selected targets: its present value, or the function `over` of the time range."""
     def read(switch: str) -> str:
-        selector = series(name, NAMED, switch, *matchers)
-        return f"{over}({selector}[$__range])" if over else current(selector)
+        return f"{over}({series(name, NAMED, switch, *matchers)}[$__range])"
 
-    matching = " or ".join(_labelled('$label_name=~"$value"', 'exported_$label_name=~"$value"', NAMED, _FILTERED))
-    return f"({read(_UNFILTERED)} or {read(_FILTERED)} and on ({MEMBER}) ({matching}))"
+    if over:
+        return f"({read(_UNFILTERED)} or {read(_FILTERED)} and on ({MEMBER}) {_matching()})"
+    # This form is shorter. Over a time range it would be slow, because it reads the series that `matchers` leave out.
+    others = f"{series(name, NAMED, _FILTERED)} unless on ({MEMBER}) {_matching()} unless on () {series('quorum_build_info', _UNFILTERED)}"
+    return f"({current(series(name, NAMED, *matchers))} unless on ({MEMBER}) ({others}))"
 
 
 def in_state(states: str, over: str = "") -> str:
@@ -49,9 +57,9 @@ def _of_targets(query: str) -> str:
 
 def maybe_unknown() -> str:
     """Unknown targets that may belong to the selection: one without a verdict in the time range has no labels to filter by."""
-    unknown = _of_targets(current(series("quorum_member_state", NAMED, _FILTERED, 'state="unknown"')))
+    unknown = _of_targets(current(series("quorum_member_state", NAMED, 'state="unknown"')))
     known = f"last_over_time({series('quorum_member_up', NAMED, _FILTERED)}[$__range])"
-    return f"({in_state('unknown')} or {unknown} unless on ({MEMBER}) {known})"
+    return f"({unknown} unless on ({MEMBER}) ({known} unless on ({MEMBER}) {_matching()}))"
 
 
 def worst() -> str:

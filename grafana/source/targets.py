@@ -3,19 +3,20 @@
 from members import VOTERS
 from panels import CLUSTER_COLUMN, GREY, Column, Panel, fixed, graph, listing, mappings, properties, thresholds, tile
 from promql import (
-    CLUSTER, MEMBER, NO_TARGETS, NODE, TARGET, VIEW, complete, copied, current_view, first, labelled, live, missing_seconds, series, view,
-    view_peak, when,
+    CLUSTER, MEMBER, NO_TARGETS, NODE, TARGET, VIEW, VIEW_INDEX, complete, copied, current, current_view, first, labelled, live,
+    missing_seconds, series, view, view_peak, when,
 )
 
 SOME_UNKNOWN, ALL_UNKNOWN = -4, -5
 
 
-def _count(states: str = ".+", by: str = "") -> str:
-    counts = view("quorum_targets", f'state=~"{states}"')
+def _count(state: str = "", by: str = "") -> str:
+    counts = view("quorum_targets", f'state="{state}"') if state else view("quorum_targets")
     return f"sum by ({by}) (max by ({CLUSTER}, state) {counts})"
 
 
-NONE_LISTED = when(complete(f"{VIEW} unless on () {_count()} > 0"), NO_TARGETS)
+_SOME_LISTED = f"{view('quorum_targets')} > 0"
+NONE_LISTED = when(complete(f"{VIEW} unless on () {_SOME_LISTED}"), NO_TARGETS)
 
 
 def none_down(unknown: str) -> str:
@@ -25,12 +26,14 @@ def none_down(unknown: str) -> str:
 
 
 def down() -> Panel:
-    unknown = f"{_count('unknown')} > 0"
-    otherwise = first(when(f"{unknown} == {_count()}", ALL_UNKNOWN), when(unknown, SOME_UNKNOWN), _count("down"))
+    has_unknown = view("quorum_targets", 'state="unknown"') + " > 0"
+    has_known = view("quorum_targets", 'state!="unknown"') + " > 0"
+    unknown = f"{first(when(has_known, SOME_UNKNOWN), f'vector({ALL_UNKNOWN})')} and on () {has_unknown}"
+    otherwise = first(unknown, when(_SOME_LISTED, 0), when(VIEW, NO_TARGETS))
     details = {"title": "Quorum targets", "url": "/d/quorum-targets?${__url_time_range}&${__all_variables}"}
     return tile(
         "Targets down", "Targets that a majority of the probers has lost, except those in maintenance. Good: 0. Click for the list.",
-        first(f"{_count('down')} > 0", NONE_LISTED, complete(otherwise)), {0: "green", 1: "red"},
+        first(f"{_count('down')} > 0", complete(otherwise)), {0: "green", 1: "red"},
         {SOME_UNKNOWN: ("some unknown", "orange"), ALL_UNKNOWN: ("all unknown", "orange")},
     ).override_by_field_type("number", properties({"links": [details]}))
 
@@ -58,12 +61,14 @@ def probers() -> Panel:
 
 
 def down_by_label() -> Panel:
-    maintained = current_view("quorum_member_maintenance_info", TARGET)
-    lost = f"({current_view('quorum_member_down_info', TARGET)} unless on ({MEMBER}) {maintained})"
+    maintained = current(series("quorum_member_maintenance_info"))
+    lost = f"({current_view('quorum_member_down_info')} unless on ({NODE}, member) {maintained})"
+    info = series("quorum_member_down_info", TARGET)
     # Where Prometheus gives the leader a label of this name, it renames the target's own.
-    renamed = copied(f"{lost} and on ({NODE}, $label_name) {VIEW}", "exported_$label_name", "quorum_value")
-    own = copied(f"{lost} unless on ({NODE}, $label_name) {VIEW}", "$label_name", "quorum_value")
-    counts = f"topk(10, count by ({CLUSTER}, quorum_value) (group by ({MEMBER}, quorum_value) ({renamed} or {own})))"
+    renamed = copied(f"{info} and on ({NODE}, $label_name) {VIEW_INDEX}", "exported_$label_name", "quorum_value")
+    own = copied(f"{info} unless on ({NODE}, $label_name) {VIEW_INDEX}", "$label_name", "quorum_value")
+    values = f"group by ({MEMBER}, quorum_value) (({renamed} or {own}) and ignoring (quorum_value) {lost})"
+    counts = f"topk(10, count by ({CLUSTER}, quorum_value) ({values}))"
     rows = f"sum by ({MEMBER}) ({copied(labelled(counts, '(not set)'), 'quorum_value', 'member')})"
     return listing(
         "Worst by $label_name", "The ten values of a label with the most targets down. 'Target label' at the top chooses the label.",

@@ -93,6 +93,7 @@ class Phase:
 
     def _member_view(self, since):
         yield "quorum_view_term", {}, self.term
+        yield "quorum_view_index", {}, float
         yield "quorum_view_election_info", {"cause": "leader_exited" if self.dead else "start"}, 1
         failed = {*self.dead, *(self.behind if self.lag > 10 and not self.counts_behind else [])}
         yield "quorum_raft_failure_tolerance", {}, max(0, (len(self.members) - 1) // 2 - len(failed))

@@ -145,7 +145,7 @@ class Screen:
         options, saved = self.options(variable["name"]), variable.get("current", {}).get("value")
         if variable.get("includeAll"):
             # Without a value of its own, "All" stands for every option.
-            return "(" + "|".join(map(re.escape, options)).replace("\\", "\\\\") + ")"
+            return any_of(options)
         return saved if saved in options else next(iter(options), "")
 
     def _lines(self, panel):
@@ -190,6 +190,11 @@ class Screen:
             frames = TRANSFORMATIONS[step["id"]](frames, step["options"])
         (rows,) = frames
         return rows
+
+
+def any_of(values: list[str]) -> str:
+    """Several values of a variable in a query, as Grafana's `interpolateQueryExpr` writes them. It escapes a few characters fewer."""
+    return "(" + "|".join(map(re.escape, values)).replace("\\", "\\\\") + ")"
 
 
 def unique(pairs):

@@ -8,7 +8,7 @@ import sys
 import pytest
 
 from programs import ROOT
-from screen import DASHBOARD, TARGETS, load, panels_of
+from screen import DASHBOARD, TARGETS, any_of, load, panels_of
 
 FILES = sorted((ROOT / "grafana").glob("*.json"))
 
@@ -22,6 +22,11 @@ def objects(value):
     if isinstance(value, dict):
         return [value, *objects(list(value.values()))]
     return [one for item in value for one in objects(item)] if isinstance(value, list) else []
+
+
+def queries_of(value: object) -> list[str]:
+    """Those of panels, annotations and variables."""
+    return [one[key] for one in objects(value) for key in ["expr", "query"] if isinstance(one.get(key), str)]
 
 
 def test_the_committed_files_are_current(tmp_path):
@@ -115,6 +120,20 @@ def test_queries_read_documented_metrics_and_no_recording_rule(dashboard):
         assert set(re.findall(r"\w+", matchers)) <= {"cluster", "job", "instance", "le", *known[name]}, name
 
 
-def test_queries_fit_the_limit_of_victoriametrics(dashboard) -> None:
-    # Its -search.maxQueryLen is 16,384 bytes, and variables need room.
-    assert max(len(one["expr"]) for one in objects(dashboard) if "expr" in one) < 15_000
+def test_queries_fit_the_limit_of_victoriametrics_with_twenty_urls(dashboard) -> None:
+    urls = any_of([f"https://shop{number}.eu.example.com/api/v1.2/health.json?id=".ljust(60, "0") for number in range(20)])
+
+    def filled(query: str) -> str:
+        return re.sub(r"\$([a-z_]+)", lambda match: urls if match[1] in ["target", "steady"] else 20 * "x", query)
+
+    # The default of -search.maxQueryLen.
+    assert max(len(filled(query).encode()) for query in queries_of(dashboard)) < 16_384
+
+
+def test_no_query_names_the_graphed_targets_more_than_six_times() -> None:
+    assert 0 < max(len(re.findall(r"\$\{?target\b", query)) for query in queries_of(load(TARGETS))) <= 6
+
+
+def test_the_panels_queries_stay_short() -> None:
+    # A clause in a shared helper of grafana/source is repeated in hundreds of places.
+    assert sum(len(query) for path in FILES for query in queries_of(load(path)["panels"])) < 135_000

@@ -41,6 +41,9 @@ SPECIAL = {
     "federated recovery": [Phase(6, 2, down=range(1), dead="c"), Phase(1, 2, after_restart=True)],
     "federated leader lost": [Phase(6, 2), Phase(1, 2, dead="ab", leader="", after_restart=True)],
     "federated followers lost": [Phase(6, 2), Phase(1, 2, dead="bc", leader="", after_restart=True)],
+    "new instance": [
+        Phase(6, 2, members="a", down=range(1)), Phase(1, 2, members="a", node_labels={"instance": "renamed:10310"}, after_restart=True),
+    ],
     "young": [Phase(6, 1)],
     "young with a gap": [Phase(12, 1), Phase(8, dead="abc", leader=""), Phase(6, 1)],
     "gap at the start": [Phase(75, 1), Phase(70, members=""), Phase(50, 1)],
@@ -264,6 +267,10 @@ def test_only_the_newest_view_counts(show):
     assert screen["Leader"] == blue(b=2)
     assert screen["Term"] == dict.fromkeys("abc", 2)
     assert screen.legend("Elections")["b"] > screen.legend("Elections")["c"] == 0
+
+
+def test_the_newest_view_of_one_term_counts(show) -> None:
+    assert show("new instance")["Targets down"] == (0, "green")
 
 
 def test_maintenance_is_not_down(show):
