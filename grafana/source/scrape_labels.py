@@ -11,9 +11,9 @@ from pathlib import Path
 from promql import NODE, NOT_TARGET, TARGET, copied, labelled, series
 
 _MANUAL: str = (Path(__file__).resolve().parents[2] / "docs/metrics.md").read_text(encoding="utf-8")
-# MetricDocumentationTests keeps this table equal to the catalogue. A scrape job must not set `member`.
+# MetricDocumentationTests keeps this table equal to the catalogue. A scrape job must not set `member` or `alertname`.
 _OWN_LABELS: dict[str, list[str]] = {
-    name + "_bucket" * (kind == "histogram"): [label for label in re.findall(r"\w+", labels) if label != "member"]
+    name + "_bucket" * (kind == "histogram"): [label for label in re.findall(r"\w+", labels) if label not in ["member", "alertname"]]
     + ["le"] * (kind == "histogram")
     for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|(.*?)\|", _MANUAL, re.MULTILINE)
 }

@@ -45,6 +45,8 @@ class Phase:
     after_restart: bool = False
     unwatched: int = 0
     alerts: dict = field(default_factory=dict)  # Severities by name.
+    due: Sequence[dict[str, str]] = ()  # The labels of each alert that the leader lists.
+    posts: bool = False  # Whether the cluster posts those itself.
 
     def samples(self, cluster, since):
         """Values by label set. A value is a number, or a function of the time."""
@@ -94,6 +96,9 @@ class Phase:
     def _member_view(self, since):
         yield "quorum_view_term", {}, self.term
         yield "quorum_view_index", {}, float
+        if self.posts:
+            yield "quorum_alerts_delivering", {}, 1
+        yield from (("quorum_alert_due", labels | ({"quorum_posted": "true"} if self.posts else {}), float) for labels in self.due)
         yield "quorum_view_election_info", {"cause": "leader_exited" if self.dead else "start"}, 1
         failed = {*self.dead, *(self.behind if self.lag > 10 and not self.counts_behind else [])}
         yield "quorum_raft_failure_tolerance", {}, max(0, (len(self.members) - 1) // 2 - len(failed))

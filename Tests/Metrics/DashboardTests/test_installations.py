@@ -24,6 +24,7 @@ OWN_LABELS: set[str] = {
 TROUBLE: list[Phase] = [Phase(12, 8), Phase(
     6, 8, down=range(2), slow=range(2, 3), expiring=range(3, 4), unknown=range(4, 5), maintenance=range(5, 6), dead="a", leader="b", term=2,
     isolated="c", waits={"a": "stopped", "db1": "dependency"}, target_labels={"db1": {"exported_role": "primary"}},
+    posts=True, due=[{"alertname": "QuorumServerDown", "severity": "critical", "member": "db0"}],
 )]
 HISTORIES = {
     "trouble": TROUBLE, "labelled": [replace(phase, node_labels=dict.fromkeys(OWN_LABELS, "scraped")) for phase in TROUBLE],
