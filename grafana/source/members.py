@@ -108,8 +108,7 @@ def table() -> Panel:
     return listing(
         "Members",
         "The state is a majority's verdict. Without one, 'Why' and 'Since' tell what Prometheus and the remaining nodes see, "
-        "which a faulty network can also cause. The leader has no 'Lag', nor has a member that was down before it stored "
-        "anything from this leader. The name links to the member's status page.",
+        "which a faulty network can also cause. The leader has no 'Lag'. The name links to the member's status page.",
         Column("State", state, width=140,
                style={"mappings": mappings(words), "custom.displayMode": "color-background-solid", "custom.align": "left"}),
         Column("Member", label="member", style=link("Open its page", "${__data.fields.url:raw}")), CLUSTER_COLUMN,

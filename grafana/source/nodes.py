@@ -77,7 +77,9 @@ def last_election() -> Panel:
 
 def terms() -> Panel:
     return graph(
-        "Term", "Rises with each election. Good: flat, and the same on all nodes.",
+        "Term",
+        "Rises with each election. Good: flat, and the same on all nodes."
+        + _plain("the cluster's term", "max by (cluster, job) (quorum_raft_term)"),
         {"{{member}}": f"max by ({MEMBER}) {named(TERM)}"}, "none", "last", descending=False,
     ).decimals(0)
 
@@ -96,7 +98,9 @@ def elections() -> Panel:
     )
     names = f"({latest('quorum_node_info')} or on ({NODE}) topk by ({NODE}) (1, last_over_time({series('quorum_node_info')}[$__interval])))"
     return graph(
-        "Elections", "Elections that each node started, without pre-votes. Good: 0.",
+        "Elections",
+        "Elections that each node started, without pre-votes. Good: 0."
+        + _plain("the elections won in the last hour", "round(sum by (cluster, job) (increase(quorum_raft_elections_won_total[1h])))"),
         {"{{member}}": f"max by ({MEMBER}) ({in_step} * on ({NODE}) group_left (member) {names})"}, "none", "sum",
     ).decimals(0).axis_soft_max(1)
 
@@ -104,8 +108,8 @@ def elections() -> Panel:
 def lag() -> Panel:
     return graph(
         "Replication lag",
-        "The age of the oldest log entry that a follower lacks. Good: below a second. It rises while a follower is down, "
-        "unless that was down before it stored anything from this leader.",
+        "The age of the oldest log entry that a follower lacks. Good: below a second. It rises while a member is down."
+        + _plain("each member's lag", "max by (cluster, job, member) (quorum_member_raft_lag_seconds)"),
         {"{{member}}": f"max by ({MEMBER}) {view_peak('quorum_member_raft_lag_seconds')}"}, "s", "max",
     ).axis_soft_max(1)
 
@@ -168,6 +172,11 @@ def process() -> list[Panel]:
             "refused: {{member}} {{reason}}": _errors("quorum_transport_rejected_connections_total", "reason"),
         })),
     )
+
+
+def _plain(subject: str, query: str) -> str:
+    """A paragraph of Markdown with a query of docs/own-alerts.md, because a panel's own query is too long to copy."""
+    return f"\n\nFor your own graph of {subject}, use `{query}`."
 
 
 def _per_node(title: str, description: str, query: str, unit: str) -> Graph:

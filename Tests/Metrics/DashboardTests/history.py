@@ -31,7 +31,7 @@ class Phase:
     isolated: Sequence[str] = ""
     members: Sequence[str] = "abc"  # One name per instance.
     dead: Sequence[str] = ""
-    frozen: Sequence[str] = ""  # Those of the dead that keep their connections, and whose log the leader knows.
+    frozen: Sequence[str] = ""  # Those of the dead that keep their connections.
     behind: Sequence[str] = ""
     lag: int = 265  # Of those behind, in seconds.
     counts_behind: bool = False  # In the failure tolerance, as earlier releases do.
@@ -116,9 +116,9 @@ class Phase:
             if state == "maintenance":
                 yield "quorum_member_maintenance_info", own | {"reason": "new disk"}, 1
                 yield "quorum_member_maintenance_end_timestamp_seconds", own, since + 3600
-            if member in self.frozen:
+            if not alive:
                 yield "quorum_member_raft_lag_seconds", own, lambda at: at - since
-            elif alive and member != self.leader:
+            elif member != self.leader:
                 yield "quorum_member_raft_lag_seconds", own, self.lag if member in self.behind else 0
             if alive:
                 yield "quorum_member_cpu_usage_ratio", own, 0.9

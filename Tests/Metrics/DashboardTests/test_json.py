@@ -91,6 +91,15 @@ def test_panels_are_built_in_kinds_with_a_description_and_an_identity(dashboard)
     assert all(panel["title"] and panel["description"] for panel in panels if panel["type"] != "row")
 
 
+@pytest.mark.parametrize("title, metric", [
+    ("Term", "quorum_raft_term"), ("Elections", "quorum_raft_elections_won_total"), ("Replication lag", "quorum_member_raft_lag_seconds"),
+])
+def test_a_description_has_the_plain_query_of_the_guide(title: str, metric: str) -> None:
+    (query,) = re.findall(rf"^\|.*\| `(.*\b{metric}\b.*)` \|$", (ROOT / "docs/own-alerts.md").read_text(), re.MULTILINE)
+    (panel,) = (panel for panel in panels_of(load(DASHBOARD)) if panel["title"] == title)
+    assert f"`{query}`" in panel["description"]
+
+
 def test_panels_fit_the_grid_without_overlap(dashboard):
     taken = set()
     for panel in panels_of(dashboard):

@@ -296,11 +296,11 @@ def test_a_dead_member_comes_first_with_its_reason(show):
     screen = show("leader dead")
     assert screen["Members"][0] == {
         "Member": "a", "Role": "voter", "State": DOWN, "Why": "connection refused", "Since": 1000 * (screen.end - 360), "Term": "–",
-        "Lag": ("–", GREY), "url": "http://node0:10310",
+        "Lag": (359, "red"), "url": "http://node0:10310",
     }
     assert screen["Machines"][0] == {"Member": "a", "Uptime": (approx(0.9, abs=0.001), "red"), "CPU": ("–", GREY)}
     assert screen["Machines"][1]["CPU"] == (0.9, "orange")
-    assert screen["Replication lag"] == {"b": None, "c": 0}
+    assert screen["Replication lag"] == {"a": 359, "b": None, "c": 0}
     assert next(iter(screen.legend("Term"))) == "a"
     assert show("healthy|leader dead").column("Who reaches whom", "Observer", "a") == {
         "a healthy": ("", "transparent"), "b healthy": ("✓ reached", "green"), "c healthy": ("✓ reached", "green"),

@@ -42,10 +42,7 @@ def check_view(screen, cluster):
         assert row["Since"] > 0
         if row["Member"] in dead:
             assert row["Why"] == "connection refused"
-            # A busy machine may cause an election, and a later leader does not know the lag.
-            address = cluster.web[row["Member"]]
-            (last,) = screen.prometheus.ask("query", query=f'last_over_time(quorum_raft_term{{instance="{address}"}}[1h])')
-            assert float(last["value"][1]) < screen["Term"][leader] or row["Lag"].colour != GREY and row["Lag"].value > 0
+            assert row["Lag"].colour != GREY and row["Lag"].value > 0
             continue
         assert row["url"].rstrip("/") == f"http://{cluster.web[row['Member']]}"
         row |= next(machine for machine in screen["Machines"] if machine["Member"] == row["Member"])
