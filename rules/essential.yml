@@ -29,7 +29,9 @@ groups:
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &cluster
           summary: "Cluster {{ or $labels.cluster $labels.job }}: {{ $labels.quorum_summary }}"
-          description: "`quorum-exporter status` on a running node has the details."
+          description: |-
+            Cluster {{ or $labels.cluster $labels.job }}: {{ $labels.quorum_summary }}.
+            `quorum-exporter status` on a running node has the details.
           page_url: "{{ $labels.quorum_url }}/"
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
@@ -60,6 +62,7 @@ groups:
         annotations: &target
           title: "{{ $labels.quorum_display_name }}"
           summary: "{{ $labels.quorum_summary }}"
+          description: "{{ $labels.quorum_summary }}."
           page_url: "{{ $labels.quorum_url }}/?target={{ or (and (match `=` $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}"
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
@@ -82,7 +85,9 @@ groups:
         labels: {severity: critical, url: "", exported_url: ""}
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has lost its quorum
-          description: No new outage is noticed. Start the missing nodes, or restore the network. Do not empty a storage path.
+          description: |-
+            Cluster {{ or $labels.cluster $labels.job }} has lost its quorum.
+            No new outage is noticed. Start the missing nodes, or restore the network. Do not empty a storage path.
           runbook_url: "{{ with or $labels.exported_url $labels.url }}{{ reReplaceAll `/$` `` . }}/runbooks#quorumnoleader{{ end }}"
 
       - alert: QuorumAllTargetsGone
@@ -104,6 +109,7 @@ groups:
         annotations:
           summary: No node of {{ with or $labels.cluster $labels.job }}cluster {{ . }}{{ else }}any cluster{{ end }} responds to Prometheus
           description: |-
+            No node of {{ with or $labels.cluster $labels.job }}cluster {{ . }}{{ else }}any cluster{{ end }} responds to Prometheus.
             Either all nodes are down, or their scrapes fail, or Prometheus has no scrape job for them.
             If you have removed one of your clusters, this alert ends after an hour.
 
@@ -112,7 +118,9 @@ groups:
         labels: {severity: none}
         annotations:
           summary: Notifications about quorum-exporter work
-          description: This alert always fires. If it stops arriving, Prometheus, Alertmanager or the way between them is broken.
+          description: |-
+            Notifications about quorum-exporter work.
+            This alert always fires. If it stops arriving, Prometheus, Alertmanager or the way between them is broken.
 
   # These say that outages could go unnoticed. The first two stay true for 75 s after their last sample, so their `for` is longer.
   - name: quorum-essential-monitoring
@@ -156,6 +164,7 @@ groups:
         annotations:
           summary: Prometheus gets no new view of cluster {{ or $labels.cluster $labels.job }}
           description: |-
+            Prometheus gets no new view of cluster {{ or $labels.cluster $labels.job }}.
             No new outage is noticed. Check that the leader is scraped, and that the nodes' disks are not full or hanging.
             All nodes of a cluster must be in one scrape job, with the same label `cluster`.
             An outage adds samples and labels to the leader's scrape, so check the job's `sample_limit`, label limits and `body_size_limit`.
@@ -171,7 +180,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Different clusters are scraped as {{ or $labels.cluster $labels.job }}
-          description: Give each cluster its own label `cluster`, or stop the node that has bootstrapped a cluster of its own.
+          description: |-
+            Different clusters are scraped as {{ or $labels.cluster $labels.job }}.
+            Give each cluster its own label `cluster`, or stop the node that has bootstrapped a cluster of its own.
 
       - alert: QuorumLeaderTooOld
         expr: |
@@ -182,7 +193,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The leader of cluster {{ or $labels.cluster $labels.job }} is too old for the essential rules
-          description: These rules notice no outage. Upgrade all nodes to 0.6.0 or later, or load quorum.rules.yml instead.
+          description: |-
+            The leader of cluster {{ or $labels.cluster $labels.job }} is too old for the essential rules.
+            These rules notice no outage. Upgrade all nodes to 0.6.0 or later, or load quorum.rules.yml instead.
 
   # The warnings of targets, and the problems of the monitoring itself, whose label `kind` says which.
   # The windows are 15 s longer, so that they contain a sample even when scrapes and evaluations are both 60 s apart.
@@ -207,7 +220,11 @@ groups:
               "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
               "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)"))
         labels: &own {instance: "", pod: "", alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
-        annotations: {<<: *target, description: Make sure that somebody is restoring the parent. This target does not page meanwhile.}
+        annotations:
+          <<: *target
+          description: |-
+            {{ $labels.quorum_summary }}.
+            Make sure that somebody is restoring the parent. This target does not page meanwhile.
       # The next six must stay due for a minute. So only a firing alert outlasts its last sample, and a pending one does not.
       - alert: QuorumServerFlapping
         expr: |

@@ -25,6 +25,8 @@
 # SCRAPE LABELS. Where the nodes have a label such as `role` or `state`, Prometheus renames the exporter's own to `exported_NAME`. So the
 # rules look for such labels under both names. A target's own `role` is `exported_role` already, and then ours gets a second prefix.
 #
+# TEXTS. Each description begins with its summary, because many receivers print nothing else. `{{ "" -}}` continues a line.
+#
 # Everything is grouped by `cluster, job`. One job may scrape several clusters when each has its own label `cluster`.
 
 groups:
@@ -458,6 +460,11 @@ groups:
             | query | first | value }} nodes
             {{ if eq $up 1.0 }}responds{{ else }}respond{{ end }}
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }} has lost its quorum: {{ "" -}}
+            {{ $up := printf "count(instance:quorum_node:up{cluster=%q,job=%q} == 1) or vector(0)" $labels.cluster $labels.job
+            | query | first | value -}}
+            {{ $up }} of {{ printf "count(node:quorum_node:up{cluster=%q,job=%q}) or vector(0)" $labels.cluster $labels.job
+            | query | first | value }} nodes {{ if eq $up 1.0 }}responds{{ else }}respond{{ end }}.
             No response:
             {{- range $at, $_ := printf "node:quorum_node:up{cluster=%q,job=%q} == 0" $labels.cluster $labels.job
               | query | sortByLabel "name" }}
@@ -496,6 +503,7 @@ groups:
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has a leader, but stores nothing new
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }} has a leader, but stores nothing new.
             The states of all members are old, and a member that dies now is not noticed.
             Most likely the disks of a majority are full or hang. Check the storage path on each node.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumviewstale{{ end }}'
@@ -512,6 +520,7 @@ groups:
         annotations:
           summary: Prometheus does not see the members of cluster {{ or $labels.cluster $labels.job }}
           description: |-
+            Prometheus does not see the members of cluster {{ or $labels.cluster $labels.job }}.
             The cluster works, but no node that Prometheus reaches serves the view.
             {{- if printf "quorum_view_term{cluster=%q,job!=%q}" $labels.cluster $labels.job | query }}
             Is its leader in another scrape job? All nodes of a cluster must be in one.{{ end }}
@@ -545,6 +554,7 @@ groups:
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has no failure tolerance, although no voter is down
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }} has no failure tolerance, although no voter is down.
             One more failure can end the quorum. Either two voters cannot reach each other, or a voter that seems up is far behind, or
             its store went back.
             `quorum-exporter status` names the cause. Ask `quorum-exporter members can-stop NAME` before you restart a voter.
@@ -564,6 +574,7 @@ groups:
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} cannot lose another voter
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }} cannot lose another voter.
             Only a bare majority of its voters is up. With one fewer there is no leader and no view.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumatrisk{{ end }}'
 
@@ -579,6 +590,7 @@ groups:
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} had no view for {{ humanizeDuration $value }}
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }} had no view for {{ humanizeDuration $value }}.
             Too few nodes were in contact to agree on the members' states. What happened to the members in this time is not known.
             The status page shows when it was.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumunwatched{{ end }}'
@@ -597,6 +609,7 @@ groups:
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has more than one leader
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }} has more than one leader.
             Each has called itself leader for minutes. A leader without its quorum steps down within one election timeout.
             Restart the one with the lower `quorum_raft_term`, and report this as a bug.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumtwoleaders{{ end }}'
@@ -611,6 +624,7 @@ groups:
         annotations:
           summary: Different clusters are scraped as {{ or $labels.cluster $labels.job }}
           description: |-
+            Different clusters are scraped as {{ or $labels.cluster $labels.job }}.
             Other alerts about them may mislead. Do two clusters share a job? Then each needs its own label `cluster`.
             Or was a node started with an empty storage path? Then it bootstrapped a cluster of its own.
             Or did former members return after `quorum-exporter recover`? Then stop them.
@@ -627,6 +641,7 @@ groups:
         annotations:
           summary: The leader of cluster {{ or $labels.cluster $labels.job }} keeps changing
           description: |-
+            The leader of cluster {{ or $labels.cluster $labels.job }} keeps changing.
             {{ $value }} elections in 15 minutes that were no handovers, more than restarts explain.
             Look for an overloaded leader, slow disks, or a network that loses packets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumleaderflapping{{ end }}'
@@ -654,6 +669,9 @@ groups:
             {{- with printf "member:quorum_member_down:reason{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
               | query }}: {{ . | first | label "words" }}{{ end }}
           description: |-
+            Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is down
+            {{- with printf "member:quorum_member_down:reason{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
+              | query }}: {{ . | first | label "words" }}{{ end }}.
             {{ with printf "member:quorum_member_info:newest{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
               | query }}Its address is {{ . | first | label "address" }}.
             {{ end -}}
@@ -678,6 +696,7 @@ groups:
         annotations:
           summary: Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has never reported
           description: |-
+            Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has never reported.
             It belongs to the cluster, but its state is not known. Was it started, with the right cluster name and addresses?
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummemberstatusunknown{{ end }}'
 
@@ -694,6 +713,7 @@ groups:
         annotations:
           summary: Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is flapping
           description: |-
+            Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is flapping.
             Each time is too short for QuorumNodeDown. Does its process exit again and again, or does its network lose packets?
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummemberflapping{{ end }}'
 
@@ -712,6 +732,8 @@ groups:
             Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is
             {{ if gt $value 60.0 }}{{ humanizeDuration $value }} {{ end }}behind
           description: |-
+            Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is {{ "" -}}
+            {{ if gt $value 60.0 }}{{ humanizeDuration $value }} {{ end }}behind.
             It is up, but does not store what the leader sends, so it adds no failure tolerance.
             Check its disk, then its connection to the leader.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummemberbehind{{ end }}'
@@ -730,6 +752,7 @@ groups:
         annotations:
           summary: Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has trouble with its disk
           description: |-
+            Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has trouble with its disk.
             It is up, but the disk of its storage path is slow or hangs, or its data was deleted while it runs. Its log says which.
             Do not restart it before you have read that.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummemberdegraded{{ end }}'
@@ -748,6 +771,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} runs, but is not ready
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} runs, but is not ready.
             It responds at {{ $labels.instance }}, but has not caught up with the cluster for minutes, so it adds no failure tolerance.
             `quorum-exporter status` on its machine says what it waits for.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnodenotready{{ end }}'
@@ -763,6 +787,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} stopped, because its replica diverged
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} stopped, because its replica diverged.
             It came to another result than the other nodes, {{ humanizeDuration $value }} ago. Its memory or disk is faulty, or this
             is a bug. Keep its log, check the machine, and report the lines from before the stop.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumreplicadiverged{{ end }}'
@@ -785,6 +810,8 @@ groups:
             The certificate of node {{ $labels.member }} in cluster {{ or $labels.cluster $labels.job }} expires in
             {{ humanizeDuration $value }}
           description: |-
+            The certificate of node {{ $labels.member }} in cluster {{ or $labels.cluster $labels.job }} expires in {{ "" -}}
+            {{ humanizeDuration $value }}.
             After that the other members refuse it. Renew the certificate.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumcertificateends{{ end }}'
 
@@ -807,6 +834,8 @@ groups:
             The certificate of the web port of node {{ $labels.member }} in cluster {{ or $labels.cluster $labels.job }} expires in
             {{ humanizeDuration $value }}
           description: |-
+            The certificate of the web port of node {{ $labels.member }} in cluster {{ or $labels.cluster $labels.job }} {{ "" -}}
+            expires in {{ humanizeDuration $value }}.
             After that Prometheus cannot scrape the node, and browsers warn. Renew the certificate.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwebcertificateends{{ end }}'
 
@@ -821,6 +850,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} could not read its changed configuration
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} could not read its changed configuration.
             It keeps the previous one. Its log names the error.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumreloadfailed{{ end }}'
 
@@ -835,6 +865,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} loses log lines
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} loses log lines.
             Its output cannot be written: the disk is full, or the program that reads it is slow or gone. The node itself goes on.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumloglinesdropped{{ end }}'
 
@@ -858,6 +889,7 @@ groups:
         annotations:
           summary: DNS lookups fail in cluster {{ or $labels.cluster $labels.job }}
           description: |-
+            DNS lookups fail in cluster {{ or $labels.cluster $labels.job }}.
             Targets are probed at their last known addresses, and those without one are unknown. Check the resolver of:
             {{- range $at, $_ := printf "instance:quorum_node_metric:last{metric='quorum_resolver_failing',cluster=%q,job=%q} == 1"
               $labels.cluster $labels.job | query | sortByLabel "member" }}
@@ -898,6 +930,9 @@ groups:
             {{ with printf "member:quorum_prober_warning:held{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
             | query }}{{ . | first | label "kind" | reReplaceAll "_" " " }}{{ else }}impaired{{ end }}
           description: |-
+            Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is {{ "" -}}
+            {{ with printf "member:quorum_prober_warning:held{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
+            | query }}{{ . | first | label "kind" | reReplaceAll "_" " " }}{{ else }}impaired{{ end }}.
             It reaches almost no targets, or almost none of a private network, or cannot keep up with its probes.
             If one more prober fails, there may be no data about the targets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumproberimpaired{{ end }}'
@@ -916,6 +951,7 @@ groups:
         annotations:
           summary: Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is overloaded
           description: |-
+            Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is overloaded.
             Some of its probes have no result, so failures are noticed late or not at all.
             Give it more CPU, or probe less often.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumproberoverloaded{{ end }}'
@@ -950,6 +986,7 @@ groups:
         annotations:
           summary: Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is not ready
           description: |-
+            Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is not ready.
             It reaches almost no targets, or lacks the CPU for its probes.
             The others decide without it. If one more is not ready, there may be no data about the targets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumplaceunfit{{ end }}'
@@ -975,6 +1012,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} cannot probe some targets
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} cannot probe some targets.
             Its log says why: a module may be missing or unusable, ping may not be permitted, or no CA certificates are installed.
             A target that no node can probe is unknown, and its failure is not noticed.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversnotprobed{{ end }}'
@@ -990,6 +1028,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its module file
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its module file.
             The file of `--probe.config-file` has an error. Its changes are not active, and the node would not start with it.
             `quorum-exporter status` on that node names the line.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummodulefilerefused{{ end }}'
@@ -1013,6 +1052,7 @@ groups:
         annotations:
           summary: The nodes of cluster {{ or $labels.cluster $labels.job }} have different probe modules
           description: |-
+            The nodes of cluster {{ or $labels.cluster $labels.job }} have different probe modules.
             They vote on the same targets by different checks. `quorum-exporter status` names the nodes.
             The file of `--probe.config-file` should be the same on all of them.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummodulesdiffer{{ end }}'
@@ -1028,6 +1068,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its maintenance file
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its maintenance file.
             The file of `--maintenance.file` has an error. Its changes are not active, and the node would not start with it.
             `quorum-exporter status` on that node names the line.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummaintenancefilerefused{{ end }}'
@@ -1051,6 +1092,7 @@ groups:
         annotations:
           summary: The nodes of cluster {{ or $labels.cluster $labels.job }} have different maintenance windows
           description: |-
+            The nodes of cluster {{ or $labels.cluster $labels.job }} have different maintenance windows.
             The windows change with the leader. `quorum-exporter status` names the nodes.
             The file of `--maintenance.file` should be the same on all of them.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummaintenancefilesdiffer{{ end }}'
@@ -1066,6 +1108,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its target list
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its target list.
             A file of `--watch.file` has an error, so its changes are not active.
             `quorum-exporter status` on that node names the file and the line.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistrefused{{ end }}'
@@ -1084,6 +1127,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} holds back its target list
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} holds back its target list.
             Its file is no edit of the active list. On that node, `quorum-exporter watch export --output FILE` gets the active list back,
             and `quorum-exporter watch apply FILE` replaces it.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistheld{{ end }}'
@@ -1102,6 +1146,7 @@ groups:
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} gets no targets from {{ $labels.source }}
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }} gets no targets from {{ $labels.source }}.
             The last good list is still probed, but new targets are not. `quorum-exporter status` names the cause.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumtargetsourcestale{{ end }}'
 
@@ -1118,6 +1163,7 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has a different target list
           description: |-
+            Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has a different target list.
             The active list is the one that changed last. The files of `--watch.file` should be the same on all nodes.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistdiffers{{ end }}'
 
@@ -1168,6 +1214,12 @@ groups:
             $labels.finding | query) }}{{ or (. | first | label "exported_summary") (. | first | label "summary") }}
             {{- else }}{{ $labels.finding }}{{ end }}
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }}: {{ with or
+            (printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,finding=%q}[5m])" $labels.cluster $labels.job
+            $labels.finding | query)
+            (printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,exported_finding=%q}[5m])" $labels.cluster $labels.job
+            $labels.finding | query) }}{{ or (. | first | label "exported_summary") (. | first | label "summary") }}
+            {{- else }}{{ $labels.finding }}{{ end }}.
             `quorum-exporter status` has the details, and the runbook has a section on {{ $labels.kind }}.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumfinding{{ end }}'
 
@@ -1187,6 +1239,7 @@ groups:
         annotations:
           summary: No node of cluster {{ or $labels.cluster $labels.job }} responds to Prometheus
           description: |-
+            No node of cluster {{ or $labels.cluster $labels.job }} responds to Prometheus.
             Tried:
             {{- range $at, $_ := printf "up{cluster=%q,job=%q}" $labels.cluster $labels.job
               | query | sortByLabel "instance" }}
@@ -1210,6 +1263,7 @@ groups:
         annotations:
           summary: Prometheus has no scrape targets of {{ with $labels.cluster }}cluster {{ . }}{{ else }}quorum-exporter{{ end }}
           description: |-
+            Prometheus has no scrape targets of {{ with $labels.cluster }}cluster {{ . }}{{ else }}quorum-exporter{{ end }}.
             No alert about it can fire. Check the scrape configuration and service discovery.
             If you removed the cluster on purpose, this alert resolves after an hour.
           runbook_url: >-
@@ -1232,6 +1286,8 @@ groups:
             Prometheus {{ if $labels.instance }}cannot reach{{ else }}does not scrape{{ end }}
             node {{ or $labels.name $labels.member }} of cluster {{ or $labels.cluster $labels.job }}
           description: |-
+            Prometheus {{ if $labels.instance }}cannot reach{{ else }}does not scrape{{ end }} {{ "" -}}
+            node {{ or $labels.name $labels.member }} of cluster {{ or $labels.cluster $labels.job }}.
             {{ if not $labels.instance -}}
             It is not a scrape target. Add it to the scrape configuration: it may become the leader, and only the leader serves the view.
             {{- else if $labels.member -}}
@@ -1277,6 +1333,7 @@ groups:
         annotations:
           summary: Alerts of cluster {{ or $labels.cluster $labels.job }} fail at Alertmanager {{ $labels.alertmanager }}
           description: |-
+            Alerts of cluster {{ or $labels.cluster $labels.job }} fail at Alertmanager {{ $labels.alertmanager }}.
             At least one node cannot use it. `quorum-exporter status` on each node says why.
             While they fail at every Alertmanager, pages depend on Prometheus.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumalertmanagerfailing{{ end }}'
@@ -1299,6 +1356,7 @@ groups:
         annotations:
           summary: Alertmanager {{ $labels.alertmanager }} does not confirm all alerts of cluster {{ or $labels.cluster $labels.job }}
           description: |-
+            Alertmanager {{ $labels.alertmanager }} does not confirm all alerts of cluster {{ or $labels.cluster $labels.job }}.
             Pages still leave. But it cannot be read, or it lacks warnings or resolves. `quorum-exporter status` on each node says which.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumalertsunconfirmed{{ end }}'
 
@@ -1319,6 +1377,7 @@ groups:
         annotations:
           summary: The nodes of cluster {{ or $labels.cluster $labels.job }} have different alert settings
           description: |-
+            The nodes of cluster {{ or $labels.cluster $labels.job }} have different alert settings.
             A leader change can then repeat a page, or send it elsewhere. All nodes need the same `--alert` flags.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumalertsettingsdiffer{{ end }}'
 
@@ -1330,6 +1389,7 @@ groups:
         annotations:
           summary: Notifications about quorum-exporter work
           description: |-
+            Notifications about quorum-exporter work.
             This alert always fires. If it stops arriving, Prometheus, Alertmanager or the way between them is broken.
           runbook_url: >-
             {{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchdog{{ else }}{{ $externalURL }}/alerts{{ end }}
@@ -1838,6 +1898,9 @@ groups:
             {{ if eq $value $all }}All{{ else }}{{ $value }} of{{ end }} {{ $all }} targets
             of cluster {{ or $labels.cluster $labels.job }} are down
           description: |-
+            {{ $all := printf "job:quorum_servers:count{cluster=%q,job=%q}" $labels.cluster $labels.job | query | first | value -}}
+            {{ if eq $value $all }}All{{ else }}{{ $value }} of{{ end }} {{ $all }} targets {{ "" -}}
+            of cluster {{ or $labels.cluster $labels.job }} are down.
             A common cause is likely: a shared uplink of the probers, power, or DNS.
             First causes:
             {{- range $at, $_ := printf "topk(3, count by (reason) (server:quorum_server_down:lasting{cluster=%q,job=%q}))"
@@ -1885,15 +1948,27 @@ groups:
             {{- else if match "^status " $labels.reason }}it responds with {{ $labels.reason }}
             {{- else }}{{ $labels.reason }}{{ end }}
           description: |-
-            {{ if eq $labels.reason "silent" }}Check the machine and the network, including a shared uplink of the probers.
-            {{- else if eq $labels.reason "refused" }}Start the service.
-            {{- else if eq $labels.reason "unreachable" }}Check the routes and the network, including a shared uplink of the probers.
-            {{- else if eq $labels.reason "name not found" }}Check the name in the list, and then DNS.
-            {{- else if eq $labels.reason "name server silent" }}Check the DNS resolvers of the nodes.
-            {{- else if eq $labels.reason "certificate" }}Renew it, correct the address in the list, or install its CA on the nodes.
+            {{ $name := or $labels.quorum_display_name $labels.member -}}
+            {{ if or (match "://" $name) (eq (reReplaceAll " [(].*" "" $name) $labels.address) -}}
+            {{ or $labels.quorum_display_name $labels.address }}{{ else }}{{ $name }} at {{ $labels.address }}{{ end }} is down: {{ "" -}}
+            {{ if eq $labels.reason "silent" }}the probe timed out.
+            Check the machine and the network, including a shared uplink of the probers.
+            {{- else if eq $labels.reason "refused" }}connection refused.
+            Start the service.
+            {{- else if eq $labels.reason "unreachable" }}host unreachable.
+            Check the routes and the network, including a shared uplink of the probers.
+            {{- else if eq $labels.reason "name not found" }}its DNS name does not exist.
+            Check the name in the list, and then DNS.
+            {{- else if eq $labels.reason "name server silent" }}the DNS lookup failed.
+            Check the DNS resolvers of the nodes.
+            {{- else if eq $labels.reason "certificate" }}its certificate is not valid.
+            Renew it, correct the address in the list, or install its CA on the nodes.
             `curl` on a node says which.
-            {{- else if eq $labels.reason "no HTTP" }}Check the address in the list.
-            {{- else }}The log of the service says why.{{ end }}
+            {{- else if eq $labels.reason "no HTTP" }}its response is not HTTP.
+            Check the address in the list.
+            {{- else }}{{ if match "^status " $labels.reason }}it responds with {{ end -}}
+            {{ if eq $labels.reason "closed" }}connection closed without a response{{ else }}{{ $labels.reason }}{{ end }}.
+            The log of the service says why.{{ end }}
             This was the first cause. The status page has the present one.
           # Empty without external labels. alertmanager.tmpl leaves these out of titles.
           external_labels: '{{ range $name, $_ := $externalLabels }}{{ if not (index $labels $name) }}{{ $name }} {{ end }}{{ end }}'
@@ -1932,6 +2007,7 @@ groups:
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has no data about its targets
           description: |-
+            Cluster {{ or $labels.cluster $labels.job }} has no data about its targets.
             Too few probers are ready, or their probes have no result. A target that fails now is not noticed.
             A prober is not ready while it reaches almost no targets, or lacks the CPU for its probes.
             Not ready:
@@ -1964,6 +2040,10 @@ groups:
             No data on {{ . | first | label "titles" }}: {{ . | first | label "missing" }}
             {{- else }}Targets have too few probers{{ end }}
           description: |-
+            {{ with printf "probers:quorum_targets_without_probers:held{cluster=%q,job=%q,probers=%q}"
+            $labels.cluster $labels.job $labels.probers | query -}}
+            No data on {{ . | first | label "titles" }}: {{ . | first | label "missing" }}
+            {{- else }}Targets have too few probers{{ end }}.
             The label quorum_probers is "{{ $labels.probers }}", and too few of these nodes can vote. A failure now is not noticed.
             Restore the probers, or change the label.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumprobersmissing{{ end }}'
@@ -2049,7 +2129,9 @@ groups:
         annotations:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ $labels.quorum_summary }}"
-          description: A target does not page while it waits for its parent. Make sure that somebody is restoring the parent.
+          description: |-
+            {{ $labels.quorum_summary }}.
+            A target does not page while it waits for its parent. Make sure that somebody is restoring the parent.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverwaiting{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
@@ -2070,6 +2152,7 @@ groups:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is flapping"
           description: |-
+            {{ or $labels.quorum_display_name $labels.member }} is flapping.
             Does its service exit again and again, or does its network lose packets?
             QuorumServerDown waits until it has been down for five minutes.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverflapping{{ end }}'
@@ -2090,7 +2173,9 @@ groups:
         annotations:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is unreliable"
-          description: Its probes fail again and again, from most probers. The status page has the last failures.
+          description: |-
+            {{ or $labels.quorum_display_name $labels.member }} is unreliable.
+            Its probes fail again and again, from most probers. The status page has the last failures.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverunreliable{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
@@ -2109,7 +2194,9 @@ groups:
         annotations:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is slow"
-          description: Most of its responses take too long, from most probers. The status page shows which phase is slow.
+          description: |-
+            {{ or $labels.quorum_display_name $labels.member }} is slow.
+            Most of its responses take too long, from most probers. The status page shows which phase is slow.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverslow{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
@@ -2135,7 +2222,15 @@ groups:
               (printf "max by (from, exported_from) (quorum_cluster_link_up{cluster=%q,job=%q,exported_to=%q}) == 0"
               $labels.cluster $labels.job $labels.member | query) | sortByLabel "from" }}
             {{- if $at }},{{ else }}:{{ end }} {{ or (index .Labels "exported_from") .Labels.from }}{{ end }}
-          description: The others reach it, so check the network between them. The status page shows what each prober gets.
+          description: |-
+            {{ or $labels.quorum_display_name $labels.member }} is lost by some probers
+            {{- range $at, $_ := or
+              (printf "max by (from, exported_from) (quorum_cluster_link_up{cluster=%q,job=%q,to=%q}) == 0"
+              $labels.cluster $labels.job $labels.member | query)
+              (printf "max by (from, exported_from) (quorum_cluster_link_up{cluster=%q,job=%q,exported_to=%q}) == 0"
+              $labels.cluster $labels.job $labels.member | query) | sortByLabel "from" }}
+            {{- if $at }},{{ else }}:{{ end }} {{ or (index .Labels "exported_from") .Labels.from }}{{ end }}.
+            The others reach it, so check the network between them. The status page shows what each prober gets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverpartial{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
@@ -2154,7 +2249,9 @@ groups:
         annotations:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is up only through a fallback"
-          description: Some of its users may get errors. The status page has the last result of each address.
+          description: |-
+            {{ or $labels.quorum_display_name $labels.member }} is up only through a fallback.
+            Some of its users may get errors. The status page has the last result of each address.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverfallback{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
@@ -2182,6 +2279,9 @@ groups:
             {{ if lt 0.0 $value }}expires in {{ humanizeDuration $value }}{{ else if le $value 0.0 }}has expired
             {{- else }}expires soon, or has expired{{ end }}
           description: |-
+            The certificate of {{ or $labels.quorum_display_name $labels.member }} {{ "" -}}
+            {{ if lt 0.0 $value }}expires in {{ humanizeDuration $value }}{{ else if le $value 0.0 }}has expired
+            {{- else }}expires soon, or has expired{{ end }}.
             Clients that verify it refuse an expired certificate. Renew it.
             The status page says whether it is that of a CA, of one address, or of a server behind a redirect.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumservercertificateends{{ end }}'

@@ -25,7 +25,9 @@ tests:
           - exp_labels: {severity: warning, cluster: demo, job: quorum, kind: disk_low, subject: b, finding: "disk_low:b", member: b}
             exp_annotations:
               summary: "Cluster demo: the disk with the store of b is almost full"
-              description: "`quorum-exporter status` has the details, and the runbook has a section on disk_low."
+              description: |-
+                Cluster demo: the disk with the store of b is almost full.
+                `quorum-exporter status` has the details, and the runbook has a section on disk_low.
               runbook_url: ""
       - {alertname: QuorumFinding, eval_time: 300s, exp_alerts: []}
   - name: a node that is cut off does not keep a repaired finding alive

@@ -4,16 +4,18 @@ evaluation_interval: 15s
 tests:
   - interval: 15s
     input_series:
-      - series: 'quorum_alert_due{alertname="QuorumServerDown",member="http://a/?token=1",quorum_display_name="a/?token=x"}'
+      - series: 'quorum_alert_due{alertname="QuorumServerDown",member="http://a/?token=1",quorum_display_name="a/?token=x",
+          quorum_summary="a is down"}'
         values: 0+15x2
-      - series: 'quorum_alert_due{alertname="QuorumServerDown",member="db",quorum_display_name="Database"}'
+      - series: 'quorum_alert_due{alertname="QuorumServerDown",member="db",quorum_display_name="Database",quorum_summary="db is down"}'
         values: 0+15x2
     alert_rule_test:
       - alertname: QuorumServerDown
         eval_time: 30s
         exp_alerts:
           - exp_labels: {member: "http://a/?token=1"}
-            exp_annotations:
-              {title: "a/?token=x", summary: "", page_url: "/?target=a%2F%3Ftoken%3Dx", runbook_url: "/runbooks#quorumserverdown"}
+            exp_annotations: {title: "a/?token=x", summary: a is down, description: a is down.,
+              page_url: "/?target=a%2F%3Ftoken%3Dx", runbook_url: "/runbooks#quorumserverdown"}
           - exp_labels: {member: db}
-            exp_annotations: {title: Database, summary: "", page_url: "/?target=db", runbook_url: "/runbooks#quorumserverdown"}
+            exp_annotations: {title: Database, summary: db is down, description: db is down.,
+              page_url: "/?target=db", runbook_url: "/runbooks#quorumserverdown"}

@@ -39,6 +39,7 @@ tests:
             exp_annotations:
               summary: "Member c of cluster demo is down: connection refused"
               description: |-
+                Member c of cluster demo is down: connection refused.
                 Its address is 10.0.0.3:10311.
                 The failure tolerance is 0: if one more voter fails, the quorum is lost.
                 If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.

@@ -46,6 +46,7 @@ tests:
             exp_annotations:
               summary: "Cluster demo has lost its quorum: 1 of 3 nodes responds"
               description: |-
+                Cluster demo has lost its quorum: 1 of 3 nodes responds.
                 No response: b at b.example:10310, c at c.example:10310.
                 Responding: a at a.example:10310.
                 Start either of them: the cluster then goes on by itself. Do not empty a storage path.

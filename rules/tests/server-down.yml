@@ -45,6 +45,7 @@ tests:
               title: db1
               summary: "db1 at 10.0.7.1:5432 is down: the probe timed out"
               description: |-
+                db1 at 10.0.7.1:5432 is down: the probe timed out.
                 Check the machine and the network, including a shared uplink of the probers.
                 This was the first cause. The status page has the present one.
               external_labels: ""
@@ -56,6 +57,7 @@ tests:
               title: db2
               summary: "db2 at 10.0.7.2:5432 is down: the probe timed out"
               description: |-
+                db2 at 10.0.7.2:5432 is down: the probe timed out.
                 Check the machine and the network, including a shared uplink of the probers.
                 This was the first cause. The status page has the present one.
               external_labels: ""

@@ -51,6 +51,11 @@ public struct Alert: Equatable, Sendable {
         }
     }
 
+    /// Many receivers print only the description, so its first line is the summary. `rules/alertmanager.tmpl` leaves that line out.
+    static func description(_ summary: String, advice: String) -> String { advice.isEmpty ? "\(summary)." : "\(summary).\n\(advice)" }
+
+    var withoutAdvice: Alert { setting(["description": Self.description(annotations["summary"], advice: "")]) }
+
     public var name: Name? { Name(rawValue: subject.name) }
 
     /// Nil unless it is a warning about a target.

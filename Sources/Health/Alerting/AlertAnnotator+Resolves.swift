@@ -59,7 +59,10 @@ extension AlertAnnotator {
     private func withPastCause(_ alert: Alert) -> Alert {
         let told: String? = alert.annotations.value(of: "past_cause")
         guard let past = told ?? Self.pastCause(formerWords: alert.annotations["cause"]) else { return alert }
-        return alert.setting(["cause": past, "summary": summary(of: alert, cause: past), "past_cause": nil])
+        let summary: String = summary(of: alert, cause: past)
+        let former: String = alert.annotations["summary"] + "."
+        let lines: [String] = alert.annotations["description"].split(separator: "\n").map { $0 == former ? summary + "." : String($0) }
+        return alert.setting(["cause": past, "summary": summary, "description": lines.joined(separator: "\n"), "past_cause": nil])
     }
 
     /// An alert of version 0.5.0 has only words. These are the released ones, so they do not follow `PresentCause`.

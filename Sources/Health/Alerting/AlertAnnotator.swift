@@ -97,9 +97,10 @@ struct AlertAnnotator: Sendable {
         guard let former = alert.annotations.value(of: "cause"), (former, alert.annotations["past_cause"]) != (cause, past ?? "") else {
             return alert
         }
+        let summary: String = summary(of: alert, cause: cause)
         return alert.setting([
-            "cause": cause, "summary": summary(of: alert, cause: cause), "past_cause": past,
-            "description": advice ?? AlertSender.advice(for: present?.reason ?? first, of: target),
+            "cause": cause, "summary": summary, "past_cause": past,
+            "description": Alert.description(summary, advice: advice ?? AlertSender.advice(for: present?.reason ?? first, of: target)),
         ])
     }
 

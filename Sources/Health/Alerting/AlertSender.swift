@@ -76,6 +76,7 @@ public struct AlertSender: Equatable, Sendable {
             listed: (due.listed + settings).continuing(held), texts: texts)
     }
 
+    /// - Parameter texts: their `description` is only the advice, and gets the summary before it.
     func alert(
         named name: String, runbook: String?, _ own: [Target.Label], listed: [Target.Label] = [], texts: KeyValuePairs<String, String?>
     ) -> Alert {
@@ -93,7 +94,10 @@ public struct AlertSender: Equatable, Sendable {
             // alertmanager.tmpl leaves these out of titles.
             "external_labels": name == Alert.Name.serverDown.rawValue ? (fixed.map(\.name) + ["sender "]).joined(separator: " ") : nil,
         ])
-        return Alert(labels: all + fixed, annotations: [Target.Label](texts) + common)
+        var given: [Target.Label] = [Target.Label](texts)
+        let description: String = Alert.description(given["summary"], advice: given["description"])
+        given.removeAll { $0.name == "description" }
+        return Alert(labels: all + fixed, annotations: given + [Target.Label(name: "description", value: description)] + common)
     }
 }
 

@@ -141,6 +141,7 @@ extension EndToEnd {
                     == "Member \(victim.name) of cluster \(cluster) is down: connection refused")
             #expect(
                 alert.annotations["description"] == """
+                    Member \(victim.name) of cluster \(cluster) is down: connection refused.
                     Its address is \(victim.clusterAddress).
                     The failure tolerance is 0: if one more voter fails, the quorum is lost.
                     If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.

@@ -27,6 +27,15 @@ struct RulesTests {
         )
     }
 
+    /// The full `QuorumServerDown` words its cause and its advice in one pass, and `NotificationTextTests` reads the result.
+    @Test(arguments: ["rules/essential.yml", "rules/quorum.rules.yml"]) func everyDescriptionBeginsWithItsSummary(path: String) throws {
+        func words(_ text: String) -> String { text.replacing(#"{{ "" -}}"#, with: "").filter { !$0.isWhitespace && $0 != "\"" } }
+        for alert in RulesFile(try Repository.text(path)).alerts {
+            guard let summary = alert.fields["summary"], !summary.contains("$labels.reason") else { continue }
+            #expect(words(alert.fields["description"] ?? "").hasPrefix(words(summary) + "."), "\(alert.name)")
+        }
+    }
+
     @Test func noAlertReadsTheViewOfAnInstance() throws {
         for alert in try RulesFile.ours().alerts {
             let raw = Query(text: alert.expression).metrics.filter { $0.hasPrefix("quorum_member_") }

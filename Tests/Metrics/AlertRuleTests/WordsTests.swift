@@ -38,7 +38,8 @@ struct WordsTests {
         for row in CauseRow.ofTargets {
             let branch: String = "eq $labels.reason \"\(row.reason)\" }}"
             #expect(down.fields["summary"]?.contains(branch + row.clause + "\n") == true, "\(row.reason)")
-            #expect(down.fields["description"]?.contains(branch + (row.advice ?? "")) == (row.advice != nil), "\(row.reason)")
+            let advised: String = branch + row.clause + ".\n" + (row.advice ?? "")
+            #expect(down.fields["description"]?.contains(advised) == (row.advice != nil), "\(row.reason)")
         }
         let members = try rule("member:quorum_member_down:reason").expression.matches(of: #/reason="(\w+)"[^}]*\},\s*"words", "([^"]+)"/#)
         #expect(members.map { "\($0.1): \($0.2)" }.sorted() == CauseRow.ofMembers.map { "\($0.reason): \($0.clause)" }.sorted())

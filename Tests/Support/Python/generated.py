@@ -72,8 +72,9 @@ def alert(name, cluster, labels, **annotations):
 def down(cluster, member, second=0, cause="connection refused", labels=None, **annotations):
     since = f"2026-03-01 02:{second // 60:02}:{second % 60:02} UTC"
     own = {"member": member, "address": "192.0.2.1:22", "reason": "refused", "since": since, "incident": "2026-03-01 02:00:00 UTC"}
-    texts = {"title": member, "summary": f"{member} is down: {cause}", "cause": cause, "description": "Start the service.",
+    texts = {"title": member, "summary": f"{member} is down: {cause}", "cause": cause,
              "down_since": since, "page_url": f"{PAGE}?target={urllib.parse.quote(member, safe='')}", "external_labels": "sender "}
+    texts["description"] = f"{(texts | annotations)['summary']}.\nStart the service."
     return alert("QuorumServerDown", cluster, own | (labels or {}), **texts | annotations)
 
 

@@ -53,7 +53,7 @@ struct PastOutages: Sendable {
             guard let outage = closed.last(where: { $0.name == name })?.details, let page = outage.page else { return nil }
             // The description has the failure tolerance of that time, which the history lacks.
             let alert: Alert = sender.nodeDown(page.subject, outage, since: outage.since.alertLabel, tolerance: 0)
-            return Page(alert: alert.setting(["description": nil]), postedAt: page.dueAt)
+            return Page(alert: alert.withoutAdvice, postedAt: page.dueAt)
         }
         if view.rows.values.count > 1, let wall = view.wallTime,
             let gap = view.unwatched.last(where: { $0.from.age(at: $0.to) >= leaderlessMilliseconds.lowerBound }),
@@ -91,7 +91,7 @@ struct PastOutages: Sendable {
             + (view.uptime?.massFailures ?? []).compactMap { mass in
                 guard let closedAt = mass.closedAt else { return nil }
                 return Page(
-                    alert: sender.mostServersDown([], mass).setting(["description": nil]), postedAt: mass.incident,
+                    alert: sender.mostServersDown([], mass).withoutAdvice, postedAt: mass.incident,
                     earlyEnd: earlyEnd(in: mass.incident, closedAt: closedAt))
             }
     }

@@ -201,7 +201,7 @@ struct BothPathsTests {
         }
         // Which of many equal reasons and targets that one names is up to Prometheus.
         let rules = try Repository.text("rules/quorum.rules.yml")
-            .replacing(#/(?s) +description: \|-\n +A common cause is likely.*?\n(?= +runbook_url)/#, with: "")
+            .replacing(#/(?s) +description: \|-\n +\{\{ \$all .*?\n(?= +runbook_url)/#, with: "")
         let json = String(decoding: try JSONSerialization.data(withJSONObject: tests, options: .withoutEscapingSlashes), as: UTF8.self)
         try withTemporaryFolder { folder in
             try rules.write(to: folder.appending(path: "rules.yml"), atomically: true, encoding: .utf8)

@@ -213,7 +213,7 @@ struct NotificationTextTests {
                 if alert == "QuorumMostServersDown" { checks.append("              page_url: http://a:10310/?state=down") }
                 checks.append("              summary: '\(one.summary)'")
                 checks.append("              description: |-")
-                checks += one.description.split(separator: "\n").map { "                " + $0 }
+                checks += "\(one.summary).\n\(one.description)".split(separator: "\n").map { "                " + $0 }
                 checks.append("              runbook_url: http://a:10310/runbooks#\(alert.lowercased())")
             }
         }
