@@ -87,6 +87,13 @@ import WireFormat
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
+    /// Release 0.7.0 made it.
+    @Test func aReleasedBackupOpensWithTheProbesThatItsPagesWaitFor() throws {
+        let view = try BackupFile.decode(try Self.fixture("backup-fd7d1fee.txt")).view
+        let wanted = view.wantedProbes.compactMap { view.roster.position(of: $0.target) }.map { view.roster.targets[$0].name }
+        #expect(wanted.sorted() == ["gateway", "hourly"] && OpenOutages(undecided: view).targets.count == 3)
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

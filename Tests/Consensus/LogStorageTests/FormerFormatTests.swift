@@ -198,6 +198,17 @@ import Zlib
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
+    /// With a backup likewise. Release 0.7.0 was killed while a page waited for a probe of a parent that had no probers.
+    @Test func aStoreWithAnInquiryOpensWithTheProbesThatItWants() throws {
+        let view = try lastView(in: "store-fd7d1fee.gz.txt")
+        let outages = OpenOutages(undecided: view).targets.map {
+            "\(view.roster.targets[$0.position].name) \($0.details.wait?.rawValue ?? "pages") \($0.details.awaitsProbes)"
+        }
+        #expect(outages.contains("asking dependency true") && outages.contains("gateway pages false") && outages.count == 3)
+        let wanted = view.wantedProbes.compactMap { view.roster.position(of: $0.target) }.map { view.roster.targets[$0].name }
+        #expect(wanted.sorted() == ["gateway", "hourly"])
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

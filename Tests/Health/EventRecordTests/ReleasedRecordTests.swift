@@ -47,6 +47,13 @@ struct ReleasedRecordTests {
         #expect(events.contains { $0.subjects == ["changed"] && $0.response?.last == "frozen" })
     }
 
+    /// Release 0.7.0 wrote it.
+    @Test func `a released record opens with the wait of a page`() throws {
+        let events = try events(of: "fd7d1fee", at: 1_798_776_960_000)
+        #expect(events.filter { $0.kind == .down }.flatMap(\.subjects).sorted() == ["asking", "behind", "gateway"])
+        #expect(events.contains { $0.subjects == ["behind"] && $0.summary.contains("no page yet") })
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
