@@ -6,7 +6,7 @@ SHELL := /bin/bash
 
 include make/settings.mk
 
-.PHONY: demo test test-some lint help
+.PHONY: demo test test-all test-some lint help
 
 DEMO_OPTIONS ?= --watch
 
@@ -16,8 +16,19 @@ demo: $(if $(filter --prometheus,$(DEMO_OPTIONS)),servers)
 	@$(call build,--product quorum-exporter $(FASTEST))
 	@$(FASTEST_PROGRAM) demo $(DEMO_OPTIONS)
 
+# What `make test` runs: Swift's test targets, and Python's files. They need no root, and add little to the demo's build.
+MAIN_TARGETS := RaftCoreTests ExpositionTests MetricCatalogTests ScrapeRenderingTests ZlibTests
+MAIN_TARGETS += AddressesTests ClusterRecoveryTests ProtobufTests StatusDocumentsTests WatchListTests
+MAIN_FILES := $(addprefix Tests/App/Acceptance/test_,mission.py due_alerts.py released_stores.py)
+MAIN_FILES += Tests/Consensus/Acceptance/test_elections.py Tests/Metrics/DashboardTests/test_real_nodes.py
+
+## tests the main job: Raft, the metrics, and the alert about a dead leader
+test:
+	@Tests/Support/with-progress "Still preparing the tests" $(MAKE) --no-print-directory main-bundle
+	@Tests/run --main $(FASTEST_BUNDLE) $(PYTHON) $(MAIN_FILES)
+
 ## runs the linters and all tests but the long ones
-test: test-tools lint test-bundle
+test-all: test-tools lint test-bundle $(PYTHON_READY)
 	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 5e5 $(PYTHON)
 
 TESTS ?=
@@ -31,8 +42,7 @@ test-some: servers
 	$(RUN_TESTS) '$(FILTER)'
 
 ## runs the linters
-lint: $(PYTHON_READY)
-	@$(call require,$(BUILD_PACKAGES) shellcheck eslint)
+lint: linters
 	.ci/lint $(PYTHON)
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 

@@ -16,7 +16,6 @@ build-arm64: .build-arm64/toolchain.complete
 	packaging/tests/symbols .build-arm64/build/release/quorum-exporter
 
 ## builds for arm64 with Debian sid's Swift, and runs that node beside two x86-64 nodes (root)
-test-arm64: build-arm64 $(PYTHON_READY)
+test-arm64: build-arm64 $(PYTHON_READY) $(TESTED_READY)
 	@$(call require,$(BUILD_PACKAGES) iproute2 util-linux)
-	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
-	$(PYTHON) -B -m pytest -qs --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/App/Arm64/check_mixed_cluster.py
+	$(CHECK) -s Tests/App/Arm64/check_mixed_cluster.py

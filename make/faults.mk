@@ -1,24 +1,28 @@
 # Long searches for faults.
 
-.PHONY: simulate test-nights mutants fuzz test-fuzzers soak test-leaks
+.PHONY: simulator simulate test-nights mutants fuzz-tools fuzz test-fuzzers soak test-leaks
 
 EVENTS ?= 1e7
 STATE ?=
 
-# On all cores, with progress and a rate; fails when something is broken, or when a kind of fault never occurred.
-## runs the simulator: EVENTS=1e7
-simulate:
+# A finished quorum-simulator, with which `simulate` skips its build.
+SIMULATOR ?=
+
+simulator:
 	@$(call require,$(BUILD_PACKAGES))
 	$(BUILD_RELEASE) --product quorum-simulator
-	.build-release/release/quorum-simulator --events $(EVENTS) $(if $(STATE),--state $(STATE))
+
+# On all cores, with progress and a rate; fails when something is broken, or when a kind of fault never occurred.
+## runs the simulator: EVENTS=1e7
+simulate: $(if $(SIMULATOR),,simulator)
+	$(or $(SIMULATOR),.build-release/release/quorum-simulator) --events $(EVENTS) $(if $(STATE),--state $(STATE))
 
 NIGHTS ?= 9011 9012 9013 9014 plain gateways reboots
 
 # 25 minutes, mostly waiting: four nights play at a time.
 ## plays outages, edits and restarts on real nodes: NIGHTS="SEED CASE" (root)
-test-nights: test-tools $(PYTHON_READY)
-	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
-	$(PYTHON) -B Tests/Laboratory/Nights/nights.py play $(or $(BINARY),$(DEBUG)/quorum-exporter) $(NIGHTS)
+test-nights: $(CHECK_READY)
+	$(PYTHON) -B Tests/Laboratory/Nights/nights.py play $(TESTED) $(NIGHTS)
 
 MUTANTS ?=
 
@@ -32,14 +36,16 @@ FUZZ ?=
 FUZZ_SECONDS ?= 600
 FUZZ_OPTIONS ?=
 
-## runs each fuzzer, or FUZZ=NAME
-fuzz: $(PYTHON_READY)
+fuzz-tools: $(PYTHON_READY)
 	@$(call require,$(BUILD_PACKAGES) protobuf-compiler openssl)
+
+## runs each fuzzer, or FUZZ=NAME
+fuzz: fuzz-tools
 	nice $(PYTHON) -B Tests/Laboratory/Fuzzing/run --seconds $(FUZZ_SECONDS) $(FUZZ_OPTIONS) $(FUZZ)
 
 # SwiftPM does not build the fuzzers, so no other target notices when a change breaks one.
 ## builds each fuzzer without optimisation, and runs it for five seconds
-test-fuzzers:
+test-fuzzers: fuzz-tools
 	$(MAKE) fuzz FUZZ_SECONDS=5 FUZZ_OPTIONS=--unoptimised
 
 SOAK_MINUTES ?= 10
@@ -54,6 +60,6 @@ soak: lab
 LEAK_CONNECTIONS ?= 100000
 
 ## compares descriptors and memory after many TLS connections
-test-leaks: $(if $(BINARY),,build) $(PYTHON_READY)
+test-leaks: $(PROGRAM_READY) $(PYTHON_READY)
 	@$(call require,protobuf-compiler)
 	PYTHONPATH+=:Tests/Consensus/Acceptance $(PYTHON) -B Tests/App/Acceptance/check_leaks.py $(PROGRAM) $(LEAK_CONNECTIONS)

@@ -22,13 +22,13 @@ build: .build-release/unicode.flags
 		sed -n 's|.*"runtimeResourcePath": "\(.*\)/swift".*|\1|p')/swift_static/linux/lib_FoundationICU.a" $(@D)/unicode.o >$@
 
 ## builds the Debian package and the archive
-package: $(if $(BINARY),,build)
+package: $(PROGRAM_READY)
 	@$(call require,dpkg-dev xz-utils $(BUILD_PACKAGES) $(LICENSE_PACKAGES))
 	packaging/build $(PROGRAM) $(PROGRAM)-system-openssl .build-package
 
 # The files of a container image.
 ## collects the files of a container image
-container: $(if $(BINARY),,build)
+container: $(PROGRAM_READY)
 	@$(call require,ca-certificates tzdata $(BUILD_PACKAGES) $(LICENSE_PACKAGES))
 	packaging/container $(PROGRAM) .build-package/container
 	@echo "Now: docker build --tag quorum-exporter --file .build-package/container/Containerfile .build-package/container"
@@ -53,8 +53,7 @@ publish:
 	packaging/release publish "$(TAG)" .build-files
 
 ## checks the GitHub workflows with actionlint
-lint-workflows: .build-actionlint/bin/actionlint
-	@$(call require,shellcheck)
+lint-workflows: .build-actionlint/bin/actionlint linters
 	$< .github/workflows/*.yml
 
 .build-actionlint/bin/actionlint:

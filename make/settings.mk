@@ -10,10 +10,12 @@ TEST_PACKAGES  += protobuf-compiler libfaketime zsh fish
 # Less work for the compiler: one job for each module instead of two, and no checks of its own intermediate code.
 LEAN_SWIFTC := -use-ld=lld -no-emit-module-separately-wmo -Xfrontend -sil-verify-none -Xfrontend -disable-llvm-verify
 
-# The fastest build of the program. SwiftPM's release mode compiles whole modules, with no index and nothing for tests. -Onone overrides -O.
+# The fastest build of the program. SwiftPM's release mode compiles whole modules, with no index. -Onone overrides -O.
+# The demo and `make test` share it.
 UNOPTIMISED := -c release -debug-info-format none $(addprefix -Xswiftc ,-Onone $(LEAN_SWIFTC))
-FASTEST := --scratch-path .build-demo $(UNOPTIMISED)
+FASTEST := --scratch-path .build-demo $(UNOPTIMISED) -Xswiftc -enable-testing
 FASTEST_PROGRAM := .build-demo/release/quorum-exporter
+FASTEST_BUNDLE := $(FASTEST_PROGRAM)PackageTests.xctest
 
 # A debug build for less CPU time: whole modules, no debug information, and no index of C or system modules. SwiftPM needs the index of
 # Swift sources to find tests, and the threads to find the objects. Other flags would rebuild everything, so it has its own directory.
@@ -42,10 +44,12 @@ RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug
 RELEASE += -Xswiftc -Xfrontend -Xswiftc -internalize-at-link
 BUILD_RELEASE = swift build $(RELEASE)
 
-# Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.
+# Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY, or on PYTEST_READY
+# if pytest is enough.
 PYTHON3 ?= python3
 PYTHON := .build-python/bin/python
 PYTHON_READY := .build-python/requirements.txt
+PYTEST_READY := .build-python/pytest.ready
 export PYTHONPATH := $(abspath Tests/Support/Python)
 
 # A target that runs Prometheus, Alertmanager, blackbox_exporter or nginx depends on `servers`. Installed ones come first.
@@ -54,6 +58,16 @@ export PATH := $(PATH):/usr/sbin:$(abspath .build-servers/bin)
 # A finished program, with which a target skips its build. `package` also needs BINARY-system-openssl beside it.
 BINARY ?=
 PROGRAM = $(or $(BINARY),.build-release/release/quorum-exporter)
+PROGRAM_READY := $(if $(BINARY),,build)
+
+# The program of a suite that needs no optimised one. `check-release` sets RELEASE_CHECK, so that all its suites test the release program.
+RELEASE_CHECK ?=
+TESTED = $(if $(BINARY)$(RELEASE_CHECK),$(PROGRAM),$(DEBUG)/quorum-exporter)
+TESTED_READY := $(if $(BINARY)$(RELEASE_CHECK),$(PROGRAM_READY),quick-program)
+
+# Runs Python's tests on that program. The second variable has its prerequisites.
+CHECK = $(PYTHON) -B -m pytest -q --tb=short --binary=$(TESTED)
+CHECK_READY := test-tools $(PYTHON_READY) $(TESTED_READY)
 
 # Runs `swift build` with these arguments. It prints warnings, errors and progress: in place on a terminal, else at most every 5 s.
 define build

@@ -1,6 +1,6 @@
 # What other targets need first.
 
-.PHONY: servers test-tools test-bundle
+.PHONY: servers test-tools linters main-bundle test-bundle quick-program quick-lab
 
 ## unpacks Prometheus, Alertmanager, blackbox_exporter and nginx
 servers:
@@ -14,18 +14,43 @@ test-tools: servers
 	@[ -x /usr/bin/chromium ] || { $(INSTALL_BROWSER); } || \
 		{ echo "/usr/bin/chromium is missing, so the tests of the status page cannot run." >&2; [ "$$QUORUM_STRICT" != 1 ]; }
 
+linters: $(PYTHON_READY)
+	@$(call require,$(BUILD_PACKAGES) shellcheck eslint)
+
+main-bundle: export QUORUM_TESTS = $(MAIN_TARGETS)
+main-bundle: servers $(PYTEST_READY)
+	@$(call require,$(BUILD_PACKAGES) procps tzdata)
+	@$(call build,--product quorum-exporter $(FASTEST))
+	@$(call build,--product quorum-exporterPackageTests $(FASTEST))
+
+quick-program:
+	@$(call require,$(BUILD_PACKAGES))
+	@$(call build,--product quorum-exporter $(QUICK))
+
+quick-lab:
+	@$(call require,$(BUILD_PACKAGES))
+	@$(call build,--product quorum-lab $(QUICK))
+
 test-bundle:
 	@$(call require,$(BUILD_PACKAGES))
 	@$(call build,--build-tests $(QUICK) --explicit-target-dependency-import-check error)
 
-$(PYTHON_READY): requirements.txt
+$(PYTEST_READY): requirements.txt
 	@$(call require,python3 python3-venv)
 	@$(PYTHON3) -c 'import sys; sys.exit(sys.version_info < (3, 11) and "The tests need Python 3.11 or later. Name one in PYTHON3.")'
 	$(PYTHON3) -m venv --clear $(@D)
+	$(PYTHON) -m pip install --quiet --disable-pip-version-check --constraint $< pytest pytest-xdist
+	touch $@
+
+$(PYTHON_READY): requirements.txt $(PYTEST_READY)
 	$(PYTHON) -m pip install --quiet --disable-pip-version-check --requirement $<
 	cp $< $@
 
-.build-prometheus3/usr/bin/promtool:
+# Prometheus 3 and the newest Alertmanager. A command behind WITH_NEWEST finds them first.
+NEWEST := .build-prometheus3/usr/bin/promtool
+WITH_NEWEST := PATH="$(abspath $(dir $(NEWEST))):$$PATH"
+
+$(NEWEST):
 	Tests/Support/unpack-debian-packages.sh .build-prometheus3 sid prometheus promtool prometheus-alertmanager
 	for program in prometheus-alertmanager amtool; do Tests/Support/relocate-program.sh .build-prometheus3 usr/bin $$program; done
 	$@ --version | grep 'version 3\.'

@@ -23,6 +23,9 @@ jobs:
         run: |
           suites=$(make --silent release-suites)
           echo "suites=$suites" >>"$GITHUB_OUTPUT"
+        env:
+          # It repeats the Swift tests with other compiler flags, so a release does not wait for it.
+          MORE_SUITES: ${{ github.event_name == 'schedule' && 'test-plain' || '' }}
 
   # GitHub ends a job after six hours, so each suite has its own.
   check:
@@ -47,7 +50,7 @@ jobs:
         run: |
           apt-get update && apt-get install --yes make
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: make check-release SUITES="$SUITE"

@@ -1,144 +1,133 @@
-"""Runs make targets one after the other, and ends with a table of their results. For `make check-release`.
+"""Runs make targets side by side, and ends with a table of their results. For `make check-release`.
 
+Their prerequisites come first, each once and alone, so that no suite builds or installs what another one uses.
 A suite that has passed on the same sources and settings is not run again, so a stopped run resumes. Exits with 1 unless all have passed.
 """
 
 import argparse
-import hashlib
-import json
 import os
-import re
 import signal
-import subprocess
 import sys
 import time
-from contextlib import suppress
-from pathlib import Path
-from typing import NamedTuple
 
-FOLDER: Path = Path(".build-check-release")
-LIMIT_SECONDS: float = 5 * 3600  # A suite that hangs is ended then.
-CLEANUP_SECONDS: float = 60
-# `make -i` or pytest's `-k` would let a suite pass without its tests. Variables of make's command line are in the environment too.
-# The tests' own variables choose fewer seeds, or rewrite the expected results. These are the beginnings of the names.
-UNINHERITED: tuple[str, ...] = ("MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS", "QUORUM_", "CONDITIONS_SEED", "PKI_SEEDS", "RECORD_SCENARIOS")
-# These pages report what the suites have measured, so they are written last. `make test` checks them.
-REPORTS: frozenset[bytes] = frozenset({b"CHANGELOG.md", b"docs/performance.md"})
-CHECKS_REPORTS: str = "test"
-# pytest and Swift Testing exit with 0 after these last lines. In the middle of a line, the words are only a test's argument.
-NOTHING_RAN: re.Pattern[str] = re.compile(
-    r"^(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in [\d.]+s"
-    r"|^\S+ +(Test run with 0 tests|No matching test cases were run)", re.MULTILINE)
-COLOUR: re.Pattern[str] = re.compile(r"\x1b\[[\d;]*m")
+from jobs import Job, Target, phony_targets
+from results import FOLDER, Files, Result, current, duration, files, fingerprint, latest, record, report
+from suites import ALONE, IDLE, SUITES, suite
+
+# The rest is for peaks, because real nodes fail without CPU time.
+USABLE_SHARE: float = 0.75
+PROGRESS_SECONDS: float = 60
 
 
-class Result(NamedTuple):
-    outcome: str
-    seconds: float
-    sources: str
+def expected_cores(name: str) -> float:
+    estimate, last = suite(name).cores, latest(name)
+    is_measured = last.outcome == "passed" and last.cpu_seconds > 0
+    return last.cpu_seconds / last.seconds if is_measured and estimate not in (ALONE, IDLE) else estimate
 
 
-def known_suites() -> list[str]:
-    """Only phony targets count, because make also succeeds for the name of any file."""
-    database = subprocess.run(["make", "--print-data-base", "--question", "Makefile"], capture_output=True, text=True).stdout
-    return " ".join(re.findall(r"(?m)^\.PHONY:(.*)$", database)).split()
+class Check:
+    def __init__(self, names: list[str], targets: dict[str, Target], settings: str, cores: float) -> None:
+        self.targets: dict[str, Target] = targets
+        self.settings: str = settings
+        self.budget: float = USABLE_SHARE * cores
+        self.waiting: list[str] = [name for name in names if current(name, settings).outcome != "passed"]
+        # From before the builds, because a suite tests what they have made.
+        self.sources: dict[str, Files] = {name: files(name) for name in self.waiting}
+        self.cores: dict[str, float] = {name: expected_cores(name) for name in self.waiting}
+        self.prepared: list[str] = []
+        self.running: list[Job] = []
+        self.unhandled_stops: int = 0
+        self.progress_at: float = time.monotonic() + PROGRESS_SECONDS
+
+    def stop(self, *_: object) -> None:
+        self.unhandled_stops += 1
+
+    def prepare(self) -> None:
+        for target in dict.fromkeys(one for name in self.waiting for one in self.targets[name].prerequisites):
+            if not self.waiting_for(target):
+                continue
+            self.start(target)
+            if self.next_result()[1].outcome == "passed":
+                self.prepared.append(target)
+                continue
+            for name in self.waiting_for(target):
+                print(f"{name} cannot run without {target}.")
+                self.waiting.remove(name)
+                self.finish(name, Result("FAILED"))
+
+    def run(self) -> None:
+        while self.waiting or self.running:
+            for name in list(self.waiting):
+                if self.has_room(name):
+                    self.waiting.remove(name)
+                    self.start(name)
+            self.finish(*self.next_result())
+
+    def waiting_for(self, target: str) -> list[str]:
+        return [name for name in self.waiting if target in self.targets[name].prerequisites]
+
+    def has_room(self, name: str) -> bool:
+        busy = [self.cores[job.target] for job in self.running if self.cores[job.target] != IDLE]
+        if ALONE in [self.cores[name], *busy]:
+            return not self.running
+        return not busy or self.cores[name] == IDLE or sum(busy) + self.cores[name] <= self.budget
+
+    def start(self, target: str) -> None:
+        print(f"== make {target}", flush=True)
+        others = [one for one in self.prepared if one != target]
+        self.running.append(Job(target, others, is_idle=self.cores.get(target) == IDLE))
+
+    def next_result(self) -> tuple[str, Result]:
+        """Each job has a time limit, so this returns."""
+        while True:
+            if self.unhandled_stops:
+                self.unhandled_stops -= 1
+                self.waiting.clear()
+                for job in self.running:
+                    job.stop("stopped")
+            for job in self.running:
+                if result := job.poll():
+                    self.running.remove(job)
+                    if result.outcome not in ("passed", "stopped"):
+                        print(*job.output().splitlines()[-60:], f"The whole log is {job.log}.", sep="\n")
+                    print(f"{job.target}: {result.outcome} after {duration(result.seconds)}", flush=True)
+                    return job.target, result
+            if time.monotonic() >= self.progress_at:
+                self.progress_at = time.monotonic() + PROGRESS_SECONDS
+                print("Running:", *(job.target for job in self.running), f"({len(self.waiting)} waiting)", flush=True)
+            time.sleep(0.1)
+
+    def finish(self, name: str, result: Result) -> None:
+        if changed := sorted({path for path, _, _ in self.sources[name] ^ files(name)}):
+            print(f"These files changed before the end of {name}, so its result does not count:", *changed)
+            result = result._replace(outcome="outdated")
+        record(name, result._replace(sources=fingerprint(self.settings, self.sources[name])))
 
 
-def files(suite: str) -> set[tuple[bytes, bool, bytes]]:
-    """Those that git does not ignore, committed or not: the name, whether it is executable, and the hash of its content."""
-    names = set(subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]).split(b"\0"))
-    return {(name, os.access(name, os.X_OK), hashlib.sha256(Path(os.fsdecode(name)).read_bytes()).digest())
-            for name in (names if suite == CHECKS_REPORTS else names - REPORTS) if os.path.isfile(name)}
-
-
-def fingerprint(settings: str, suite: str = "") -> str:
-    return hashlib.sha256(repr((settings, sorted(files(suite)))).encode()).hexdigest()[:12]
-
-
-def recorded(suite: str, sources: str) -> Result:
-    with suppress(OSError, ValueError, TypeError):
-        result = Result(**json.loads((FOLDER / f"{suite}.json").read_text()))
-        return result if result.sources == sources else result._replace(outcome="outdated")
-    return Result("not run", 0, sources)
-
-
-def record(suite: str, result: Result) -> None:
-    (FOLDER / f"{suite}.json").write_text(json.dumps(result._asdict()))
-
-
-def make(suite: str, log: Path) -> int | None:
-    """Returns make's status, or None after the time limit. The output goes through a file, which a leftover process cannot hold up."""
-    environment = {name: value for name, value in os.environ.items() if not name.startswith(UNINHERITED)} | {"QUORUM_STRICT": "1"}
-    deadline = time.monotonic() + LIMIT_SECONDS
-    with open(log, "wb") as output, open(log, "rb") as written:
-        process = subprocess.Popen(["make", "--no-print-directory", suite], env=environment, stdin=subprocess.DEVNULL, stdout=output,
-                                   stderr=output, start_new_session=True)
-        try:
-            while process.returncode is None and time.monotonic() < deadline:
-                with suppress(subprocess.TimeoutExpired):
-                    process.wait(0.5)
-                sys.stdout.buffer.write(written.read())
-                sys.stdout.buffer.flush()
-            return process.returncode
-        finally:
-            stop(process)
-
-
-def stop(process: subprocess.Popen[bytes]) -> None:
-    """SIGINT comes first, so that the tests end their nodes and remove their namespaces."""
-    with suppress(ProcessLookupError, subprocess.TimeoutExpired, KeyboardInterrupt):
-        os.killpg(process.pid, signal.SIGINT)
-        process.wait(CLEANUP_SECONDS)
-    with suppress(ProcessLookupError):
-        os.killpg(process.pid, signal.SIGKILL)
-
-
-def run(suite: str, settings: str, sources: str) -> None:
-    log, began, outcome = FOLDER / f"{suite}.log", time.monotonic(), "stopped"
-    record(suite, Result(outcome, 0, sources))
-    try:
-        before = files(suite)
-        status = make(suite, log)
-        if fingerprint(settings, suite) != sources:
-            outcome = "outdated"  # It has seen a mix of two versions.
-            changed = sorted({name.decode(errors="replace") for name, _, _ in before ^ files(suite)})
-            print(f"These files changed during {suite}, so its result does not count:", *changed)
-        elif status != 0:
-            outcome = "TIMED OUT" if status is None else "FAILED"
-        else:
-            outcome = "SKIPPED" if NOTHING_RAN.search(COLOUR.sub("", log.read_text(errors="replace"))) else "passed"
-    finally:
-        record(suite, Result(outcome, time.monotonic() - began, sources))
-
-
-def report(suites: list[str], settings: str) -> bool:
-    results = {suite: recorded(suite, fingerprint(settings, suite)) for suite in suites}
-    print(f"\n{'suite':<20} {'result':<16} duration")
-    for suite, result in results.items():
-        minutes, seconds = divmod(round(result.seconds), 60)
-        print(f"{suite:<20} {result.outcome:<16} {'-' if result.outcome == 'not run' else f'{minutes} min {seconds} s'}")
-    passed = sum(result.outcome == "passed" for result in results.values())
-    print(f"{passed} of {len(suites)} suites have passed on the sources {fingerprint(settings)}. The logs are in {FOLDER}.")
-    return passed == len(suites)
+def expand(names: list[str], targets: dict[str, Target]) -> list[str]:
+    """A target without a recipe stands for its prerequisites."""
+    return list(dict.fromkeys(one for name in names for one in ([name] if targets[name].has_recipe else targets[name].prerequisites)))
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--settings", default="", help="whatever changes the suites besides the sources")
-    parser.add_argument("suites", nargs="+")
-    arguments = parser.parse_args()
-    if unknown := sorted(set(arguments.suites) - set(known_suites())):
+    parser.add_argument("--cores", type=float, default=len(os.sched_getaffinity(0)), help="by default all of this machine")
+    parser.add_argument("suites", nargs="*", default=list(SUITES))
+    arguments, targets = parser.parse_args(), phony_targets()
+    if unknown := sorted(set(arguments.suites) - set(targets)):
         parser.exit(2, f"No such suite: {' '.join(unknown)}. `make release-suites` lists the suites.\n")
-    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
-        signal.signal(number, signal.default_int_handler)
     FOLDER.mkdir(exist_ok=True)
-    with suppress(KeyboardInterrupt):
-        for suite in arguments.suites:
-            sources = fingerprint(arguments.settings, suite)
-            if recorded(suite, sources).outcome != "passed":
-                print(f"== make {suite}", flush=True)
-                run(suite, arguments.settings, sources)
-    return 0 if report(arguments.suites, arguments.settings) else 1
+    names, began = expand(arguments.suites, targets), time.monotonic()
+    check = Check(names, targets, arguments.settings, arguments.cores)
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        signal.signal(number, check.stop)
+    check.prepare()
+    preparation = time.monotonic() - began
+    check.run()
+    have_passed = report(names, arguments.settings)
+    print(f"This run took {duration(time.monotonic() - began)}, with {duration(preparation)} for installing and building.")
+    return 0 if have_passed else 1
 
 
 if __name__ == "__main__":

@@ -9,12 +9,15 @@ import sys
 from pathlib import Path
 
 import pytest
+from jobs import phony_targets
 from programs import ROOT, eventually
+from results import counts
+from suites import SUITES
 
 RUNNER: list[str | Path] = [sys.executable, "-B", Path(__file__).with_name("run.py")]
 MAKEFILE: str = f"""
-.PHONY: good other test fickle strict editing slow skipping partly
-good other test:
+.PHONY: good other test-all test-tokens test-stores fickle strict editing slow skipping partly
+good other test-all test-tokens test-stores:
 \techo $@ >>.build-runs
 fickle:
 \t[ -e .build-repaired ]
@@ -23,7 +26,7 @@ strict:
 editing:
 \techo >>source
 slow:
-\t[ -e .build-repaired ] || {{ echo $$$$ >.build-pid; exec sleep 150; }}
+\t[ -e .build-repaired ] || {{ (setsid sh -c 'sleep 150 & echo $$! >.build-pid; wait' &); exec sleep 150; }}
 skipping partly:
 \t{sys.executable} -B -m pytest -q -p no:cacheprovider $@.py
 """
@@ -41,7 +44,7 @@ def clone(tmp_path: Path) -> Path:
 
 
 def table(output: str) -> dict[str, str]:
-    return dict(re.findall(r"(?m)^(\S+) +(.*?) +(?:\d+ min \d+ s|-)$", output.split("\nsuite ")[-1]))
+    return dict(re.findall(r"(?m)^(\S+) +(.*?)(?: +\d+ min \d+ s| +-){2}$", output.split("\nsuite ")[-1]))
 
 
 def check(clone: Path, *arguments: str, **variables: str) -> tuple[int, dict[str, str]]:
@@ -74,17 +77,53 @@ def test_a_result_counts_only_for_its_sources_and_settings(clone: Path) -> None:
     assert len(runs(clone)) == 6
 
 
-def test_a_report_of_the_results_repeats_only_the_suite_that_checks_it(clone: Path) -> None:
-    (clone / "docs").mkdir()
-    check(clone, "good", "test")
-    for page in ["CHANGELOG.md", "docs/performance.md", "docs/alerting.md"]:
-        (clone / page).write_text("new\n")
-        assert check(clone, "good", "test")[0] == 0
-    assert runs(clone) == ["good", "test", "test", "test", "good", "test"]
+def test_an_edit_repeats_only_the_suites_that_read_the_file(clone: Path) -> None:
+    names = {"test-all", "test-tokens", "test-stores"}
+    check(clone, *names)
+    for path, text, readers in [
+        ("CHANGELOG.md", "", set()), ("docs/node-down.md", "", {"test-stores"}), ("docs/runbooks.md", "", names),
+        ("Tests/Probing/check_tokens.py", "", {"test-tokens"}), ("Tests/Web/WebTests/A.swift", "", set()), ("Tests/conftest.py", "", names),
+        ("Package.swift", '.target(name: "A"),', names), ("Package.swift", '.target(name: "A"),\n.testTarget(\nname: "B"),', set()),
+    ]:
+        (clone / ".build-runs").unlink()
+        (clone / path).parent.mkdir(parents=True, exist_ok=True)
+        (clone / path).write_text(text)
+        assert check(clone, *names)[0] == 0
+        assert set(runs(clone)) == readers | {"test-all"}, path
 
 
-def test_an_edit_during_the_run_voids_the_results_so_far(clone: Path) -> None:
-    assert check(clone, "good", "editing", "other") == (1, {"good": "outdated", "editing": "outdated", "other": "passed"})
+def write_suites(clone: Path, names: list[str], recipe: str, build: str = "echo build >>.build-runs") -> None:
+    words = " ".join(names)
+    (clone / "Makefile").write_text(f".PHONY: {words} build group\ngroup: {words}\n{words}: build\n\t{recipe}\nbuild:\n\t{build}\n")
+
+
+def test_waiting_suites_run_side_by_side_after_one_build(clone: Path) -> None:
+    names = ["test-tokens", "test-findings", "test-returns"]
+    write_suites(clone, names, "echo $@ >>.build-runs; timeout 40 sh -c 'until [ `grep -c test .build-runs` = 3 ]; do sleep 0.1; done'")
+    assert check(clone, "--cores=2", "group") == (0, dict.fromkeys(names, "passed"))
+    assert runs(clone)[0] == "build" and sorted(runs(clone)[1:]) == sorted(names)
+
+
+@pytest.mark.parametrize(("cores", "names"), [(1, ["test-nights", "test-package"]), (64, ["test-tokens", "test-large", "test-upgrade"])])
+def test_a_suite_waits_for_its_cores(clone: Path, cores: int, names: list[str]) -> None:
+    write_suites(clone, names, "mkdir .build-busy && sleep 0.5 && rmdir .build-busy")
+    assert check(clone, f"--cores={cores}", *names) == (0, dict.fromkeys(names, "passed"))
+
+
+def test_a_failed_build_fails_its_suites(clone: Path) -> None:
+    write_suites(clone, ["one", "two"], "true", build="false")
+    assert check(clone, "one", "two") == (1, {"one": "FAILED", "two": "FAILED"})
+
+
+def test_the_cpu_time_includes_that_of_orphans(clone: Path) -> None:
+    (clone / "busy.py").write_text("import time\nwhile time.process_time() < 0.5: pass\nprint(flush=True)\ntime.sleep(100)\n")
+    write_suites(clone, ["busy"], f"(setsid {sys.executable} busy.py &) | head -n 1")
+    assert check(clone, "busy")[0] == 0
+    assert json.loads((clone / ".build-check-release/busy.json").read_text())["cpu_seconds"] >= 0.5
+
+
+def test_an_edit_during_the_run_voids_its_results(clone: Path) -> None:
+    assert check(clone, "good", "editing", "other") == (1, {"good": "outdated", "editing": "outdated", "other": "outdated"})
     assert "does not count: source\n" in subprocess.run([*RUNNER, "editing"], cwd=clone, capture_output=True, text=True).stdout
 
 
@@ -116,29 +155,34 @@ def test_a_stopped_run_ends_its_suite_and_resumes_there(clone: Path, number: sig
         runner.send_signal(number)
         assert table(runner.communicate(timeout=150)[0]) == {"good": "passed", "slow": "stopped", "other": "not run"}
     assert runner.returncode == 1
-
-    def has_ended() -> None:
-        """A signal takes effect later, and an orphan stays in /proc until it is reaped."""
-        assert not os.path.exists(process / "exe")
-
-    eventually(has_ended, 60, pause=0.05)  # Less than its sleep.
+    assert not process.exists()
     (clone / ".build-repaired").touch()
     assert check(clone, "good", "slow", "other")[0] == 0
     assert runs(clone) == ["good", "other"]
 
 
-def test_each_suite_of_the_release_is_a_make_target_with_a_recipe() -> None:
-    environment = {"PATH": os.environ["PATH"]}
-    suites = json.loads(subprocess.check_output(["make", "--silent", "release-suites"], cwd=ROOT, env=environment))
-    targets = re.findall(r"(?m)^  (\S+)", subprocess.check_output(["make", "help"], cwd=ROOT, env=environment, text=True))
-    assert "test-nights" in suites and set(suites) - set(targets) == set()
+@pytest.mark.parametrize("suite", SUITES)
+def test_a_suite_builds_nothing_beside_others_and_names_the_tests_and_pages_that_it_reads(suite: str, monkeypatch) -> None:
+    monkeypatch.chdir(ROOT)
+    target = phony_targets()[suite]
+    recipe = make("--dry-run", "RELEASE_CHECK=1", *(f"--old-file={one}" for one in target.prerequisites), suite)
+    assert target.has_recipe and "swift build" not in recipe
+    patterns = " ".join(re.findall(r"Tests/\S+\.py", recipe))
+    read = subprocess.check_output(["bash", "-c", f"echo {patterns}"], text=True).split()
+    modules = list(Path("Tests").rglob("*.py"))
+    for path in read:
+        text = Path(path).read_text() if path.endswith(".py") else ""
+        imported = re.findall(r"(?m)^(?:from|import) (\w+)", text)
+        found = {str(one) for one in modules if one.stem in imported} | set(re.findall(r'"([\w/-]+\.md)"', text))
+        read += found - set(read)
+    assert [path for path in read if not counts(path, suite)] == []
 
 
 def test_each_suite_installs_the_libraries_before_it_builds() -> None:
     """The workflow gives each suite a fresh machine."""
     recipes = {suite: make("--dry-run", suite) for suite in json.loads(make("--silent", "release-suites"))}
     preparations = {suite: recipe.split("swift build")[0] for suite, recipe in recipes.items() if "swift build" in recipe}
-    assert "test-waits" in preparations
+    assert "test-page-waits" in preparations
     assert [suite for suite, commands in preparations.items() if "libre2-dev" not in commands] == []
 
 

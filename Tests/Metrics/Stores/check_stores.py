@@ -14,6 +14,8 @@ from stores import INTERVAL, start_stores
 
 # Less than the five minutes after which an old sample vanishes by itself.
 PATIENCE: int = 200
+# Only the full rules have it.
+MOST: str = "QuorumMostServersDown"
 
 
 class Night:
@@ -46,7 +48,8 @@ class Night:
             if labels["store"] == store and last.get(alert["fingerprint"]) != alert["status"]:
                 last[alert["fingerprint"]] = alert["status"]
                 told[f"{labels['alertname']} {labels.get('member', '')}".strip()].append(alert["status"])
-        assert told == self.story, store
+        has_summary = store.endswith("full")
+        assert told == {alert: story for alert, story in self.story.items() if has_summary or alert != MOST}, store
 
     def check_dashboards(self, store: str) -> None:
         screen = Screen(self.stores[store], seconds=300, scrape_interval=INTERVAL)
@@ -100,6 +103,12 @@ def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, bin
     cluster.kill(leader)
     night.expect(firing=(f"QuorumNodeDown {leader}",))
 
+    others = ["db2", "web1", "web2"]
+    mass = (MOST, *(f"QuorumServerDown {name}" for name in others))
+    for name in others:
+        night.targets[name].kill()
+    night.expect(firing=mass)
+
     successor = eventually(cluster.leader)
     cluster.kill(successor)
     night.expect(firing=("QuorumNoLeader",))
@@ -107,6 +116,7 @@ def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, bin
     for name in [leader, successor]:
         cluster.start(name)
     night.expect(resolved=("QuorumNoLeader", f"QuorumNodeDown {leader}"))
-    night.targets["db1"].start()
-    night.expect(resolved=(rack[0],))
+    for target in night.targets.values():
+        target.start()
+    night.expect(resolved=(rack[0], *mass))
     assert [line for log in tmp_path.glob("*/*.log") for line in re.findall(".*Evaluating rule failed.*", log.read_text())] == []

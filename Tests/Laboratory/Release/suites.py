@@ -1,0 +1,68 @@
+"""The suites of `make check-release`, and what each needs. As a program, it prints their names and its arguments as JSON."""
+
+import json
+import math
+import sys
+from typing import NamedTuple
+
+ALONE: float = math.inf
+IDLE: float = 0  # It only computes, so it takes the CPU time that the others leave.
+
+
+class Suite(NamedTuple):
+    # An estimate of the cores that it keeps busy. Once the suite has passed, its measured use counts instead.
+    cores: float = ALONE
+    # Patterns of those PRIVATE files that it reads. A star also matches a slash.
+    reads: tuple[str, ...] = ("*",)
+
+
+# These files count only for the suites that name them. Every other file counts for all suites, and so does the embedded page.
+SWIFT_TESTS: tuple[str, ...] = ("Tests/*Tests/*.swift",)
+NIGHTS: str = "Tests/Laboratory/Nights/*"
+FUZZERS: str = "Tests/Laboratory/Fuzzing/*"
+PRIVATE: tuple[str, ...] = ("*.md", "Tests/*/test_*.py", "Tests/*/check_*.py", "Tests/*/bench_*.py", *SWIFT_TESTS, NIGHTS, FUZZERS)
+EMBEDDED: str = "docs/runbooks.md"
+# A suite that does not name the manifest depends on it without its test targets.
+MANIFEST: str = "Package.swift"
+
+
+def python(names: str) -> tuple[str, ...]:
+    return tuple(f"Tests/*/{name}.py" for name in names.split())
+
+
+# In the order in which they start, so the long ones come early.
+SUITES: dict[str, Suite] = {
+    "test-all": Suite(),
+    "test-nights": Suite(0.6, (NIGHTS,)),
+    "test-stores": Suite(0.4, ("Tests/Metrics/Stores/*", "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
+    "test-fallbacks": Suite(0.2, python("check_fallbacks")),
+    "test-package": Suite(0.6, ("*.md", *python("check_guide check_installer check_first_year check_team check_packages"))),
+    "test-receiver-faults-newest": Suite(
+        0.3, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
+    "test-receiver-faults": Suite(0.3, python("check_peers check_receiver_faults")),
+    "test-page-waits": Suite(0.4, python("check_page_waits")),
+    "test-rule-notifications": Suite(0.2, (MANIFEST, *SWIFT_TESTS)),
+    "test-findings": Suite(0.2, python("check_findings")),
+    "test-tokens": Suite(0.2, python("check_tokens")),
+    "test-returns": Suite(0.2, python("check_returns")),
+    "test-returns-newest": Suite(0.2, python("check_returns")),
+    "test-deploy": Suite(0.6, ("docs/containers.md", *python("check_kubernetes check_pod_updates check_compose"))),
+    "test-openssl": Suite(0.5, python("check_openssl")),
+    "test-conditions": Suite(0.5, python("check_conditions")),
+    "lint-workflows": Suite(0.1, ()),
+    "simulate": Suite(IDLE, ()),
+    "test-fuzzers": Suite(IDLE, (FUZZERS,)),
+    "test-prometheus3": Suite(ALONE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
+    "test-upgrade": Suite(ALONE, python("check_mixed_checks check_membership check_spanning_outage test_sites")),
+    "test-large": Suite(ALONE, python("check_large_site")),
+    "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
+}
+
+
+def suite(name: str) -> Suite:
+    """Any other make target runs alone, and depends on all files."""
+    return SUITES.get(name, Suite())
+
+
+if __name__ == "__main__":
+    print(json.dumps([*SUITES, *sys.argv[1:]]))
