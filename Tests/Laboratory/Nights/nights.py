@@ -5,7 +5,7 @@
     nights.py judge FOLDER...        judges recordings again
     nights.py story FOLDER           prints what was done, and each notification
 
-A seed takes 13 minutes, and from 9000 on its racks have gateways. Playing needs root, and no packet leaves its namespaces.
+A seed takes 14 minutes, and from 9000 on its racks have gateways. Playing needs root, and no packet leaves its namespaces.
 It exits with 1 for a violation or an unnoticed forgery, and with 2 if a night has proved nothing.
 """
 import os
@@ -31,7 +31,7 @@ from programs import ROOT
 RECORDINGS: Path = ROOT / ".build-nights"
 LIMIT_SECONDS: float = 1500  # A night that hangs is ended then.
 AT_ONCE: int = 4  # More would overload two cores.
-CALM_SECONDS: float = 170  # at the end of a seed, until its last resolve is due
+CALM_SECONDS: float = 215  # at the end of a seed, until its last resolve is due
 
 
 def figures(night: truth.Night) -> Counter[str]:
@@ -117,8 +117,9 @@ def play_inside(program: Path, name: str, folder: Path, scratch: Path) -> int:
     os.setsid()  # This gives each night its own share of the CPU.
     case = CASES.get(name)
     has_gateways = case.has_gateways if case else int(name) >= plan.FIRST_SEED_WITH_GATEWAYS
+    minutely = case.minutely if case else plan.MINUTELY
     with ExitStack() as stack:
-        world = World(stack, program, folder, scratch, has_gateways)
+        world = World(stack, program, folder, scratch, has_gateways, minutely.split())
         world.play(case.steps if case else plan.schedule(int(name)), case.calm_seconds if case else CALM_SECONDS)
     return 0
 

@@ -18,6 +18,7 @@ class Case(NamedTuple):
     calm_seconds: float  # until the last resolve is due
     steps: list[Step]
     has_gateways: bool = False
+    minutely: str = ""  # the targets with the interval 1m
 
     def is_about(self, rule: str) -> bool:
         return bool(re.fullmatch(f"lost/(page|resolve|warning)|{self.rules}", rule))
@@ -40,6 +41,13 @@ CASES = {
 
     # The second reboot has only what the first has left of `alert.stopped-for`.
     "reboots": Case(".*", "", 95, [Step(0, "machine", "c", "reboot", 200), Step(230, "machine", "c", "reboot", 220)]),
+
+    # Targets with the interval 1m are repaired within their hold: just after their verdict, just after their host t20 has returned, and
+    # as the gateway t00 of a site that was briefly away. Only that host pages, and t08, which stays dead.
+    "holds": Case(".*", "t08 t20", 150, [
+        *(Step(0, "until_verdict", who, "refused", 15) for who in ("t06", "t07", "t10")), *outage("t08", "refused", 0, 195),
+        *outage("t20", "refused", 0, 100), *outage("t21 t22 t23 t24", "refused", 1, 117),
+        *outage("t00 t02 t04", "refused", 150, 167)], has_gateways=True, minutely="t00 t06 t07 t08 t10 t21 t22 t23 t24"),
 
     # A machine returns with an old state.
     "cut-off-returns": Case(STALE, "t00", 95, [

@@ -76,7 +76,7 @@ def read(folder: Path) -> list[Record]:
 
 @dataclass(eq=False)
 class Outage:
-    """Of a target or a machine. A target's failures with less than a minute between them are one outage that flaps."""
+    """Of a target or a machine. A target's failures with about a minute or less between them are one outage that flaps."""
 
     who: str
     start: float
@@ -115,6 +115,7 @@ class Night:
         self.end: float = self.records[-1]["t"]
         self.deeds = self.all("did")
         self.has_gateways: bool = self.all("begin")[0]["has_gateways"]
+        self.minutely: list[str] = self.all("begin")[0].get("minutely", [])
 
     def all(self, kind: str, **fields: object) -> list[Record]:
         return [r for r in self.records if r["kind"] == kind and all(r.get(key) == value for key, value in fields.items())]
@@ -142,7 +143,7 @@ class Night:
                 for span in self.spans("maintenance", who)]
 
     def excused(self, who: str) -> list[Span]:
-        """Each maintenance, and the first probes after it, which decide whether there is an outage."""
+        """Each maintenance, and the first probes after it, which decide whether there is an outage. They wait for no long interval."""
         return widened(self.maintenance(who), 0, self.limits(who)[0] - SLACK)
 
     def parent(self, who: str) -> str | None:
@@ -180,11 +181,11 @@ class Night:
             following = earlier
         return max(HOLD, left)
 
-    def limits(self, who: str) -> tuple[float, float]:
+    def limits(self, who: str, long_interval: float = 0) -> tuple[float, float]:
         """The seconds that the verdicts "down" and "up" may take."""
         if who not in TARGETS:
             return 3 + SLACK, 10 + SLACK
-        interval = 15 if TARGETS[who].is_http else 10 if self.edits(who, "interval") else 5
+        interval = long_interval or (15 if TARGETS[who].is_http else 10 if self.edits(who, "interval") else 5)
         timeout = 5 if TARGETS[who].is_http else 2
         return interval + 2 * timeout + 2.5 + SLACK, interval + timeout + 2.5 + SLACK
 
@@ -205,9 +206,10 @@ class Night:
     def outages_of(self, who: str) -> list[Outage]:
         failures = self.spans("target" if who in TARGETS else "machine", who)
         obstacles = self.blind + self.edits(who, *MOVES)
-        detection, recovery = self.limits(who)
+        detection, recovery = self.limits(who, long_interval=60 if who in self.minutely else 0)
+        pause = max(60, recovery) if who in TARGETS else 0  # The probers can miss a repair that is shorter than its verdict takes.
         result = []
-        for start, end, _ in joined(failures, 60 * (who in TARGETS)):
+        for start, end, _ in joined(failures, pause):
             is_repeated = who in TARGETS and len(joined(span for span in failures if span.start < end)) > 1
             result.append(Outage(who, start, end, [span for span in failures if start <= span.start < end], detection,
                                  after(start, detection, obstacles), after(end, recovery + 40 * is_repeated, obstacles), is_repeated))

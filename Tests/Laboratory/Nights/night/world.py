@@ -34,8 +34,9 @@ def in_background(work: Callable[..., object], *arguments: object) -> None:
 
 
 class World:
-    def __init__(self, stack: ExitStack, program: Path, folder: Path, scratch: Path, has_gateways: bool) -> None:
+    def __init__(self, stack: ExitStack, program: Path, folder: Path, scratch: Path, has_gateways: bool, minutely: list[str]) -> None:
         self.program, self.has_gateways = program, has_gateways
+        self.minutely = minutely
         self.recording = gzip.open(folder / "recording.jsonl.gz", "wt", compresslevel=1)
         self.writing, self.changing, self.operating = threading.Lock(), threading.Lock(), threading.Lock()
         self.is_over = threading.Event()
@@ -85,6 +86,7 @@ class World:
                       "module": "http_2xx" if target.is_http else "ssh_banner" if "module" in edits else "tcp_connect"}
             labels |= {"quorum_depends_on": self.name(target.parent)} if self.has_gateways and target.parent else {}
             labels |= {"ticket": "4711"} if "label" in edits else {}
+            labels |= {"__watch_interval__": "1m"} if key in self.minutely else {}
             labels |= {"__watch_interval__": "10s"} if "interval" in edits else {}
             address = f"http://{target.ip}/{'health' * ('address' in edits)}" if target.is_http else f"{target.ip}:22"
             groups.append({"targets": [address], "labels": labels})
@@ -126,6 +128,17 @@ class World:
                 self.did("target", key, step.how)
             rules = [f"ip daddr {TARGETS[key].ip} {actions[mode]}" for key, mode in self.modes.items() if mode in actions]
             run("nft", "-f", "-", text=packet_filter(rules, []))
+
+    def until_verdict(self, step: Step) -> None:
+        """Fails one target, and repairs it `seconds` after its verdict. A fixed time would miss the hold of a long interval."""
+        def is_down() -> bool:
+            found = self.machines[0].get("/api/v1/targets?state=down") or {}
+            return any(target["name"] == self.name(step.who) for target in found.get("targets", []))
+
+        self.target(step)
+        wait_for(f"the verdict on {step.who}", is_down)
+        time.sleep(step.seconds)
+        self.target(step._replace(how="up"))
 
     def edit(self, step: Step) -> None:
         wait_for("the machine with the list", lambda: not self.machines[0].trouble and self.machines[0].is_ready())
@@ -261,7 +274,8 @@ class World:
     def play(self, steps: list[Step], calm_seconds: float) -> None:
         settings = (self.machines[0].files / "etc/quorum-exporter/config.yml").read_text()
         self.record("begin", steps=steps, version=subprocess.check_output([self.program, "--version"], text=True),
-                    stopped_for="".join(re.findall(r"(?m)^alert.stopped-for: (.*)", settings)), has_gateways=self.has_gateways)
+                    stopped_for="".join(re.findall(r"(?m)^alert.stopped-for: (.*)", settings)), has_gateways=self.has_gateways,
+                    minutely=self.minutely)
         begin = time.time()
         in_background(self.watch_load)
         for machine in self.machines:
