@@ -93,16 +93,26 @@ def restarted_peer(night: Night, mention: Mention) -> bool:
     return mention.fires and has_restarted and any(not other.fires for other in earlier(night, mention, FEW_SECONDS))
 
 
-def overtaken_peer(night: Night, mention: Mention) -> bool:
-    """Whether the group's last notification lacked a page that another Alertmanager had sent just before it."""
+def overtaken_peer(night: Night, violation: Violation) -> bool:
+    """Whether a notification lacks a page that another Alertmanager has sent just before it, or is the next one, which repeats it."""
+    mention = violation.mention
+    if not mention:
+        return False
     before = earlier_in_group(night, mention)
+    if violation.rule == "false/group-resolved":
+        outage = night.outage_at(violation.who, violation.time)
+        first = next((other for other in mentions(night) if other.outage is outage and other.fires), None)
+        return bool(first and is_overtaken(night, first.hook, mention.hook))
     if len(before) < 2:
         return False
     page, late = before[-2:]
-    is_overtaken = page["node"] != late["node"] and late["t"] - page["t"] <= PEER_WAITS
     is_next_turn = mention.time - late["t"] <= GROUP_INTERVAL + PEER_WAITS
     omitted = firing_in(mention.hook) & firing_in(page) - firing_in(late)
-    return is_overtaken and is_next_turn and bool(omitted) and touch(night.absences, 0, page["t"])
+    return is_overtaken(night, page, late) and is_next_turn and bool(omitted)
+
+
+def is_overtaken(night: Night, page: Record, late: Record) -> bool:
+    return page["node"] != late["node"] and late["t"] - page["t"] <= PEER_WAITS and touch(night.absences, 0, page["t"])
 
 
 def firing_in(hook: Record) -> set[str]:
@@ -150,7 +160,7 @@ LIMITS: dict[str, Limit] = {
     "simultaneous-peers": Limit(REPEATS, of_mention(simultaneous_peers)),
     "repeated-resolve": Limit(("duplicate/resolve",), of_mention(repeated_resolve)),
     "restarted-peer": Limit(("duplicate/reopened", "false/over", "lost/resolve"), of_mention(restarted_peer)),
-    "overtaken-peer": Limit(("duplicate/page",), of_mention(overtaken_peer)),
+    "overtaken-peer": Limit(("duplicate/page", "false/group-resolved"), overtaken_peer),
     "unsaved-notification": Limit(REPEATS + ("lost/resolve", "left/open-page"), unsaved_notification),
     "unpaged-resolve": Limit(("duplicate/unpaged",), lambda night, violation: True),
     "changed-label": Limit(("duplicate/other-alert",), of_mention(changed_label)),

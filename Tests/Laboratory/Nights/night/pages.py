@@ -6,7 +6,8 @@ from itertools import chain, pairwise
 
 from .plan import RECEIVERS, TARGETS
 from .truth import (
-    GROUP_INTERVAL, GROUP_WAIT, HOLD, PARENT_PAUSE, PEER_WAITS, SLACK, Night, Outage, Record, Span, after, key_of, touch, widened,
+    GROUP_INTERVAL, GROUP_WAIT, HOLD, PARENT_PAUSE, PEER_WAITS, REPAIR_MARGIN, SLACK, Night, Outage, Record, Span, after, joined, key_of,
+    touch, widened,
 )
 
 CAUSE_WORDS = {"refused": "refused", "time[sd] out": "silent", "status 503": "status 503", "status 500": "status 500"}
@@ -47,6 +48,9 @@ class Mention:
     @property
     def name(self) -> str:
         return str(self.alert["labels"]["alertname"])
+
+    def since(self, night: Night) -> float:
+        return night.time(self.says.get("down_since") or self.says["since"])
 
     def written(self, night: Night) -> float:
         """The earliest time at which Alertmanager has put the notification together."""
@@ -96,7 +100,7 @@ def page_due(night: Night, outage: Outage, wait: float = GROUP_INTERVAL) -> floa
 
 def must_page(night: Night, outage: Outage) -> bool:
     """A page may wait while its target responds again, so only an unbroken failure counts."""
-    return not outage.flaps and page_due(night, outage) < min(outage.end, night.end)
+    return any(page_due(night, failure) < min(failure.end, night.end) for failure in night.unbroken(outage))
 
 
 def is_early(night: Night, outage: Outage, time: float) -> bool:
@@ -116,6 +120,8 @@ def arrivals(night: Night) -> Iterator[Violation]:
             if must_page(night, outage):
                 yield Violation("lost/page", outage.who, outage.start, f"down until {outage.end:.0f}, and no page")
             continue
+        if outage.flaps:
+            yield from arrivals_while_flapping(night, outage, own)
         if is_early(night, outage, first.time):
             yield first.breaks("false/early", f"it was shut down cleanly at {outage.start:.0f}")
         group = first.hook["body"]["groupKey"]
@@ -134,6 +140,66 @@ def arrivals(night: Night) -> Iterator[Violation]:
             continue  # The manual gives no time for a resolve after a restart.
         elif ends and ends[0].time > due and [m for m in own if m.time <= due or m is first][-1].fires:
             yield ends[0].breaks("late/resolve", f"up since {outage.end:.0f}, and due by {due:.0f}")
+
+
+def arrivals_while_flapping(night: Night, outage: Outage, own: list[Mention]) -> Iterator[Violation]:
+    """Each long failure pages, unless the page of an earlier one is still open."""
+    for failure in night.unbroken(outage):
+        due = page_due(night, failure)
+        told = [mention for mention in own if mention.time <= due]
+        if not must_page(night, failure) or told and told[-1].fires:
+            continue
+        if late := next((mention for mention in own if mention.fires and mention.time > due), None):
+            yield late.breaks("late/page", f"down since {failure.start:.0f}, and due by {due:.0f}")
+        else:
+            yield Violation("lost/page", outage.who, failure.start, f"down until {failure.end:.0f}, and no open page")
+
+
+def earliest_end_of_hold(night: Night, page: Mention, outage: Outage) -> float:
+    """The hold starts with the verdict, and again after a maintenance or a parent's outage (outages.md).
+
+    At a long interval, the world alone leaves a minute for the verdict. So its time is the page's, which `false/since` checks.
+    """
+    verdict = max(outage.start, page.since(night))
+    restarts = [span.end - SLACK for span in night.spans("maintenance", outage.who) if span.start < verdict + HOLD]
+    restarts += [parent.end for parent in night.covers(outage)
+                 if parent.down_by < parent.end and not outage.flaps and night.has_failed_with(outage, parent, page.time)]
+    return max([verdict, *(time for time in restarts if time < page.time)]) + HOLD
+
+
+def holds(night: Night) -> Iterator[Violation]:
+    """Nothing pages before its hold ends, or if it was repaired well within its hold, at any interval."""
+    firsts = {(m.outage, m.says["since"]): m for m in reversed(mentions(night)) if m.fires and m.outage}
+    for (outage, _), page in firsts.items():
+        end = earliest_end_of_hold(night, page, outage)
+        repair = max((span.end for span in outage.causes if span.start < page.time), default=outage.end)
+        noticed_by = repair + REPAIR_MARGIN if outage.who in TARGETS else outage.up_by
+        if noticed_by <= end:
+            yield page.breaks("false/repaired", f"it was repaired at {repair:.0f}, and its hold lasted until {end:.0f}")
+        elif page.time < end - 1:  # The verdict's time may be rounded up.
+            yield page.breaks("false/early", f"its hold lasts until {end:.0f}")
+
+
+def closings(night: Night) -> Iterator[Violation]:
+    """A pager closes its incident when a notification's status is "resolved". So none of that group's pages may last then."""
+    everything = mentions(night)
+    for hook in (hook for hook in notifications(night) if hook["body"]["status"] == "resolved"):
+        own = [mention for mention in everything if mention.hook is hook]
+        yield from (m.breaks("false/group-resolved", 'the status is "resolved"') for m in own if m.fires)
+        before = [m for m in everything if m.time < hook["t"] and m.hook["body"]["groupKey"] == hook["body"]["groupKey"]]
+        for outage, page in {mention.outage: mention for mention in before}.items():
+            if outage and page.fires and lasts(night, page, outage, own[0]):
+                text = f'{hook["node"]} tells {hook["receiver"]} that its group is resolved; it is down until {outage.end:.0f}'
+                yield Violation("false/group-resolved", outage.who, hook["t"], text, own[0])
+
+
+def lasts(night: Night, page: Mention, outage: Outage, closing: Mention) -> bool:
+    """Whether the failure goes on, and nobody has taken its alert out of the group (outages.md, Edits during an outage)."""
+    goes_on = any(failure.start <= page.since(night) + 1 and closing.time < failure.end for failure in joined(outage.causes))
+    is_silenced = touch(widened(night.spans("silence", page.who), 12, 0), closing.written(night), closing.time)
+    edits = night.edits(page.who) if night.is_replaced(page.who) else night.edits(page.who, "label", "module")
+    is_ended = touch(edits + widened(night.maintenance(page.who), SLACK, 0), page.written(night), closing.time)
+    return goes_on and not is_silenced and not is_ended
 
 
 def repetitions(night: Night) -> Iterator[Violation]:
@@ -196,7 +262,7 @@ def claims(night: Night) -> Iterator[Violation]:
 
 def claims_about(night: Night, mention: Mention, outage: Outage, written: float, is_apart: bool) -> Iterator[Violation]:
     says, who = mention.says, mention.who
-    since = night.time(says.get("down_since") or says["since"])
+    since = mention.since(night)
     latest = outage.up_by if outage.flaps else after(outage.down_by - SLACK, SLACK, night.excused(who) + night.blind)
     if not outage.start - 1 <= since <= latest and not night.is_replaced(who):
         yield mention.breaks("false/since", f"it says since {since:.0f}, and it failed at {outage.start:.0f}")
@@ -260,4 +326,4 @@ def monitoring(night: Night) -> Iterator[Violation]:
             yield own[0].breaks("left/open-page", "the pager's incident is never closed")
 
 
-CHECKS = (arrivals, repetitions, claims, monitoring)
+CHECKS = (arrivals, holds, closings, repetitions, claims, monitoring)

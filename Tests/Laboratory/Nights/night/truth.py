@@ -5,7 +5,7 @@ import math
 import re
 from collections.abc import Iterable
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
 from itertools import combinations
@@ -20,6 +20,8 @@ HOLD, GROUP_WAIT, GROUP_INTERVAL, PEER_WAITS = 30, 22, 60, 10  # as `init` sets 
 WARNINGS_GROUP_WAIT, WARNINGS_GROUP_INTERVAL = 60, 300
 SLACK = 8  # for an election, a round and a busy machine
 WARM_UP = 15  # from the start of a majority until it probes and posts
+REPAIR_MARGIN = 12  # A target that is repaired so long before its hold ends does not page.
+FLAPPING_HOLD = 300
 PARENT_PAUSE = 15  # between two extra probes of a parent
 WARNING_WAIT = 300  # from a verdict until QuorumServerWaiting
 STEADY = 600  # how long a member must run before `alert.stopped-for` begins again
@@ -86,6 +88,7 @@ class Outage:
     down_by: float
     up_by: float
     is_repeated: bool  # Its state may then stay down for a while after its end.
+    may_count_as_flapping: bool = False  # Its page then has the longer hold.
 
     @property
     def flaps(self) -> bool:
@@ -164,13 +167,19 @@ class Night:
         is_plain = not (parent.flaps or outage.is_repeated or touch(doubts, parent.start, outage.down_by))
         return is_plain and outage.start - outage.detection > parent.down_by + 60
 
+    def has_failed_with(self, outage: Outage, parent: Outage, until: float) -> bool:
+        """Whether a page must wait for this outage of its parent. An edit of the parent, or the end of its maintenance, leaves a doubt."""
+        maintenance_ends = [Span(span.end, span.end) for span in self.maintenance(parent.who)]
+        is_steady = not parent.flaps and not touch(self.edits(parent.who) + maintenance_ends, parent.start, until)
+        return is_steady and parent.start <= outage.start < parent.start + 60
+
     def behind_gateway(self, outage: Outage) -> list[Span]:
         return [Span(parent.start, parent.up_by) for parent in self.covers(outage)]
 
     def hold(self, outage: Outage) -> float:
         """A member that was shut down cleanly has what its recent times away have left of `alert.stopped-for` (outages.md, Reboots)."""
         if not outage.is_clean:
-            return HOLD
+            return FLAPPING_HOLD if outage.may_count_as_flapping else HOLD
         parts = re.findall(r"([\d.]+)(ms|[smh]?)", self.all("begin")[0]["stopped_for"])
         left = sum(float(number) * {"ms": 0.001, "m": 60, "h": 3600}.get(unit, 1) for number, unit in parts)
         following = outage
@@ -214,6 +223,18 @@ class Night:
             result.append(Outage(who, start, end, [span for span in failures if start <= span.start < end], detection,
                                  after(start, detection, obstacles), after(end, recovery + 40 * is_repeated, obstacles), is_repeated))
         return result
+
+    def unbroken(self, outage: Outage) -> list[Outage]:
+        """Each failure of an outage, as an outage of its own. From a target's third failure on, its probers demand up to six more
+        probes, and it can have changed its state often enough to count as flapping (verdicts.md, Flapping)."""
+        if not outage.flaps:
+            return [outage]
+        failures = joined(self.spans("target", outage.who))
+        obstacles = self.blind + self.edits(outage.who, *MOVES)
+        more_probes = 6 * (5 if TARGETS[outage.who].is_http else 2.5)
+        return [replace(outage, start=start, end=end, causes=[span for span in outage.causes if start <= span.start < end],
+                        down_by=after(start, outage.detection + more_probes * (number >= 3), obstacles), may_count_as_flapping=number >= 3)
+                for number, (start, end, _) in enumerate(failures, 1) if outage.start <= start < outage.end]
 
     def earliest_end(self, outage: Outage) -> float:
         """A rolling restart ends when the node is seen ready, but the other nodes can reach it from its start."""

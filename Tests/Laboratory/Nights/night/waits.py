@@ -24,10 +24,7 @@ def early_pages(night: Night) -> Iterator[Violation]:
     for outage in chain(*night.outages.values()):
         first = next((mention for mention in firing if mention.outage is outage), None)
         for parent in night.covers(outage) if first else []:
-            has_failed_with_it = parent.start <= outage.start < parent.start + 60 and not parent.flaps
-            maintenance_ends = [Span(span.end, span.end) for span in night.maintenance(parent.who)]
-            is_steady = not touch(night.edits(parent.who) + maintenance_ends, parent.start, first.time)
-            if has_failed_with_it and is_steady and first.time < parent.end:
+            if night.has_failed_with(outage, parent, first.time) and first.time < parent.end:
                 yield first.breaks("false/behind-gateway", f"its gateway {parent.who} is down since {parent.start:.0f}")
 
 
@@ -44,18 +41,17 @@ def warnings(night: Night) -> Iterator[Violation]:
     """A target that waits for its parent for five minutes reaches its owner. Once the parent is back, its page is due instead."""
     firing = [mention for mention in mentions(night) if mention.fires]
     for outage in chain(*night.outages.values()):
-        covers = night.covers(outage)
-        if not covers or outage.flaps:
-            continue
-        due = warning_due(night, outage)
-        has_waited = any(parent.down_by < outage.start + WARNING_WAIT and due < parent.end and not parent.flaps for parent in covers)
-        if not has_waited or due > min(outage.end, night.end):
-            continue
         told = [m for m in firing if m.outage is outage or m.name == WAITING and night.outage_at(m.who, m.time) is outage]
-        if not told:
-            yield Violation("lost/warning", outage.who, outage.start, f"down until {outage.end:.0f}, and neither a page nor a warning")
-        elif told[0].time > due:
-            yield told[0].breaks("late/warning", f"down since {outage.start:.0f}, and due by {due:.0f}")
+        for failure in filter(night.covers, night.unbroken(outage)):
+            due = warning_due(night, failure)
+            parents = chain(*map(night.unbroken, night.covers(failure)))
+            has_waited = any(parent.down_by < failure.start + WARNING_WAIT and due < parent.end for parent in parents)
+            if not has_waited or due > min(failure.end, night.end):
+                continue
+            if not told:
+                yield Violation("lost/warning", outage.who, failure.start, f"down until {failure.end:.0f}, without a page or a warning")
+            elif told[0].time > due:
+                yield told[0].breaks("late/warning", f"down since {failure.start:.0f}, and due by {due:.0f}")
 
 
 def resolves(night: Night) -> Iterator[Violation]:

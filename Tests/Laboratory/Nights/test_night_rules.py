@@ -1,0 +1,120 @@
+"""The oracle of the nights refuses what breaks a promise, and accepts its nearest neighbour. The recordings here are made up."""
+
+from datetime import UTC, datetime
+
+import pytest
+from night import pages, waits
+from night.oracle import violations
+from night.plan import TARGETS
+from night.truth import Night, Record
+from test_night_limits import away, did
+
+
+def down(who: str, start: float, end: float) -> list[Record]:
+    return [did(start, "target", who, "refused"), did(end, "target", who, "up")]
+
+
+def date(seconds: float) -> str:
+    return datetime.fromtimestamp(seconds, UTC).isoformat()
+
+
+def alert(who: str, since: float, up: float | None = None, outcome: str = "recovered") -> Record:
+    labels = {"alertname": "QuorumServerDown" if who in TARGETS else "QuorumNodeDown", "member": who, "reason": "refused",
+              "since": date(since), "severity": "critical"}
+    annotations = {"summary": f"{who} is down", "cause": "connection refused"} | ({"outcome": outcome, "up_since": date(up)} if up else {})
+    return {"status": "resolved" if up else "firing", "fingerprint": f"{who} {since}", "labels": labels, "annotations": annotations}
+
+
+def told(time: float, *alerts: Record, node: str = "a", status: str = "") -> Record:
+    who = alerts[0]["labels"]["member"]
+    status = status or ("firing" if any(one["status"] == "firing" for one in alerts) else "resolved")
+    return {"t": time, "kind": "hook", "receiver": TARGETS[who].owner if who in TARGETS else "pager", "node": node, "status": 200,
+            "body": {"groupKey": "one", "status": status, "alerts": list(alerts)}}
+
+
+def paged(who: str, since: float, time: float, up: float) -> list[Record]:
+    return [told(time, alert(who, since)), told(max(time, up) + 10, alert(who, since, up))]
+
+
+def night_of(*records: Record, **settings: object) -> Night:
+    begin = {"t": 0, "kind": "begin", "has_gateways": False, "stopped_for": "5m", "minutely": []} | settings
+    return Night(sorted([begin, *records, {"t": 1000, "kind": "end"}], key=lambda record: record["t"]))
+
+
+def broken(*records: Record, **settings: object) -> set[str]:
+    """The rules about notifications that object without an excuse. These nights have no heartbeat."""
+    found = violations(night_of(*records, **settings), pages.CHECKS + waits.CHECKS)
+    return {one.rule for one, limit in found.items() if not limit} - {"lost/heartbeat"}
+
+
+def test_a_group_is_not_resolved_while_one_of_its_pages_lasts() -> None:
+    lasting, over = alert("t00", 5), alert("t03", 5, 105)
+    night = [*down("t00", 0, 400), *down("t03", 0, 100), told(60, lasting, alert("t03", 5)), told(420, alert("t00", 5, 405))]
+    assert broken(*night, told(120, lasting, over)) == set()
+    assert broken(*night, told(120, over)) == {"false/group-resolved"}
+    assert broken(*night, told(120, lasting, over, status="resolved")) == {"false/group-resolved"}
+    assert "false/group-resolved" in broken(*night, told(120, alert("t00", 5, 105, "down"), over))
+    assert broken(*night, told(120, over), did(70, "silence", "t00", "off"), did(130, "silence", "t00", "up")) == set()
+    assert broken(*night, told(120, over), did(70, "silence", "t00", "off"), did(80, "silence", "t00", "up")) == {"false/group-resolved"}
+
+
+@pytest.mark.parametrize(("time", "node", "rules"), [(125, "b", set()), (125, "a", {"false/group-resolved"}),
+                                                     (135, "b", {"false/group-resolved"})])
+def test_only_an_overtaken_peer_may_resolve_a_group_too_soon(time: float, node: str, rules: set[str]) -> None:
+    assert rules == broken(
+        *away("c", "cut", 1, 2), *down("t03", 0, 100), *down("t00", 80, 400), told(60, alert("t03", 5)), told(120, alert("t00", 85)),
+        told(time, alert("t03", 5, 105), node=node), told(420, alert("t00", 85, 405)))
+
+
+def test_a_long_failure_pages_also_after_a_blip() -> None:
+    night = down("t00", 0, 5) + down("t00", 30, 780)
+    assert broken(*night) == {"lost/page"}
+    assert broken(*night, *paged("t00", 35, 90, 785)) == set()
+    assert broken(*night, *paged("t00", 35, 300, 785)) == {"late/page"}
+    assert broken(*down("t00", 0, 750), *down("t00", 770, 775)) == {"lost/page"}
+
+
+def test_a_page_counts_for_the_next_failure_only_while_it_is_open() -> None:
+    night = down("t00", 0, 100) + down("t00", 150, 780)
+    assert broken(*night, *paged("t00", 5, 60, 785)) == set()
+    assert broken(*night, *paged("t00", 5, 60, 105)) == {"lost/page"}
+
+
+def test_a_flapping_target_pages_after_its_longer_hold() -> None:
+    blips = [deed for start in (0, 40, 80) for deed in down("t00", start, start + 10)]
+    assert broken(*blips, *down("t00", 120, 400)) == set()
+    assert broken(*blips, *down("t00", 120, 780)) == {"lost/page"}
+
+
+def test_a_long_wait_for_a_gateway_warns_also_after_a_blip() -> None:
+    gateway = down("t00", 0, 800) + paged("t00", 5, 60, 805)
+    assert broken(*gateway, *down("t03", 0, 5), *down("t03", 30, 780), has_gateways=True) == {"lost/warning"}
+
+
+def test_an_outage_of_ten_seconds_does_not_page() -> None:
+    assert broken(*down("t00", 0, 10), *paged("t00", 5, 36, 15)) == {"false/repaired"}
+    assert broken(*away("c", "power", 0, 10), *paged("c", 3, 36, 15)) == {"false/repaired"}
+
+
+def test_nothing_pages_before_its_hold_ends() -> None:
+    assert broken(*down("t00", 0, 200), *paged("t00", 5, 30, 205)) == {"false/early"}
+    assert broken(*away("c", "power", 0, 200), *paged("c", 3, 25, 205)) == {"false/early"}
+
+
+@pytest.mark.parametrize(("repair", "rules"), [(68, {"false/repaired"}), (69, set())])
+def test_a_repair_twelve_seconds_before_the_end_of_the_hold_does_not_page(repair: float, rules: set[str]) -> None:
+    page = paged("t03", 50, 102, 110)
+    assert broken(*down("t03", 0, repair), *page, minutely=["t03"]) == rules
+
+
+@pytest.mark.parametrize(("repair", "rules"), [(218, {"false/repaired"}), (219, set())])
+@pytest.mark.parametrize("cause", [down("t00", 0, 200) + paged("t00", 5, 60, 205),
+                                   [did(55, "maintenance", "t03", "off"), did(208, "maintenance", "t03", "up")]])
+def test_the_hold_starts_again_after_a_gateway_or_a_maintenance(cause: list[Record], repair: float, rules: set[str]) -> None:
+    assert broken(*cause, *down("t03", 0, repair), *paged("t03", 50, 257, 270), minutely=["t03"], has_gateways=True) == rules
+
+
+def test_only_a_target_with_the_long_interval_gets_a_minute_for_its_verdict() -> None:
+    night = down("t00", 0, 300) + paged("t00", 62, 115, 362)
+    assert broken(*night, minutely=["t00"]) == set()
+    assert broken(*night, minutely=["t03"]) >= {"late/page", "false/since", "false/up-since"}
