@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 
 import pytest
-from night import pages, waits
+from night import outlets, pages, waits
 from night.oracle import violations
 from night.plan import TARGETS
 from night.truth import Night, Record
@@ -118,3 +118,13 @@ def test_only_a_target_with_the_long_interval_gets_a_minute_for_its_verdict() ->
     night = down("t00", 0, 300) + paged("t00", 62, 115, 362)
     assert broken(*night, minutely=["t00"]) == set()
     assert broken(*night, minutely=["t03"]) >= {"late/page", "false/since", "false/up-since"}
+
+
+@pytest.mark.parametrize(("edited", "how", "time", "is_true"), [
+    ("t05", "rename", 102, True), ("t05", "rename", 130, False), ("t05", "label", 102, False), ("t00", "rename", 102, False)])
+def test_only_the_rename_of_its_own_parent_changes_a_target(edited: str, how: str, time: float, is_true: bool) -> None:
+    event = {"at": date(time), "kind": "list", "names": ["t06"], "text": "t06 is changed", "nodes": ["a"]}
+    final = {"t": 900, "kind": "final", "node": "a", "who": "t06"}
+    night = night_of(did(100, "edit", edited, how), final | {"outlet": "api-target", "body": {"history": {"outages": []}}},
+                     final | {"outlet": "events", "body": {"events": [event]}}, has_gateways=True)
+    assert [one.rule for one in outlets.timelines(night)] == ([] if is_true else ["disagree/events-time"])

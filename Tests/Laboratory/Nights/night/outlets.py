@@ -231,7 +231,8 @@ def timelines(night: Night) -> Iterator[Violation]:
                     yield Violation("disagree/events-extra", who, time, f'"{event["text"]}", by {event["nodes"]}')
         for time, event in events:
             if event["kind"] == "list" and time > 0:
-                is_right = touch(night.edits(who), time, time + ROUNDING)
+                parent = night.parent(who)  # Its new name is also an edit of this target's `quorum_depends_on`.
+                is_right = touch(night.edits(who) + (night.edits(parent, "rename") if parent else []), time, time + ROUNDING)
             elif event["kind"] == "maintenance":
                 is_start = "out of" not in event["text"]
                 is_right = any(abs(time - span.start) < SLACK if is_start else span.end - SLACK < time < wide.end
