@@ -39,8 +39,8 @@ def excuses(*records: Record) -> set[str | None]:
     return {limit for one, limit in violations(usual_night(*records), [pages.repetitions, pages.claims]).items()}
 
 
-def test_the_limits_are_those_that_the_contributors_page_names() -> None:
-    section = (ROOT / "CONTRIBUTING.md").read_text().split("### Needless notifications")[1].split("\n#")[0]
+def test_the_limits_are_those_that_the_manual_names() -> None:
+    section = (ROOT / "docs/limits.md").read_text().split("## Needless notifications")[1].split("\n#")[0]
     assert re.findall(r"(?m)^\| `([\w-]+)` \|", section) == list(LIMITS)
 
 

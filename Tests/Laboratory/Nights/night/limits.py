@@ -1,4 +1,4 @@
-"""The only excuses for a violation: the limits that CONTRIBUTING.md states under "Needless notifications", by their names there."""
+"""The only excuses for a violation: the limits that docs/limits.md states under "Needless notifications", by their names there."""
 from collections.abc import Callable
 from itertools import takewhile
 from typing import NamedTuple
