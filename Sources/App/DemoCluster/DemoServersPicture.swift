@@ -47,10 +47,13 @@ struct DemoServersPicture: Equatable {
 
     /// Such as `200 servers: 180 up, 20 down (rack r7: refused)`.
     var line: String {
-        let states = ["up", "down", "maintenance", "unknown"].compactMap { state in
-            counts[state].flatMap { $0 == 0 ? nil : "\($0) \(state)" + (state == "down" ? causes : "") }
+        let states: [String] = ["up", "down", "maintenance", "unknown"].compactMap { (state: String) -> String? in
+            guard let count = counts[state], count != 0 else { return nil }
+            return "\(count) \(state)\(state == "down" ? causes : "")"
         }
-        return "\(counts.values.reduce(0, +)) targets: \(states.joined(separator: ", "))" + warnings.prefix(3).map { "; " + $0 }.joined()
+        let total: Int = counts.values.reduce(0, +)
+        let notes: String = warnings.prefix(3).map { "; \($0)" }.joined()
+        return "\(total) targets: \(states.joined(separator: ", "))\(notes)"
     }
 
     /// The word of a headline's level.

@@ -90,9 +90,8 @@ import Testing
             let maker = Process()
             maker.executableURL = URL(filePath: "/usr/bin/openssl")
             maker.currentDirectoryURL = folder
-            maker.arguments =
-                "req -x509 -nodes -days 9 -subj /CN=server -addext subjectAltName=DNS:localhost -keyout key -out \(name) -newkey"
-                .split(separator: " ").map(String.init) + key.split(separator: " ").map(String.init)
+            let words = "req -x509 -nodes -days 9 -subj /CN=server -addext subjectAltName=DNS:localhost -keyout key -out \(name)"
+            maker.arguments = "\(words) -newkey \(key)".components(separatedBy: " ")
             maker.standardError = FileHandle.nullDevice
             try maker.run()
             maker.waitUntilExit()

@@ -32,11 +32,10 @@ import Testing
         let recording = try RecordingDamageTests.recording()
         let (second, third, fourth) = (recording.starts[1], recording.starts[2], recording.starts[3])
         let bytes = recording.bytes
-        for swapped in [
-            bytes[..<second] + bytes[third..<fourth] + bytes[second..<third] + bytes[fourth...], bytes[..<second] + bytes[third...],
-            bytes[..<third] + bytes[second...],
-        ] {
-            #expect(RecordingDamageTests.read(Array(swapped)).problem?.problem == .checksum)
+        let parts: [ArraySlice<UInt8>] = [bytes[..<second], bytes[second..<third], bytes[third..<fourth], bytes[fourth...]]
+        for order in [[0, 2, 1, 3], [0, 2, 3], [0, 1, 1, 2, 3]] {
+            let swapped: [UInt8] = order.flatMap { parts[$0] }
+            #expect(RecordingDamageTests.read(swapped).problem?.problem == .checksum)
         }
     }
 
