@@ -202,7 +202,7 @@ public struct ReplicaSnapshot: Equatable, Sendable {
 
 /// What the replica counts and times beside the core's own counters; since the process started.
 public struct ReplicaCounters: Equatable, Sendable {
-    /// Heartbeats this node sent as leader, and those whose answer did not come within one interval.
+    /// Heartbeats this node sent as leader, and the intervals in which no answer came.
     public var heartbeats: NodeMap<UInt64> = NodeMap()
     public var heartbeatFailures: NodeMap<UInt64> = NodeMap()
     /// The latest round trip of a heartbeat.

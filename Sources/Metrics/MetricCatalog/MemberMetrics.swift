@@ -46,29 +46,33 @@ extension Catalog {
             .perMember { $0.report?.raft?.appliedIndex }),
     ]
 
-    /// What the leader alone knows; not replicated. Only these metrics may read `tracking`, because a renderer caches the others.
+    /// What the leader alone knows; not replicated. A renderer caches the others, so only these may read `tracking` and `replication`.
     static let tracked: [Metric<ScrapedView>] = [
         .gauge(
             "quorum_member_last_contact_timestamp_seconds", help: "When the leader last heard from the member",
             .perMember { $0.tracking.lastContact[$0.id] }),
         .gauge(
             "quorum_member_raft_match_index", help: "Highest log index known to be durable on the node",
-            .perMember { $0.progress?.matchIndex.rawValue }),
+            .perMember { $0.replication?.matchIndex }),
         .gauge(
-            "quorum_member_raft_lag_entries", help: "Log entries of the leader that are not yet replicated to the node",
-            .perMember { $0.progress?.lagEntries }),
+            "quorum_member_raft_lag_entries",
+            help: "Log entries of the leader that are not yet replicated to the node; until the node responds to this leader, "
+                + "estimated from what it last stored, and absent if that is unknown",
+            .perMember { $0.replication?.lagEntries }),
         .gauge(
             "quorum_member_raft_lag_seconds",
-            help: "Age of the oldest log entry that is not yet replicated to the node, 0 when it has caught up",
-            .perMember { $0.progress?.lag }),
+            help: "Age of the oldest log entry that is not yet replicated to the node, 0 when it has caught up; "
+                + "until the node responds to this leader, estimated from the start of its outage",
+            .perMember { $0.replication?.lag }),
         .gauge(
-            "quorum_heartbeat_rtt_seconds", help: "Round-trip time of the latest heartbeat from the leader",
+            "quorum_heartbeat_rtt_seconds", help: "Round-trip time of the latest heartbeat that the member has responded to",
             .perMember { $0.current(\.heartbeatRoundTrip) }),
         .counter(
             "quorum_heartbeats_total", help: "Heartbeats this node sent as leader since its process started",
             .perMember { $0.count(\.heartbeats) }),
         .counter(
-            "quorum_heartbeat_failures_total", help: "Heartbeats without a response within one interval",
+            "quorum_heartbeat_failures_total",
+            help: "Heartbeat intervals without a response, once the member has been silent for two round trips",
             .perMember { $0.count(\.heartbeatFailures) }),
     ]
 }
@@ -84,11 +88,6 @@ extension NamedMember {
     /// Nil for the leader, and for a member that is down, because an old value would pass for the present.
     fileprivate func current<Value>(_ values: (ViewFacts.LeaderTracking) -> NodeMap<Value>) -> Value? {
         id == tracking.leader || row.isUp == false ? nil : values(tracking)[id]
-    }
-
-    /// Nil for the leader, and for a member that was down before it stored anything of this leader's, because its log is unknown.
-    fileprivate var progress: RaftStatus.PeerProgress? {
-        tracking.progress[id].flatMap { id == tracking.leader || (row.isUp == false && $0.matchIndex == .zero) ? nil : $0 }
     }
 
     /// A leader sends itself no heartbeats. The counters of every other member start at 0.

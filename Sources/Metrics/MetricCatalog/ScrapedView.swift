@@ -27,6 +27,7 @@ final class NamedMember: Sendable {
     let since: WallTime?
     let maintenance: (reason: String, end: WallTime?)?
     let tracking: ViewFacts.LeaderTracking
+    let replication: Replication?
 
     init(_ id: NodeID, _ row: MemberRow, in facts: ViewFacts) {
         self.id = id
@@ -35,6 +36,7 @@ final class NamedMember: Sendable {
         since = row.sinceWall.milliseconds == 0 ? nil : facts.view.shownSince(row)
         maintenance = facts.view.maintenance(of: row).map { ($0.reason, facts.view.end(of: $0)) }
         tracking = facts.tracking
+        replication = Replication(of: id, row, in: facts)
     }
 
     var name: String { row.name }

@@ -10,7 +10,7 @@ extension Outage {
         public let reason: String
         public let incident: WallTime
         /// The time of the first verdict "down". It is before `since` for a target that failed in maintenance.
-        let verdictAt: ClusterTime
+        public let verdictAt: ClusterTime
         public let verdictWall: WallTime
         /// When the hold last began.
         var heldSince: ClusterTime
