@@ -59,6 +59,7 @@ extension Replica {
 
     private mutating func note(_ round: HealthRound, _ outcome: ClusterHealthView.ApplyOutcome, of entry: LogEntry) {
         if let divergence = outcome.divergence { effects.append(.diverged("entry \(entry.index): \(divergence)")) }
+        appliedHolds = round.outages?.holds
         // What is applied again after a start is no news.
         let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }

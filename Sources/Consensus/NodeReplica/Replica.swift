@@ -12,6 +12,8 @@ public struct Replica: Sendable {
 
     var raft: RaftNode
     var view = ClusterHealthView()
+    /// The leader's, as of the last round that this process has applied.
+    var appliedHolds: PageHolds?
     var observer: Observer
     var clock = ClusterClock()
     var gate = WriteGate()

@@ -27,6 +27,10 @@ extension Prober {
         var isPutOff = false
         /// The next probe, or the one under way, only confirms the one before it.
         var confirms = false
+        /// When to probe it because it is about to page. Any probe that begins sooner serves as well.
+        var recheckAt: MonotonicInstant?
+        /// The next probe, or the one in flight, has only that reason.
+        var isRecheck: Bool = false
         /// Whether its machine answered the last probe in any way; nil before the first result.
         var isSeen: Bool?
         var failedSlowly = false
@@ -40,6 +44,24 @@ extension Prober {
 
         /// Whether it was failing in a maintenance that has ended, and no probe has begun since.
         var hasStaleFailure: Bool { history.stage != .reached && releasedAt.map { began < $0 } == true }
+
+        mutating func begin(at now: MonotonicInstant) {
+            began = now
+            if !confirms { regular = now }
+            isUnderWay = true
+            recheckAt = nil
+        }
+
+        /// Puts a recheck or an awaited probe before the one that is due, if either comes sooner.
+        ///
+        /// An extra probe is no regular one, so a rate limit that refuses it neither raises a warning nor shifts the rhythm.
+        mutating func hasten(_ due: MonotonicInstant, awaited: MonotonicInstant, at now: MonotonicInstant) -> MonotonicInstant {
+            let recheck: MonotonicInstant = history.stage == .lost ? max(recheckAt ?? .never, now) : .never
+            guard min(recheck, awaited) < due else { return due }
+            confirms = true
+            isRecheck = recheck < awaited
+            return min(recheck, awaited)
+        }
 
         mutating func setMaintenance(_ isOn: Bool, at now: MonotonicInstant) {
             guard isOn != isInMaintenance else { return }

@@ -36,6 +36,8 @@ public struct Prober: Sendable {
     /// Those that are not being probed right now.
     private var queue = DueQueue()
     private(set) var requests: RequestedProbes = RequestedProbes()
+    /// As in `ProbeWishes`.
+    private var rechecks: [TargetID] = []
     private(set) var knownThrough = TargetID(0)
     private(set) var skipped: [TargetID] = []
     private(set) var settings: ProberTiming?
@@ -144,12 +146,17 @@ public struct Prober: Sendable {
         countSights(sets, share, at: now)
     }
 
-    /// Takes the view's `wantedProbes`. A target with a long interval gets an extra probe, but never within 15 s of another probe.
+    /// Takes the view's wishes. Only a target with a long interval needs an extra probe for them.
     ///
     /// - Complexity: O(n log n)
-    public mutating func ask(_ new: [WantedProbe], at now: MonotonicInstant) {
-        guard !new.isEmpty || requests.count > 0 else { return }
-        requests.replace(with: new)
+    public mutating func ask(_ wishes: ProbeWishes, at now: MonotonicInstant) {
+        guard !wishes.awaited.isEmpty || requests.count > 0 || wishes.rechecks != rechecks else { return }
+        requests.replace(with: wishes.awaited)
+        let seldom: [Int] = wishes.rechecks.compactMap { ids.position(of: $0) }.filter { targets[$0].rhythm.isLong }
+        for position in seldom where rechecks.position(of: ids[position]) == nil {
+            targets[position].recheckAt = targets[position].rhythm.requested(after: now, among: seldom.count, wallOffset: wallOffset)
+        }
+        rechecks = wishes.rechecks
         var waiting: DueQueue = queue
         waiting.bringForward { position, due in hastened(due, of: position, at: now) }
         queue = waiting
@@ -185,9 +192,7 @@ public struct Prober: Sendable {
             queue.removeFirst()
             let position = Int(first.position)
             if now.nanoseconds - first.at.nanoseconds > targets[position].rhythm.interval / 8 { lateProbes += 1 }
-            targets[position].began = now
-            if !targets[position].confirms { targets[position].regular = now }
-            targets[position].isUnderWay = true
+            targets[position].begin(at: now)
             underWay += 1
             requests.beginProbe(of: ids[position])
             due.append(ids[position])
@@ -235,9 +240,11 @@ public struct Prober: Sendable {
     public mutating func endedWithoutResult(
         _ target: TargetID, isShortage: Bool = false, isOverload: Bool = false, at now: MonotonicInstant
     ) {
-        if isShortage { lastShortage = now }
         if isShortage || isOverload { overload.noteSign(at: now) }
         guard let position = endProbe(of: target) else { return }
+        // After a recheck, the failure stands. Otherwise the target would have no data, and its page would wait.
+        guard !targets[position].isRecheck || targets[position].isOwed else { return schedule(position, at: now) }
+        if isShortage { lastShortage = now }
         qualities[position].recordWithoutResult(isRegular: !targets[position].confirms)
         let former = statement(at: position)
         beginHistory(at: position)
@@ -268,7 +275,7 @@ public struct Prober: Sendable {
             if targets[position].isInMaintenance {
                 targets[position].history.answeredInMaintenance()
             } else {
-                targets[position].history.answered()
+                targets[position].history.answered(mayBeLuck: targets[position].isRecheck)
             }
             (targets[position].silentSince, targets[position].succeeded) = (now, targets[position].began)
         }
@@ -348,6 +355,7 @@ public struct Prober: Sendable {
     // MARK: The schedule
 
     private mutating func schedule(_ position: Int, at now: MonotonicInstant) {
+        targets[position].isRecheck = false
         let target = targets[position]
         let lacksResult = target.noResultSince != nil || target.isOwed
         targets[position].confirms = target.history.isUndecided && (target.rhythm.isLong ? !lacksResult : !target.confirms)
@@ -368,16 +376,14 @@ public struct Prober: Sendable {
         queue.add(position, at: hastened(max(due, earliest, confirmation), of: position, at: now))
     }
 
-    /// An extra probe is no regular one, so a rate limit that refuses it neither raises a warning nor shifts the rhythm.
-    ///
-    /// - Returns: an earlier time if a request wants that.
+    /// - Returns: an earlier time if the view wishes for a probe.
     private mutating func hastened(_ due: MonotonicInstant, of position: Int, at now: MonotonicInstant) -> MonotonicInstant {
-        guard requests.isOpen(for: ids[position]), targets[position].rhythm.isLong, targets[position].history.isSettled else { return due }
+        guard targets[position].rhythm.isLong, targets[position].history.isSettled else { return due }
+        guard requests.isOpen(for: ids[position]) else { return targets[position].hasten(due, awaited: .never, at: now) }
+        // Requests can repeat without end, so their probes keep a distance.
         let earliest: MonotonicInstant = max(now, targets[position].began + timing.second * 15)
         let extra: MonotonicInstant = targets[position].rhythm.requested(after: earliest, among: requests.count, wallOffset: wallOffset)
-        guard extra < due else { return due }
-        targets[position].confirms = true
-        return extra
+        return targets[position].hasten(due, awaited: extra, at: now)
     }
 
     /// After the process stood still, everything is due at once. Each target then waits for its slot.

@@ -10,6 +10,8 @@ import ClusterHealth
 /// - The probe after a lost target's answer comes early, and a rate limit may refuse it. So its failure only ends the early probes, and
 ///   leaves one answer standing. Status 429 or 503 and a refused connection are no packet loss, so after these each answer counts as 8.
 ///   Any other failure may be chance, so the early probes get a second try.
+/// - An answer to the extra probe before a page must be the first of 6 in a row. A target that keeps crashing could give two by luck, and
+///   would then count as up for a whole interval. The page waits for such a run as it does for that of an unsteady target.
 struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
     /// Of the last probe that failed.
@@ -23,6 +25,8 @@ struct TargetHistory: Equatable, Sendable {
     private var limitedWeight: UInt8?
     /// Whether the early probes have had their second try since the last regular failure.
     private var hasRetried: Bool = false
+    /// Whether the present run of answers began with the extra probe before a page.
+    private var mayBeLuck: Bool = false
 
     enum Stage: UInt8, Sendable {
         case unprobed, reached, failing, wavering, lost
@@ -36,7 +40,7 @@ struct TargetHistory: Equatable, Sendable {
     /// Failures in a row that lose the target.
     private var failuresNeeded: UInt8 { returns < 2 ? 2 : returns == 2 ? 4 : 8 }
     /// Answers in a row that bring it back.
-    private var answersNeeded: UInt8 { returns == 0 ? 2 : returns == 1 ? 8 : 16 }
+    private var answersNeeded: UInt8 { returns == 0 ? (mayBeLuck ? 6 : 2) : returns == 1 ? 8 : 16 }
 
     /// Whether the last outcome speaks against the stage, so that the next probe should not wait for long.
     var isUndecided: Bool {
@@ -59,7 +63,8 @@ struct TargetHistory: Equatable, Sendable {
         return limitedWeight != nil || (isRejected && (stage == .failing || stage == .wavering))
     }
 
-    mutating func answered() {
+    mutating func answered(mayBeLuck: Bool = false) {
+        if hasFailedLast { self.mayBeLuck = mayBeLuck }
         run = hasFailedLast ? 1 : UInt8(clamping: Int(run) + Int(limitedWeight ?? 1))
         hasFailedLast = false
         switch stage {
@@ -78,6 +83,7 @@ struct TargetHistory: Equatable, Sendable {
     }
 
     mutating func failed(_ problem: TargetProblem) {
+        mayBeLuck = false
         guard stage != .lost || hasFailedLast || limitedWeight != nil else {
             let isLimit = problem == .refused || [429, 503].contains { problem.label == TargetProblem(status: $0).label }
             (run, limitedWeight) = isLimit ? (run, 8) : (1, 1)

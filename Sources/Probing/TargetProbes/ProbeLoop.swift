@@ -49,7 +49,7 @@ public final class ProbeLoop: Sendable {
     struct Changes {
         var order: Order?
         var modules: ModuleSet?
-        var requests: [WantedProbe]?
+        var requests: ProbeWishes?
     }
 
     struct Order {
@@ -116,7 +116,7 @@ public final class ProbeLoop: Sendable {
     }
 
     /// Takes the view's requests for probes, as `Prober.ask` does.
-    public func ask(_ requests: [WantedProbe]) {
+    public func ask(_ requests: ProbeWishes) {
         changes.withLock { $0.requests = requests }
         applyChanges()
     }

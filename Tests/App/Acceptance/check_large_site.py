@@ -1,4 +1,4 @@
-"""A gateway with 10,000 targets behind it dies and returns. For `make test-waits`; it needs root."""
+"""10,000 targets die, with and without a gateway. For `make test-waits`; it needs root."""
 
 import json
 import time
@@ -58,3 +58,30 @@ def test_only_the_gateway_pages(network: Network, cleanup: ExitStack, tmp_path: 
     look()
     assert len(posted - {"gateway"}) == 0
     assert webhook.statuses("QuorumServerDown") == ["firing", "resolved"]
+
+
+def test_targets_that_die_together_page_after_their_hold(network: Network, cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
+    (tmp_path / "targets.json").write_text(json.dumps([{"targets": addresses("127.1", BEHIND), "labels": {"__watch_interval__": "1m"}}]))
+    webhook = Webhook(cleanup)
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook, changes={})
+    cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=icmp=targets.json", f"--alert.alertmanager={alertmanager.url}")
+
+    def term_when_all_are(state: str) -> int:
+        status = json.loads(cluster.get("/api/v1/status"))
+        assert status.get("targets", {}).get("counts", {}).get(state) == BEHIND
+        return status["term"]
+
+    term = eventually(lambda: term_when_all_are("up"), seconds=300, pause=2)
+    echoes = Path("/proc/sys/net/ipv4/icmp_echo_ignore_all")
+    echoes.write_text("1")
+    cleanup.callback(echoes.write_text, "0")
+    eventually(lambda: term_when_all_are("down"), seconds=300, pause=2)
+    # The last target's hold, and a few rounds.
+    time.sleep(35)
+    assert cluster.get("/metrics", eventually(cluster.leader)).count('quorum_alert_due{alertname="QuorumServerDown"') == BEHIND
+
+    def have_paged() -> None:
+        alerts = [alert["labels"] for one in list(webhook.notifications) for alert in one["alerts"]]
+        assert len({one["member"] for one in alerts if one["alertname"] == "QuorumServerDown"}) == BEHIND
+    eventually(have_paged, pause=2)
+    assert term_when_all_are("down") == term

@@ -272,6 +272,41 @@ def a_second_name_pages_when_the_first_goes_into_maintenance(site: Site) -> None
     site.expect(PAGE, ["db", "second"])
 
 
+def a_repair_within_the_hold_pages_nobody(site: Site, interval: str) -> None:
+    names = site.add([*numbered("web", 6), "dead"], interval, parent=None)
+    site.wait_for("up", names)
+    site.rack.failing.update(names)
+    verdicts: dict[str, float] = {}
+
+    def repair() -> None:
+        for name, state in zip(names[:-1], site.states(names[:-1]), strict=True):
+            if state == "down" and time.monotonic() > verdicts.setdefault(name, time.monotonic()) + 12:
+                site.rack.failing.discard(name)
+        assert site.rack.failing == {"dead"}
+    eventually(repair, seconds=420, pause=1)
+    site.expect(PAGE, ["dead"], seconds=300)
+    site.expect_no_more_pages(["dead"])
+
+
+def services_that_start_after_their_host_do_not_page(site: Site) -> None:
+    names = site.add(numbered("web", 4), "65s") + site.add(numbered("db", 4), "301s")
+    site.begin(names)
+    site.switch_off()
+    site.wait_for("down", names, seconds=420)
+    site.gateway.start()
+    time.sleep(20)
+    site.rack.start()
+    site.expect_no_more_pages(["gateway"])
+
+
+def an_hourly_gateway_does_not_page_after_a_short_loss(site: Site) -> None:
+    site.begin(site.add(["db"]), gateway_interval="1h")
+    site.switch_off()
+    site.wait_for("down", ["gateway"])
+    site.switch_on()
+    site.expect_no_more_pages([])
+
+
 # These share five nodes, on which no other target changes.
 QUIET: dict[str, Callable[[Site], None]] = {
     "crash": a_member_that_cannot_start_after_a_crash_pages_after_the_usual_hold,
@@ -288,6 +323,10 @@ STORIES: dict[str, Callable[[Site], None]] = QUIET | {
     "hourly-gateway": partial(a_gateway_that_is_seldom_probed_pages_alone, interval="63s", gateway_interval="1h"),
     "short-loss": healthy_targets_do_not_page_after_a_short_loss_of_their_gateway,
     "hourly-target": an_hourly_target_returns_with_its_gateway,
+    "repair": partial(a_repair_within_the_hold_pages_nobody, interval="64s"),
+    "rare-repair": partial(a_repair_within_the_hold_pages_nobody, interval="181s"),
+    "late-services": services_that_start_after_their_host_do_not_page,
+    "brief-gateway": an_hourly_gateway_does_not_page_after_a_short_loss,
     "maintenance": a_gateway_in_maintenance_withholds_pages,
 }
 
@@ -297,7 +336,7 @@ def stories(request: pytest.FixtureRequest, stack: ExitStack, tmp_path_factory: 
             binary: Path) -> Iterator[dict[str, Future[None]]]:
     names = [item.callspec.params["name"] for item in request.session.items if item.module is request.module]
     quiet = Monitoring(stack, tmp_path_factory.mktemp("quiet"), binary, names="abcde", healthy=5)
-    busy = Monitoring(stack, tmp_path_factory.mktemp("busy"), binary, names="abc", healthy=80)
+    busy = Monitoring(stack, tmp_path_factory.mktemp("busy"), binary, names="abc", healthy=100)
     sites = {name: Site(quiet if name in QUIET else busy, name) for name in names}
     with ThreadPoolExecutor(len(names)) as threads:
         yield {name: threads.submit(STORIES[name], site) for name, site in sites.items()}

@@ -41,7 +41,7 @@ extension DeliverySimulation {
             guard now - member.changedAt >= 1_000 * (isAway ? spans.away : spans.running) else { continue }
             if isAway { set(member.name, isDown: false) } else { stop(member.name) }
         }
-        if let site { probers.probe(site, as: recorder, at: instant, wall: wall(now)) }
+        if let site { probers.probe(site, as: recorder, holds: holds, at: instant, wall: wall(now)) }
     }
 
     /// Commits the operator's edits, and the verdicts.

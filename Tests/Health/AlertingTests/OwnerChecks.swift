@@ -2,6 +2,7 @@ import Alerting
 import ClusterHealth
 
 /// Whatever has been down for 15 minutes has reached its own owner, as a page or a warning. Nothing that another target does excuses that.
+/// And what is repaired 12 s before its hold ends does not page.
 ///
 /// It reads the verdicts, the site and what the first Alertmanager has sent. It asks nothing of the decisions about pages.
 struct OwnerChecks {
@@ -23,6 +24,9 @@ struct OwnerChecks {
         /// When it was last anything but plainly healthy or plainly dead, or was edited.
         var unclearAt: Int64 = .min
         var brokenAt: Int64 = .min
+        /// When a probe of it would last have failed, and when it or its way last flapped.
+        var failingAt: Int64 = .min
+        var flappingAt: Int64 = .min
         var host: Site.Host?
     }
 
@@ -53,6 +57,8 @@ struct OwnerChecks {
         for host in site.hosts {
             guard let own = verdicts[host.name] else { continue }
             follow(host, world)
+            if site.problem(of: host) != nil { subjects[host.name]?.failingAt = world.now }
+            if ([host] + site.ancestors(of: host)).contains(where: { $0.flapping != nil }) { subjects[host.name]?.flappingAt = world.now }
             follow(host.name, [.down, .noData, .up].first(where: own.contains) ?? .inMaintenance, isMember: false, world)
         }
         for member in world.members { follow(member.name, member.downSince == nil ? .up : .down, isMember: true, world) }
@@ -67,9 +73,18 @@ struct OwnerChecks {
                 let isAboutHost: Bool = alert.name == .serverDown || alert["alertname"] == Self.waiting
                 guard alert.name == .nodeDown || isAboutHost && notification.group.contains(site[alert.who].team) else { continue }
                 subjects[alert.who]?.open.insert(alert.identity)
+                if alert.name == .serverDown { checkNeed(of: alert, world) }
             }
         }
         counted = sent.count
+    }
+
+    /// A target that responds once and then fails looks like one with a rate limit, which gets no extra probe.
+    private mutating func checkNeed(of page: Alert, _ world: DeliverySimulation) {
+        guard let subject = subjects[page.who], let since = subject.downSince, world.outage(of: page) ?? -1 >= since - 2_000 else { return }
+        let isRepairedInTime: Bool = subject.failingAt < since + Int64(world.holds.usualMilliseconds) - 12_000
+        guard isRepairedInTime, max(leaderlessAt, subject.flappingAt) < since else { return }
+        report("\(page.who) pages, although it was repaired within its hold", world)
     }
 
     private mutating func follow(_ name: String, _ verdict: Verdict, isMember: Bool, _ world: DeliverySimulation) {

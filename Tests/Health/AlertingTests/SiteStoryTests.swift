@@ -143,6 +143,67 @@ struct SiteStoryTests {
         }
     }
 
+    @Test(arguments: [nil, "gateway"], [Site.Fault.dead, .refuses]) func aRepairWithinTheHoldPagesNobody(parent: String?, fault: Site.Fault)
+    {
+        let intervals: [UInt32] = [5, 15, 60, 180, 3_600]
+        let hosts = intervals.indices.map { Host(name: "db\($0)", parent: parent, intervalSeconds: intervals[$0], isListed: false) }
+        play([Self.gateway] + hosts) { world in
+            for host in hosts {
+                world.set(host.name, fault: fault)
+                world.site?[host.name].isListed = true
+            }
+            var verdicts: [String: Int] = [:]
+            for second in 0..<100 {
+                world.wait(1)
+                for name in world.down where verdicts[name] == nil { verdicts[name] = second }
+                for (name, at) in verdicts where second == at + 17 { world.set(name, fault: nil) }
+            }
+            #expect(verdicts.count == hosts.count && world.paged == [] && world.down == [])
+        }
+    }
+
+    @Test func servicesThatStartLongAfterTheirHostDoNotPage() {
+        let services = (0..<4).map { Host(name: "db\($0)", parent: "gateway", intervalSeconds: $0 < 2 ? 60 : 300, isListed: false) }
+        play([Self.gateway] + services) { world in
+            world.set("gateway", fault: .dead)
+            for host in services {
+                world.set(host.name, fault: .refuses)
+                world.site?[host.name].isListed = true
+            }
+            world.wait(80)
+            world.set("gateway", fault: nil)
+            world.wait { !$0.down.contains("gateway") }
+            world.wait(17)
+            for host in services { world.set(host.name, fault: nil) }
+            world.wait(90)
+            #expect(world.paged == ["gateway"] && world.down == [])
+        }
+    }
+
+    /// In some of these, the probe that `db` has asked for takes the gateway down just as `db` recovers.
+    @Test(arguments: Int64(10)...17) func anHourlyGatewayDoesNotPageAfterAShortLoss(away: Int64) {
+        play([Host(name: "gateway", intervalSeconds: 3_600), Self.db]) { world in
+            world.set("gateway", fault: .dead)
+            world.wait(away)
+            world.set("gateway", fault: nil)
+            world.wait(90)
+            #expect(world.paged == [] && world.down == [])
+        }
+    }
+
+    /// In some of these phases, the extra probe and its confirmation both meet the five seconds.
+    @Test(arguments: Int64(17)...23) func anHourlyTargetThatKeepsCrashingPages(firstStart: Int64) {
+        play([Host(name: "db", intervalSeconds: 3_600, fault: .dead, isListed: false)]) { world in
+            world.site?["db"].isListed = true
+            world.wait { $0.down == ["db"] }
+            world.wait(firstStart)
+            world.set("db", fault: nil)
+            world.site?["db"].flapping = (dead: 25, alive: 5)
+            world.wait(45 - firstStart)
+            #expect(world.paged == ["db"])
+        }
+    }
+
     @Test func aSecondNamePagesWhenTheFirstGoesIntoMaintenance() {
         play([Self.gateway, Self.db]) { world in
             world.set("db", fault: .dead)
@@ -193,6 +254,11 @@ extension DeliverySimulation {
         var known: Set<[String]> = []
         let alerts: [Alert] = servers[0].model.notifier.sent.flatMap(\.firing).filter { names.contains($0["alertname"]) }
         return alerts.filter { known.insert($0.identity).inserted }.map { $0["member"] }
+    }
+
+    fileprivate mutating func wait(until isDone: (DeliverySimulation) -> Bool) {
+        for _ in 0..<60 where !isDone(self) { wait(1) }
+        #expect(isDone(self))
     }
 
     fileprivate var paged: [String] { notified("QuorumServerDown", "QuorumNodeDown") }

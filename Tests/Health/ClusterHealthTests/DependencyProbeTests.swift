@@ -94,7 +94,8 @@ struct DependencyProbeTests {
         for second in 0..<UInt64(900) {
             isLimited = second >= 100
             let now = world.now
-            world.prober.ask([WantedProbe(target: TargetID(1), askedAt: ClusterTime(milliseconds: second * 1_000))], at: now)
+            let request = WantedProbe(target: TargetID(1), askedAt: ClusterTime(milliseconds: second * 1_000))
+            world.prober.ask(ProbeWishes(awaited: [request]), at: now)
             world.run(seconds: 1)
             #expect(world.stage(1) != .lost)
         }

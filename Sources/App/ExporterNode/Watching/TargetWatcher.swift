@@ -24,7 +24,7 @@ final class TargetWatcher: Sendable {
         var isStopped = false
         /// An order that waits, because its thread could not begin.
         var waiting: WatchOrder?
-        var requests: [WantedProbe] = []
+        var requests: ProbeWishes = ProbeWishes()
         /// Whether the place can judge, and when it said so; nil before the first report.
         var fitness: (isFit: Bool, at: MonotonicInstant)?
         /// Why some kinds of probes are impossible here. Each is given once.
@@ -69,7 +69,7 @@ final class TargetWatcher: Sendable {
     }
 
     /// Probes these targets soon, unless it has since their requests.
-    func ask(_ requests: [WantedProbe]) {
+    func ask(_ requests: ProbeWishes) {
         state.withLock { state in
             state.requests = requests
             state.loop?.ask(requests)

@@ -187,7 +187,7 @@ extension Node {
 
     /// Hands the prober the view's requests for probes.
     mutating func requestProbes() {
-        let requests: [WantedProbe] = published.view.wantedProbes
+        let requests = ProbeWishes(of: published.view, holds: replica.appliedHolds ?? replica.configuration.holds)
         guard requests != wantedProbes else { return }
         wantedProbes = requests
         emit(.requestProbes(requests))

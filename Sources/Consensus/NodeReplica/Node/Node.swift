@@ -31,7 +31,7 @@ public struct Node: Sendable {
     var toldUploader: NodeID?
     /// The targets last asked for.
     var watchOrder = WatchOrder(roster: Roster(), turn: 0, places: 1)
-    var wantedProbes: [WantedProbe] = []
+    var wantedProbes: ProbeWishes = ProbeWishes()
     /// The newest state that readers have.
     public private(set) var published: ReplicaSnapshot
 

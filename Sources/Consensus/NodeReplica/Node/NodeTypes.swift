@@ -130,7 +130,7 @@ public enum NodeEffect: Equatable, Sendable {
     /// Probe exactly the targets of this roster, and hand in each report as `NodeInput.targetsObserved`.
     case watch(WatchOrder)
     /// Pages wait for newer probes of exactly these targets. Ascending by target.
-    case requestProbes([WantedProbe])
+    case requestProbes(ProbeWishes)
 
     // MARK: Answers
 

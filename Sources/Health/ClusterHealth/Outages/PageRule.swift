@@ -111,6 +111,18 @@ struct PageRule {
             outage.isUnconfirmed ? Self.unconfirmedMilliseconds : 0)
     }
 
+    /// Whether the waits of an outage that nothing covers have run out. A wait for ancestors that ends sooner asks for a probe by itself.
+    func mayPageWithoutNewProbe(_ outage: Outage.Details, _ situation: Situation) -> Bool {
+        let hold: UInt64 = hold(of: outage, situation)
+        let forParent: UInt64 = outage.isBehind ? hold + Self.parentMilliseconds : hold
+        let forAncestors: UInt64 = outage.inquiry?.subject == .ancestors ? inquiryTimeout(of: outage, hold: hold) : hold
+        return time.millisecondsSince(outage.heldSince) >= max(forParent, forAncestors)
+    }
+
+    private func inquiryTimeout(of outage: Outage.Details, hold: UInt64) -> UInt64 {
+        outage.isReleased ? max(hold, Self.releasedMilliseconds) : hold + Self.parentMilliseconds
+    }
+
     /// When another target no longer explains the outage, the hold begins again, and the page needs a newer probe.
     private func followOthers(_ outage: inout Outage.Details, _ situation: Situation, mayWait: Bool) {
         let hasCover: Bool = situation.parent == .covers || situation.doesTwinAlert
@@ -133,8 +145,7 @@ struct PageRule {
         // These go before the hold, because Prometheus's rules have a hold of their own, and must learn of them before that ends.
         // An assumed outage may have paged under a version that did not know them.
         if !outage.isAssumed {
-            let patience: UInt64 = outage.isReleased ? max(hold, Self.releasedMilliseconds) : hold + Self.parentMilliseconds
-            let awaitsProbes: Bool = outage.inquiry != nil && elapsed < patience
+            let awaitsProbes: Bool = outage.inquiry != nil && elapsed < inquiryTimeout(of: outage, hold: hold)
             let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds
             let followsParent: Bool = outage.twin == nil && (awaitsProbes || outage.isReleased && elapsed < hold)
             if situation.parent == .covers || situation.parent == .waits || awaitsParent || followsParent { return .dependency }

@@ -67,7 +67,7 @@ extension Simulator {
     }
 
     /// A node's pages wait for newer probes.
-    mutating func ask(_ requests: [WantedProbe], of slot: Int) {
+    mutating func ask(_ requests: ProbeWishes, of slot: Int) {
         guard targets.places[slot]?.boot == machines[slot].boot else { return }
         let moment = machines[slot].clock.moment(at: now)
         targets.places[slot]?.prober.ask(requests, at: moment.monotonic)

@@ -1,0 +1,40 @@
+/// The extra probes that a view wants of each prober.
+public struct ProbeWishes: Equatable, Sendable {
+    /// Those that pages wait for, ascending by target.
+    public let awaited: [WantedProbe]
+    /// The targets that are about to page, ascending. Each is probed once more when it enters this list, because it may have been repaired
+    /// since its last probe. No page waits for that.
+    public let rechecks: [TargetID]
+
+    /// Enough for a probe's slot, its confirmation, the report and a round.
+    private static let leadMilliseconds: UInt64 = 12_000
+
+    public init(awaited: [WantedProbe] = [], rechecks: [TargetID] = []) {
+        self.awaited = awaited
+        self.rechecks = rechecks
+    }
+
+    /// - Parameter holds: those of the last round, which the view does not keep.
+    /// - Complexity: as `wantedProbes`.
+    public init(of view: ClusterHealthView, holds: PageHolds) {
+        self.init(awaited: view.wantedProbes, rechecks: view.targetsThatPage(within: Self.leadMilliseconds, holds: holds))
+    }
+}
+
+extension ClusterHealthView {
+    fileprivate func targetsThatPage(within milliseconds: UInt64, holds: PageHolds) -> [TargetID] {
+        guard let ledger = uptime?.targets, !ledger.open.isEmpty, let time = clusterTime else { return [] }
+        let later = ClusterTime(milliseconds: time.milliseconds &+ milliseconds)
+        let rule = PageRule(holds: holds, restsOnProbes: member(below: FeatureLevel.waits) == nil, time: later)
+        return ledger.open.compactMap { index in
+            let id = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
+            guard let details = ledger.tracks[index].details, details.page == nil, !details.isCovered, details.wait != .maintenance,
+                let position = roster.position(of: id)
+            else { return nil }
+            let situation = PageRule.Situation(
+                isInMaintenance: false, hasData: true, isFlapping: roster.rows[position].isFlapping(at: later),
+                intervalMilliseconds: roster.targets[position].intervalMilliseconds)
+            return rule.mayPageWithoutNewProbe(details, situation) ? id : nil
+        }
+    }
+}
