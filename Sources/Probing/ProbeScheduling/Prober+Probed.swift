@@ -34,6 +34,9 @@ extension Prober {
         /// Whether its machine answered the last probe in any way; nil before the first result.
         var isSeen: Bool?
         var failedSlowly = false
+        /// Since its last timely success, a probe has been put down to a pause of this process. If another one takes too long, the target
+        /// is the likelier cause, so its failure counts.
+        var wasExcused: Bool = false
         /// Set while probes end without a result.
         var noResultSince: MonotonicInstant?
         var isInMaintenance: Bool = false
@@ -61,6 +64,12 @@ extension Prober {
             confirms = true
             isRecheck = recheck < awaited
             return min(recheck, awaited)
+        }
+
+        /// A target whose failures are excused again and again has no data, and must not stay up.
+        mutating func excuseFailure(at now: MonotonicInstant) {
+            if wasExcused { noResultSince = noResultSince ?? now }
+            wasExcused = true
         }
 
         mutating func setMaintenance(_ isOn: Bool, at now: MonotonicInstant) {

@@ -212,9 +212,14 @@ public struct Prober: Sendable {
         let began = targets[position].began
         // A lookup, a first address and the other addresses may each take a timeout.
         let longest = max(interval, 3 * targets[position].rhythm.timeout + interval / 2)
-        if began >= targets[position].anewSince, now.nanoseconds - began.nanoseconds > longest { beginAnew(at: now) }
+        let isOverlong: Bool = now.nanoseconds - began.nanoseconds > longest
+        if isOverlong, !targets[position].wasExcused, began >= targets[position].anewSince { beginAnew(at: now) }
         // The process stood still while this probe was under way. So it was perhaps not the target that was silent.
-        guard problem == nil || began >= targets[position].anewSince else { return false }
+        guard problem == nil || began >= targets[position].anewSince else {
+            targets[position].excuseFailure(at: now)
+            return false
+        }
+        if problem == nil { targets[position].wasExcused = isOverlong }
         let sight: Int = targets[position].sight
         let wasIsolated: Bool = sights[sight].isIsolated
         record(problem, at: position, now)
