@@ -10,12 +10,24 @@ import NameResolution
 final class AddressRace {
     private let first: ProbeRun
     /// The routes of the runs that have not begun.
-    private var waiting: [[Hop]] = []
+    private var waiting: [[Choice]] = []
     /// Those whose addresses are in the race.
     private var hosts: [String?] = []
     private var runs: [ProbeRun]
     private var results: [ProbeResult] = []
     private var completion: ((ProbeResult) -> Void)?
+
+    /// What a run takes at one of the hosts that it meets.
+    struct Choice {
+        let hop: Hop
+        /// The position of the address among those of the host.
+        let rank: Int
+
+        /// Each request may be redirected to another name. A run then takes the corresponding address of that name, and adds no runs.
+        func address(of host: String?, among addresses: [NetworkAddress]) -> NetworkAddress {
+            hop.host == host || addresses.contains(hop.address) ? hop.address : addresses[rank % addresses.count]
+        }
+    }
 
     private static let maximumAddresses = 16
     private static let maximumRuns: Int = 48
@@ -35,7 +47,9 @@ final class AddressRace {
         guard !race.hosts.contains(own.host) else { return }
         race.hosts.append(own.host)
         let room: Int = min(maximumAddresses - 1, maximumRuns - race.runs.count - race.waiting.count)
-        race.waiting += addresses.filter { $0 != own.address }.prefix(room).map { run.lookup.route + [Hop(host: own.host, address: $0)] }
+        for rank in addresses.indices.filter({ addresses[$0] != own.address }).prefix(room) {
+            race.waiting.append(run.lookup.choices + [Choice(hop: Hop(host: own.host, address: addresses[rank]), rank: rank)])
+        }
         run.whenSlow(race.startOthers)
     }
 
@@ -44,7 +58,7 @@ final class AddressRace {
         while completion != nil, let route = waiting.popLast() {
             let run = first.worker.makeRun(first.request, completion: ended)
             (run.race, run.compression, run.lookup.given) = (self, first.compression, route)
-            run.lookup.address = route.first { $0.host == nil }?.address
+            run.lookup.address = route.first?.hop.address
             runs.append(run)
             run.start()
         }

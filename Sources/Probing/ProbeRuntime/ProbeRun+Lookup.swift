@@ -20,10 +20,12 @@ extension ProbeRun {
         var firstHost: String?
         /// `AddressRace` sets it beforehand.
         var address: NetworkAddress?
-        /// The hops that `AddressRace` prescribes.
-        var given: [Hop] = []
+        /// The first of `choices`, as `AddressRace` prescribes them.
+        var given: [AddressRace.Choice] = []
         /// Empty until a built-in probe looks up a second host.
         var route: [Hop] = []
+        /// The same hosts, in the order in which the run has first met them.
+        var choices: [AddressRace.Choice] = []
         var isWaiting = false
         /// They are looked up anew when the probe fails, because the target may have moved.
         var names: [String] = []
@@ -81,13 +83,22 @@ extension ProbeRun {
     /// Extends the route of a built-in probe after a redirect.
     private func follow(to name: String, among addresses: [NetworkAddress]) -> NetworkAddress {
         let host: String? = name.lowercased() == lookup.firstHost?.lowercased() ? nil : name.lowercased()
-        if lookup.route.isEmpty, let first = lookup.address { lookup.route = [Hop(host: nil, address: first)] }
+        if lookup.route.isEmpty, let first = lookup.address {
+            lookup.route = [Hop(host: nil, address: first)]
+            lookup.choices = [AddressRace.Choice(hop: lookup.route[0], rank: 0)]
+        }
         // A run's result counts for its address. So it stays there after a redirect to https, also if DNS now gives another part of a pool.
-        let fixed: Hop? = (lookup.route + lookup.given).first { $0.host == host }
-        if fixed == nil { survey(addresses, of: host) }
-        let address: NetworkAddress = fixed?.address ?? (addresses.count > 1 ? choose(among: addresses, of: host) : addresses[0])
-        lookup.route = lookup.route.filter { $0.host != host } + [Hop(host: host, address: address)]
-        return address
+        let hop: Hop = lookup.route.first { $0.host == host } ?? meet(host, among: addresses)
+        lookup.route = lookup.route.filter { $0.host != host } + [hop]
+        return hop.address
+    }
+
+    private func meet(_ host: String?, among addresses: [NetworkAddress]) -> Hop {
+        let given: NetworkAddress? = lookup.given.dropFirst(lookup.choices.count).first?.address(of: host, among: addresses)
+        if given == nil { survey(addresses, of: host) }
+        let hop = Hop(host: host, address: given ?? (addresses.count > 1 ? choose(among: addresses, of: host) : addresses[0]))
+        lookup.choices.append(AddressRace.Choice(hop: hop, rank: addresses.firstIndex(of: hop.address) ?? 0))
+        return hop
     }
 
     private func survey(_ addresses: [NetworkAddress], of host: String?) {

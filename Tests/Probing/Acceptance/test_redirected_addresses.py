@@ -1,6 +1,7 @@
 """A bare domain redirects to `www`, and both have several addresses."""
 
 import http.server
+import itertools
 import subprocess
 from contextlib import ExitStack
 from pathlib import Path
@@ -23,7 +24,7 @@ class Site(http.server.BaseHTTPRequestHandler):
             self.rfile.read(1)
             return
         self.send_response(fault or (301 if address in BARE else 200))
-        self.send_header("Location", "http://www.shop.test/")
+        self.send_header("Location", f"http://{self.server.location()}/")
         self.send_header("Content-Length", "0")
         self.end_headers()
 
@@ -31,11 +32,15 @@ class Site(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def probe(stack: ExitStack, network: Network, binary: Path, faults: dict[str, int | str]) -> tuple[str, list[str]]:
-    """The command's output, and the addresses that it has asked."""
-    (network.directory / "hosts").write_text("".join(f"{one} {'www.' * (one in WWW)}shop.test\n" for one in BARE + WWW))
+def probe(stack: ExitStack, network: Network, binary: Path, faults: dict[str, int | str],
+          names: dict[str, list[str]] | None = None) -> tuple[str, list[str]]:
+    """The command's output, and the addresses that it has asked. The redirects lead to each of `names` in turn."""
+    names = names or {"www.shop.test": WWW}
+    hosts = {"shop.test": BARE} | names
+    (network.directory / "hosts").write_text("".join(f"{one} {name}\n" for name in hosts for one in hosts[name]))
     server = serve(stack, http.server.ThreadingHTTPServer(("", 80), Site))
-    server.faults, server.asked = faults, []
+    turns = itertools.cycle(names)
+    server.faults, server.asked, server.location = faults, [], lambda: next(turns)
     command = [*network.launcher, binary, "probe", "http://shop.test/", "--label=quorum_follow_redirects=true", "--timeout=8s"]
     return subprocess.run(command, capture_output=True, text=True, timeout=150).stdout, server.asked
 
@@ -52,3 +57,13 @@ def test_a_dead_site_is_not_asked_for_each_pair_of_addresses(cleanup: ExitStack,
     assert "status 503 from http://www.shop.test" in output
     # The command probes twice, with and without gzip.
     assert set(asked) == set(BARE + WWW) and sum(map(asked.count, WWW)) == 2 * (len(BARE) + len(WWW) - 1)
+
+
+@pytest.mark.parametrize("pools", [1, 200])
+@pytest.mark.parametrize("broken", [1, 2])
+def test_each_redirect_may_lead_to_another_name(cleanup: ExitStack, network: Network, binary: Path, pools: int, broken: int) -> None:
+    names = {f"n{number}.shop.test": [f"127.1.{number % pools}.{last}" for last in (1, 2)] for number in range(200)}
+    output, asked = probe(cleanup, network, binary, {one: 503 for pool in names.values() for one in pool[:broken]}, names)
+    assert output.endswith("\nup\n") == (broken == 1), output
+    # Two probes, and in each two runs for an address of the first host.
+    assert len([one for one in asked if one not in BARE]) <= 2 * 2 * len(BARE)
