@@ -33,6 +33,7 @@ extension PeerLink {
 
     /// - Parameter isGuess: whether another machine than the peer's may be at the address. Its refusal proves nothing then.
     private func connect(to addresses: [SocketAddress], of place: HostPort, isGuess: Bool = false) {
+        hasOnlyIPv6 = addresses.allSatisfy(\.isIPv6)
         let targets = addresses.map { address in
             var target = address
             target.port = place.port

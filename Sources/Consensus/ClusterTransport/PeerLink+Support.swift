@@ -20,6 +20,7 @@ extension PeerLink {
         result.telemetryPath = telemetryPath
         result.problem = problem
         result.isNameTaken = isNameTaken
+        result.hasOnlyIPv6 = hasOnlyIPv6
         result.inboundOpen = inboundOpen
         result.roundTrip = roundTrip
         result.sentFrames = counters.sentFrames

@@ -31,6 +31,7 @@ final class PeerLink {
     var problem: String? { didSet { isNameTaken = false } }
     /// As in `TransportStatistics.Peer`.
     var isNameTaken: Bool = false
+    var hasOnlyIPv6: Bool = false
     /// From the last accepted hello that had one. It outlasts the connection.
     var telemetryPath: String?
 

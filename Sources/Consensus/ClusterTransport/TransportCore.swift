@@ -156,6 +156,7 @@ final class TransportCore {
         if !configuration.listen.isLoopback, let ip = listener?.address.ip, HostPort(host: ip, port: 0).isLoopback {
             result.loopbackByName = ip
         }
+        result.listensOnlyOnIPv4 = listener?.address.isIPv6 == false
         result.unroutableFrames = unroutableFrames
         result.inboundConnections = inbound.count
         return result

@@ -12,6 +12,7 @@ public struct TransportStatistics: Equatable, Sendable {
     public var inboundConnections = 0
     /// The loopback address that this node listens on, if a name other than `localhost` has led to it.
     public var loopbackByName: String?
+    public var listensOnlyOnIPv4: Bool = false
 
     /// One peer's share. Counts begin anew when a peer is removed and added again.
     public struct Peer: Equatable, Sendable {
@@ -30,6 +31,8 @@ public struct TransportStatistics: Equatable, Sendable {
         public var problem: String?
         /// The problem is that the peer knows another node by this node's name.
         public var isNameTaken: Bool = false
+        /// Whether the last dial had only IPv6 addresses to try.
+        public var hasOnlyIPv6: Bool = false
         /// The latest ping's.
         public var roundTrip: Duration?
         /// Frames and bytes handed to the socket, prefixes included.

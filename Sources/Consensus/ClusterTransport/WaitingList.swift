@@ -10,6 +10,7 @@ package struct WaitingList {
     /// The nodes that this one dials, as its transport sees them.
     let peers: [TransportStatistics.Peer]
     let loopbackByName: String?
+    let listensOnlyOnIPv4: Bool
 
     private static let untried = "not reached yet"
     static let founds =
@@ -18,10 +19,12 @@ package struct WaitingList {
     private static let elsewhere =
         "it belongs to a cluster without this node: --cluster.initial-members is not the same everywhere, or --cluster.join is missing here"
 
-    package init(own: Membership.Member, peers: [TransportStatistics.Peer], loopbackByName: String? = nil) {
+    package init(own: Membership.Member, peers: [TransportStatistics.Peer], loopbackByName: String? = nil, listensOnlyOnIPv4: Bool = false)
+    {
         self.own = own
         self.peers = peers
         self.loopbackByName = loopbackByName
+        self.listensOnlyOnIPv4 = listensOnlyOnIPv4
     }
 
     /// Before the cluster is founded: the initial members that have not answered. When all have, the one that founds the cluster.
@@ -84,9 +87,15 @@ package struct WaitingList {
             return "\(own.name) listens only on \(loopbackByName), because the name in its --cluster.listen-address resolves to that "
                 + "address here. No other machine can reach it. Give that option an IP address, such as 0.0.0.0:\(here.port)."
         }
+        if listensOnlyOnIPv4, peer.hasOnlyIPv6, !peer.inboundOpen {
+            return "\(own.name) listens only on IPv4, but other members have only IPv6 addresses. "
+                + "Set --cluster.listen-address to \"[::]:\(here.port)\" on each node."
+        }
         guard peer.oneWayProblem == connectionProblem(SystemError(ECONNREFUSED)) else { return nil }
         return "\(name) runs, but refuses connections at \(there). Check its firewall and its --cluster.listen-address. "
-            + "A name in that option may resolve to 127.0.1.1 on its own machine."
+            + (peer.hasOnlyIPv6
+                ? "For IPv6, that option must be \"[::]:\(there.port)\"."
+                : "A name in that option may resolve to 127.0.1.1 on its own machine.")
     }
 
     private var oneWay: String { "reached, but it has not connected to this node at \(own.address)" }

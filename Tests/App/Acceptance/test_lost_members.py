@@ -57,3 +57,15 @@ def test_a_node_whose_name_is_a_loopback_address_says_so(binary: Path, cleanup: 
         detail = json.loads(fetch("http://127.0.0.1:10310/api/v1/status"))["headline"].get("detail", "")
         assert "a listens only on 127.0.1.1" in detail and detail in (tmp_path / "a.log").read_text()
     eventually(check, seconds=60, pause=0.2)
+
+
+def test_a_node_that_listens_on_ipv4_among_ipv6_members_says_so(binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
+    network = Network(cleanup, tmp_path)
+    (tmp_path / "hosts").write_text("::1 a.test b.test\n")
+    start(cleanup, tmp_path, "a", *network.launcher, binary, "serve", "--cluster.member=a", "--cluster.listen-address=:10311",
+          "--cluster.initial-members=a=a.test:10311,b=b.test:10321", "--cluster.allow-plaintext")
+
+    def check() -> None:
+        detail = json.loads(fetch("http://127.0.0.1:10310/api/v1/status"))["headline"].get("detail", "")
+        assert "a listens only on IPv4" in detail and '"[::]:10311"' in detail
+    eventually(check, seconds=60, pause=0.2)
