@@ -13,17 +13,20 @@ struct FilePoller {
 
     /// - Parameters:
     ///   - state: what `then` keeps from one poll to the next.
-    ///   - then: follows each poll. It gets nil while the disk does not respond.
+    ///   - then: follows each poll. It gets nil while a reading is overdue.
     func run<Value: Sendable, State: Sendable>(
         _ state: State, read: @escaping @Sendable () -> Value, then: @escaping @Sendable (Value?, inout State) async -> Void
     ) async {
         await cancelWhenGracefulShutdown {
             let lane: BlockingLane = BlockingLane(name: "files", timeout: timeout)
+            let thread = ReadingThread()
             var state: State = state
             while !Task.isCancelled {
-                let value: Value? = if case .returned(let value, _) = await lane.run(read) { value } else { nil }
+                let value: Value? = if case .returned(let value, _) = await lane.run({ thread.run(read) }) { value } else { nil }
                 if Task.isCancelled { return }
-                let lines: [String] = value == nil ? ["\(name) cannot be read: the disk does not respond"] : []
+                let hangs: Bool
+                do { hangs = try await value == nil ? thread.isBlocked() : false } catch { return }
+                let lines: [String] = hangs ? ["\(name) cannot be read: the disk does not respond"] : []
                 findings.report([Finding(.fileUnreadable, of: findings.member, lines: lines)], from: "disk of \(name)")
                 await then(value, &state)
                 do { try await Task.sleep(for: interval) } catch { return }

@@ -46,6 +46,6 @@ import WatchList
             task.cancel()
             try await task.value
         }
-        #expect(lines.all.first == "error the target list cannot be read: the disk does not respond")
+        #expect(lines.all.filter { $0.contains("disk") } == [])
     }
 }
