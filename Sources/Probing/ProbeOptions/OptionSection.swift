@@ -152,7 +152,13 @@ public final class OptionSection {
 
     private func scalar<Value>(_ node: ListNode, _ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError) -> Value
     {
-        if case .text(let text) = node.content, let value = parse(text) { return value }
+        if case .text(let text) = node.content, let value = parse(text) {
+            // In `send` and in the `value` of a label, the same form names a group of the pattern in `expect`.
+            if !["send", "value"].contains(key), ScalarText.hasVariable(text) {
+                warn(key, "is used as it is written, because variables are not expanded; for a secret, use an option such as password_file")
+            }
+            return value
+        }
         throw file.error(node.place, "\(shown(key)) has an invalid value; allowed: \(allowed)")
     }
 

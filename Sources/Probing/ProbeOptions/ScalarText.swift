@@ -1,5 +1,14 @@
 /// Parses scalars as the Go libraries behind Prometheus's formats do. Each function returns nil for an invalid text.
 enum ScalarText {
+    /// Whether it has `${NAME}`, or is all `$NAME` in capitals, as a shell's variables are written.
+    static func hasVariable(_ text: String) -> Bool {
+        text.split(separator: "$", omittingEmptySubsequences: false).dropFirst().contains { rest in
+            let name: Substring = rest.drop { $0 == "{" }.prefix { $0.isLetter || $0.isNumber || $0 == "_" }
+            guard name.first?.isNumber == false else { return false }
+            return rest.first == "{" ? rest.contains("}") : text == "$" + name.uppercased()
+        }
+    }
+
     private static let nanoseconds: [Substring: Double] = [
         "ns": 1, "us": 1e3, "µs": 1e3, "μs": 1e3, "ms": 1e6, "s": 1e9, "m": 60e9, "h": 3_600e9,
     ]

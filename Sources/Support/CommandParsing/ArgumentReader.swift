@@ -28,7 +28,7 @@ struct ArgumentReader {
             try reader.readArguments()
         }
         try reader.validate(command)
-        try reader.refuseLeftovers()
+        try reader.refuseLeftovers(firstWord: words.first)
     }
 
     private mutating func readOptions(_ words: ArraySlice<String>) throws(CommandExit) {
@@ -87,14 +87,17 @@ struct ArgumentReader {
         do { try properties.validate() } catch { throw error is ValidationError ? usage("\(error)") : CommandExit(error) }
     }
 
-    private func refuseLeftovers() throws(CommandExit) {
+    private func refuseLeftovers(firstWord: String?) throws(CommandExit) {
         if let word = unknown.first {
             let meant: String? = NearestName.of(word.name, among: options.map(\.flag))
             throw usage("Unknown option '\(word.name)'" + (meant.map { ". Did you mean '\($0)'?" } ?? ""))
         }
         guard !values.isEmpty else { return }
         let what: String = values.count == 1 ? "Unexpected argument" : "\(values.count) unexpected arguments:"
-        throw usage("\(what) '\(values.joined(separator: "', '"))'. A value with spaces needs quotes, as in --reason \"new disk\"")
+        // A name without its option, as in `transfer-leadership b` or `events db1`.
+        let meant: Parameter? = arguments.isEmpty && values.first == firstWord ? options.first { $0.valueName == "name" } : nil
+        let hint: String = meant.map { "Did you mean '\($0.label)'?" } ?? "A value with spaces needs quotes, as in --reason \"new disk\""
+        throw usage("\(what) '\(values.joined(separator: "', '"))'. \(hint)")
     }
 
     private func usage(_ message: String, about parameter: Parameter? = nil) -> CommandExit {

@@ -86,6 +86,26 @@ def test_a_value_without_its_quotes_is_named(binary, tmp_path, words, advice):
     assert result.returncode == 2 and advice in result.stderr, result.stderr
 
 
+@pytest.mark.parametrize(("words", "hint"), [
+    ("transfer-leadership b", "--to <name>"), ("events db1", "--target <name>"), ("events --since yesterday 22:00", "needs quotes"),
+])
+def test_a_name_without_its_option_gets_a_hint(binary, tmp_path, words, hint):
+    result = subprocess.run([binary, *words.split(), "--storage.path=absent"], cwd=tmp_path, capture_output=True, text=True)
+    assert result.returncode == 2 and hint in result.stderr.splitlines()[0], result.stderr
+
+
+@pytest.mark.parametrize(("prober", "options", "is_variable"), [
+    ("http", {"basic_auth": {"username": "u", "password": "${SHOP_PASSWORD}"}}, True), ("http", {"bearer_token": "$SHOP_TOKEN"}, True),
+    ("http", {"headers": {"Authorization": "Bearer ${SHOP_TOKEN}"}}, True),
+    ("http", {"bearer_token": "$ecret$", "fail_if_body_not_matches_regexp": ["ok$"]}, False),
+    ("tcp", {"query_response": [{"expect": "PING (?P<id>.*)", "send": "PONG ${id}"}]}, False),
+])
+def test_a_variable_in_a_module_gets_advice_without_its_value(binary, tmp_path, prober, options, is_variable):
+    files = {"m.yml": json.dumps({"modules": {"shop": {"prober": prober, prober: options}}})}
+    shown = check_config(binary, tmp_path, files, "--strict", "--probe.config-file=m.yml")
+    assert ("variables are not expanded" in shown) == is_variable and "SHOP_" not in shown and "ok: " in shown, shown
+
+
 def test_a_running_node_names_what_has_no_effect(start_cluster, tmp_path):
     (address,) = free_addresses(1)
     labels = {"member": "db1", "team": "db", "module": "http_2xx", "quorum_slow_above": "10s", "quorum_titel": "Orders"}
