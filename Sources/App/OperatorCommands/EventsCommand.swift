@@ -13,7 +13,8 @@ public struct EventsCommand: ParsableCommand {
         discussion: """
             Merges the records of all nodes that respond, and needs no quorum. A time is a duration before now, such as 12h or \
             "2 hours ago", or 03:00, yesterday, "yesterday 22:00", 2027-03-01, "2027-03-01 03:00" or RFC 3339. \
-            A time of day in --until is the first one after --since. Local time is that of this machine, or of TZ.
+            A time of day in --until is the first one after --since, or today's if --since is a duration of a day or more. \
+            Local time is that of this machine, or of TZ.
             """)
 
     @Option(help: ArgumentHelp("Only this target or node. A removed target needs its exact name.", valueName: "name")) var target: String?
@@ -69,15 +70,24 @@ public struct EventsCommand: ParsableCommand {
     private func period() throws -> (start: Timestamp, end: Timestamp?) {
         let now: Int64 = SystemCalls.wallMilliseconds()
         let given: Timestamp? = try since.map { try Self.time($0, of: "--since", now: now) }
-        let end: Timestamp? = try until.map { try Self.time($0, of: "--until", now: now, ending: given) }
+        // Such a duration names no day, and includes each time of day.
+        let spansDays: Bool = since.flatMap(Self.duration).map { $0 >= .seconds(86_400) } ?? false
+        let end: Timestamp? = try until.map { text in
+            let isTimeOfDay: Bool = text.contains(":") && text.allSatisfy { $0.isNumber || $0 == ":" }
+            return try Self.time(spansDays && isTimeOfDay ? "today \(text)" : text, of: "--until", now: now, ending: given)
+        }
         let start: Timestamp = given ?? Timestamp(milliseconds: (end?.milliseconds ?? now) - 86_400_000)
         if let end, end <= start { throw ValidationError("--since is not before --until") }
         return (start, end)
     }
 
+    private static func duration(_ text: String) -> Duration? {
+        DurationText.parse(text) ?? StartTime.secondsAgo(text).map { .seconds($0) }
+    }
+
     private static func time(_ text: String, of flag: String, now: Int64, ending start: Timestamp? = nil) throws -> Timestamp {
         if let exact = Timestamp(text) { return exact }
-        if let ago = DurationText.parse(text) ?? StartTime.secondsAgo(text).map({ .seconds($0) }) {
+        if let ago = duration(text) {
             return Timestamp(milliseconds: now - Int64(min(ago / .milliseconds(1), Double(now))))
         }
         do throws(StartTime.Refusal) {

@@ -187,6 +187,7 @@ def test_a_redirect_a_check_and_an_edit_are_named(cleanup, tmp_path, binary):
     shows(cluster, "events --target new", "new is added by the files of")
     shows(cluster, "events --target old", "status 503", "old is removed")
     shows(cluster, "events --until 1h", r"^From \d", "No events", "The record begins at")
+    shows(cluster, "events --since 2d --until 23:59:59", "old is removed by")
     cluster.succeed("watch", "apply", "--dry-run", "targets.json")
     assert "applied" not in cluster.succeed("events")
 
