@@ -8,10 +8,9 @@ public import RaftCore
 ///
 /// A member is lost
 /// - by **silence**, when the last contact is `downAfter` of awake time old, stretched by the observer's patience (`AwakeClock`);
-/// - by **refusal**, when `refusalDelay` of awake time has passed since its connection broke and a redial made since then was refused;
-/// - by **closing**, for a member that dials in, when `closingDelay` has passed since its connection ended.
+/// - by **refusal**, when `refusalDelay` of awake time has passed since its connection broke and a redial made since then was refused.
 ///
-/// Any contact or connection cancels all three. No member is lost before `downAfter` after it was first watched: what an observer
+/// Any contact or connection cancels both. No member is lost before `downAfter` after it was first watched: what an observer
 /// that has just started has not heard of may well be there. A contact within that time is one, though, and is reported.
 ///
 /// The same wait follows when an observer that has lost a majority of the voters hears one of them again. The fault may have been its own,
@@ -36,17 +35,12 @@ public struct Observer: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - members: in any order, without the observer itself.
-    ///   - dialingIn: those among them that this node does not dial: their closed connection counts, not a refusal.
     ///   - voters: with the observer itself, if it is one.
-    public mutating func watch(members: [NodeID], dialingIn: [NodeID] = [], voters: [NodeID] = [], at now: MonotonicInstant) {
+    public mutating func watch(members: [NodeID], voters: [NodeID] = [], at now: MonotonicInstant) {
         advance(to: now)
         self.voters = voters
         var kept = NodeMap<Watched>()
-        for member in members {
-            var entry = watched[member] ?? Watched(since: latest)
-            entry.dialsIn = dialingIn.contains(member)
-            kept[member] = entry
-        }
+        for member in members { kept[member] = watched[member] ?? Watched(since: latest) }
         watched = kept
     }
 

@@ -4,8 +4,6 @@ import RaftCore
 struct Watched: Equatable, Sendable {
     /// When it was first watched.
     let since: Int64
-    /// This node does not dial it.
-    var dialsIn = false
     private var lastContact: Int64?
     private var brokenAt: Int64?
     private var refusedSinceBreak = false
@@ -53,7 +51,6 @@ struct Watched: Equatable, Sendable {
 
     private func heard(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
         if let due = refusalDue(configuration), now >= due { return mayLose(configuration, now: now) ? .lostByRefusal : .noOpinion }
-        if let due = closingDue(configuration), now >= due { return mayLose(configuration, now: now) ? .lostByClosing : .noOpinion }
         if now >= silenceDue(configuration, patience: patience) { return .lostBySilence }
         return lastContact == nil ? .noOpinion : .reaching
     }
@@ -65,11 +62,10 @@ struct Watched: Equatable, Sendable {
             if let due, due > instant { earliest = min(earliest ?? due, due) }
         }
         note(silenceDue(configuration, patience: patience))
-        let (refusal, closing) = (refusalDue(configuration), closingDue(configuration))
+        let refusal: Int64? = refusalDue(configuration)
         note(refusal)
-        note(closing)
         note(reprievedUntil)
-        if refusal != nil || closing != nil { note(firstOpinionDue(configuration)) }
+        if refusal != nil { note(firstOpinionDue(configuration)) }
         return earliest
     }
 
@@ -80,11 +76,6 @@ struct Watched: Equatable, Sendable {
     private func refusalDue(_ configuration: ObserverConfiguration) -> Int64? {
         guard let brokenAt, refusedSinceBreak else { return nil }
         return brokenAt + configuration.refusalDelay.wholeNanoseconds
-    }
-
-    private func closingDue(_ configuration: ObserverConfiguration) -> Int64? {
-        guard let brokenAt, dialsIn else { return nil }
-        return brokenAt + configuration.closingDelay.wholeNanoseconds
     }
 
     private func firstOpinionDue(_ configuration: ObserverConfiguration) -> Int64 { since + configuration.downAfterNanoseconds }

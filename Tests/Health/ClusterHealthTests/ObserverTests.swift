@@ -7,9 +7,9 @@ private struct Bench {
     var observer: Observer
     var now: Int64 = 0
 
-    init(watching members: [NodeID] = [Fixture.b, Fixture.c], dialingIn: [NodeID] = [], voters: [NodeID] = []) {
+    init(watching members: [NodeID] = [Fixture.b, Fixture.c], voters: [NodeID] = []) {
         observer = Observer(startedAt: Bench.instant(0))
-        observer.watch(members: members, dialingIn: dialingIn, voters: voters, at: Bench.instant(0))
+        observer.watch(members: members, voters: voters, at: Bench.instant(0))
     }
 
     static func instant(_ milliseconds: Int64) -> MonotonicInstant { MonotonicInstant(nanoseconds: milliseconds * 1_000_000) }
@@ -175,18 +175,6 @@ private struct Bench {
         #expect(bench.says(of: b) == .lostByRefusal)
     }
 
-    @Test func `one that dials in is lost two seconds after its connection closed`() {
-        var bench = Bench(dialingIn: [Fixture.b])
-        bench.run(until: 5_000, contacts: [b, c])
-        bench.observer.disconnected(b, at: Bench.instant(5_000))
-        bench.observer.disconnected(c, at: Bench.instant(5_000))
-        bench.run(until: 6_900)
-        #expect(bench.says(of: b) == .reaching)
-        bench.run(until: 7_000)
-        #expect(bench.says(of: b) == .lostByClosing)
-        #expect(bench.says(of: c) == .reaching)
-    }
-
     @Test func `a process frozen for an hour calls nobody dead when it wakes`() {
         var bench = Bench()
         bench.run(until: 5_000, contacts: [b, c])
@@ -291,13 +279,13 @@ private struct Bench {
         ) { try ObserverConfiguration(downAfter: .milliseconds(150)) }
         #expect(throws: HealthConfigurationError.self) { try ObserverConfiguration(downAfter: .seconds(3), tickInterval: .zero) }
         #expect(throws: HealthConfigurationError.self) { try ObserverConfiguration(downAfter: .seconds(3), refusalDelay: .seconds(-1)) }
-        #expect(throws: HealthConfigurationError.self) { try ObserverConfiguration(downAfter: .seconds(3), closingDelay: .seconds(3_601)) }
+        #expect(throws: HealthConfigurationError.self) { try ObserverConfiguration(downAfter: .seconds(3), refusalDelay: .seconds(3_601)) }
         #expect(try ObserverConfiguration(downAfter: .seconds(3)) == .standard)
     }
 
     @Test(arguments: 1...40) func `nextChange never comes after the change it announces`(seed: UInt64) {
         var dice = Dice(seed: seed)
-        var bench = Bench(dialingIn: [Fixture.c])
+        var bench = Bench()
         for _ in 0..<400 {
             let announced = bench.observer.nextChange ?? .never
             let before = bench.observer.report(observer: Fixture.a)

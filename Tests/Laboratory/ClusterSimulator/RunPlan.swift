@@ -176,8 +176,7 @@ struct RunPlan: Sendable {
                 heartbeatInterval: .nanoseconds(timing.heartbeat), electionTimeout: .nanoseconds(timing.electionTimeout),
                 limits: limits),
             observer: try ObserverConfiguration(
-                downAfter: .nanoseconds(timing.downAfter), tickInterval: tick, refusalDelay: .nanoseconds(timing.heartbeat * 10),
-                closingDelay: .nanoseconds(timing.heartbeat * 20)),
+                downAfter: .nanoseconds(timing.downAfter), tickInterval: tick, refusalDelay: .nanoseconds(timing.heartbeat * 10)),
             rounds: try RoundPlanner.Configuration(
                 interval: .nanoseconds(timing.healthInterval), minimumSpacing: .nanoseconds(timing.roundSpacing),
                 reportFreshness: .nanoseconds(timing.heartbeat * 15)),

@@ -6,7 +6,8 @@ extension ReplicaConfiguration {
         bytes.add(raft.heartbeatInterval)
         bytes.add(raft.electionTimeout)
         for limit in raft.limits.inOrder { bytes.add(signed: Int64(limit)) }
-        for duration in [observer.downAfter, observer.tickInterval, observer.refusalDelay, observer.closingDelay] { bytes.add(duration) }
+        // The format has a fourth duration, which is not used.
+        for duration in [observer.downAfter, observer.tickInterval, observer.refusalDelay, .seconds(2)] { bytes.add(duration) }
         for duration in [rounds.interval, rounds.minimumSpacing, rounds.reportFreshness, roster.interval] { bytes.add(duration) }
         for number in [verdict.upAfterMilliseconds, verdict.flapLimit, verdict.flapWindowMilliseconds] { bytes.add(UInt64(number)) }
     }
@@ -37,7 +38,7 @@ extension ReplicaConfiguration {
             self.init(
                 raft: try RaftConfiguration(heartbeatInterval: heartbeat, electionTimeout: election, limits: limits),
                 observer: try ObserverConfiguration(
-                    downAfter: watching[0], tickInterval: watching[1], refusalDelay: watching[2], closingDelay: watching[3]),
+                    downAfter: watching[0], tickInterval: watching[1], refusalDelay: watching[2]),
                 rounds: try RoundPlanner.Configuration(
                     interval: planning[0], minimumSpacing: planning[1], reportFreshness: planning[2]),
                 verdict: VerdictSettings(upAfterMilliseconds: judging[0], flapLimit: judging[1], flapWindowMilliseconds: judging[2]),
