@@ -50,6 +50,7 @@ import WireFormat
         tested.take(.ownList(one))
         tested.pass(.seconds(20))
         #expect(tested.node.published.view.roster.revision == revision)
+        #expect(tested.node.ownList.confirmed == nil, "the leader was told of a list that it had already")
         let effects = tested.take(.ownList(two)) + tested.pass(.seconds(1))
         #expect(tested.node.published.view.roster.targets == two.targets)
         #expect(watched(effects).map(\.roster.rows.count) == [2])
@@ -58,7 +59,10 @@ import WireFormat
     @Test func aListThatIsRefusedIsNamedOnceAndTriedAgain() throws {
         var tested = try loneNode()
         let wrong = TargetList([Target(name: "a", address: "a:80")])
-        let effects = tested.take(.ownList(wrong)) + tested.pass(.seconds(30))
+        var effects = tested.take(.ownList(wrong)) + tested.pass(.seconds(1))
+        tested.node.ownList.sent = nil
+        effects += tested.pass(.seconds(30))
+        #expect(tested.node.ownList.sent == wrong.digest)
         let lines = effects.compactMap { if case .tell(.error, let line) = $0 { line } else { nil } }
         #expect(lines.count == 1)
         #expect(lines.first?.contains("the list has a target named a, which is the name of a member") == true)

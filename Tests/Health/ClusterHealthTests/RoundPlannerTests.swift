@@ -144,9 +144,13 @@ import Testing
     }
 
     @Test func `a configuration out of range is refused by name`() {
-        #expect(throws: HealthConfigurationError.self) { try RoundPlanner.Configuration(interval: .milliseconds(50)) }
-        #expect(throws: HealthConfigurationError.self) { try RoundPlanner.Configuration(interval: .seconds(1), minimumSpacing: .zero) }
-        #expect(throws: HealthConfigurationError.self) { try RoundPlanner.Configuration(interval: .seconds(1), reportFreshness: .zero) }
+        func refuses(_ name: String, _ make: () throws -> RoundPlanner.Configuration) {
+            let error = #expect(throws: HealthConfigurationError.self) { try make() }
+            #expect(error?.description.hasPrefix("\(name) of ") == true)
+        }
+        refuses("health interval") { try .init(interval: .milliseconds(50)) }
+        refuses("round spacing") { try .init(interval: .seconds(1), minimumSpacing: .zero) }
+        refuses("report freshness") { try .init(interval: .seconds(1), reportFreshness: .zero) }
     }
 }
 
