@@ -14,6 +14,9 @@ struct NarrowLinkDrill: Equatable {
 /// Only the leader's links become narrow, and an operator applies a long list. The view pauses for no longer than promised.
 struct NarrowLeaderDrill: Equatable {
     let leader: Int
+    /// The node at which the list was applied, and the end of its log at the last scrape.
+    let asked: Int
+    var askedLog: LogIndex = .zero
     /// In nanoseconds.
     let duration: Int64
     var servedAt: Int64
@@ -39,7 +42,8 @@ extension Simulator {
             for at in [position(leading, other), position(other, leading)] { links[at].byteTime = crossing / Int64(list.size) }
         }
         // A follower must send the list to the leader first.
-        drill = .narrowLeader(NarrowLeaderDrill(leader: leading, duration: (asked == leading ? 1 : 2) * crossing, servedAt: now))
+        drill = .narrowLeader(
+            NarrowLeaderDrill(leader: leading, asked: asked, duration: (asked == leading ? 1 : 2) * crossing, servedAt: now))
         targets.lists.append(list)
         try applyList(targets.lists.count - 1, at: asked)
         return nil
@@ -51,8 +55,21 @@ extension Simulator {
         guard now - state.servedAt <= plan.narrowLeaderBound else {
             throw fail("there was no view for \((now - state.servedAt) / RunPlan.millisecond) ms, and only one node's links are narrow")
         }
-        if isServed { state.servedAt = now }
+        if isServed || electionAwaitsSender(state) { state.servedAt = now }
+        state.askedLog = machines[state.asked].standing.last
         drill = .narrowLeader(state)
+    }
+
+    /// The follower that has sent the list catches up on what was committed meanwhile. It hears its leader then, and so refuses
+    /// pre-votes. The manual allows that time, if the other voters are no majority without this follower.
+    private func electionAwaitsSender(_ drill: NarrowLeaderDrill) -> Bool {
+        let leader: Machine = machines[drill.leader]
+        let sender: Machine.Standing = machines[drill.asked].standing
+        guard drill.asked != drill.leader, sender.leader == leader.identity.id, let voters = leader.published?.view.membership?.voters
+        else { return false }
+        let catchesUp: Bool = sender.last > drill.askedLog && sender.last <= leader.standing.commit
+        let others: Int = voters.compactMap(slot(of:)).count { $0 != drill.leader && $0 != drill.asked && machines[$0].isRunning }
+        return catchesUp && others < Quorum.majority(of: voters.count)
     }
 
     func check(_ drill: NarrowLeaderDrill) throws(Violation) {
