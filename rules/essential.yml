@@ -47,15 +47,14 @@ groups:
           max without (instance, pod, alertstate, quorum_posted) (
             topk by (cluster, job, member, since) (1, timestamp(ALERTS{alertname="QuorumServerDown"}) > time() - 195
             # When a target's own labels change, its alert takes the new ones, and so reaches the new owner.
-            # The windows of 4m outlast the 195 s, so that a restart of Prometheus does not bring the former labels back.
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[4m:15s]) > 0
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
             # A new alert drops the leader's host, hostname, node and alias, and restores the target's from exported_NAME.
             or on (cluster, job, member, since) label_replace(label_replace(label_replace(label_replace(
               max without (host, hostname, node, alias) (
-                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[4m])
-                and on (instance, host, hostname, node, alias) last_over_time(quorum_view_term[4m]))
+                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s])
+                and on (instance, host, hostname, node, alias) last_over_time(quorum_view_term[75s]))
               or on (cluster, job, instance, member, since)
-                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[4m]),
+                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s]),
               "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
               "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)")))
         labels: {quorum_summary: "", quorum_display_name: "", quorum_url: ""}

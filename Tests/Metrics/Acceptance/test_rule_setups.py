@@ -7,7 +7,7 @@ import subprocess
 import pytest
 from programs import ROOT, bundled
 
-STEP, END = 15, 900
+STEP, END = 15, 600
 ESSENTIAL = "rules/essential.yml"
 OUTAGES = ["QuorumNodeDown", "QuorumServerDown"]
 
@@ -75,23 +75,16 @@ def test_an_alert_keeps_its_labels_through_a_restart_that_misses_a_slow_scrape(e
              firing(1, 'member="db"', 225, 600) + firing(1, 'zone="first"', 225, 600), restarted(225))
 
 
-@pytest.mark.parametrize("back", [135, 225, 285, 360])
-def test_an_edit_of_the_team_moves_the_alert_through_a_restart(evaluate, back):
-    """Prometheus scrapes the edit, and stops before it evaluates the rules."""
-    alert, scrapes = "QuorumServerDown", {"every": 60, "gap": range(135, back - 30)}
+@pytest.mark.parametrize(("scraped", "back"), [(120, 180), (180, 180), (240, 195), (300, 255), (360, 360)])
+def test_an_edit_of_the_team_moves_the_alert_through_a_restart(evaluate, scraped, back):
+    """Prometheus stops just after its scrape at 120 s, which no rule has read. Its third evaluation writes ALERTS again."""
+    alert, scrapes = "QuorumServerDown", {"every": 60, "gap": range(135, back), "ends_stale": False}
     before = series("ALERTS", end=120, ends_stale=False, alertname=alert, alertstate="firing", member="db", severity="critical",
                     instance="", team="old")
-    inputs = [before, due(alert, team="old", end=120, **scrapes), due(alert, team="new", start=120, **scrapes),
-              series("quorum_target_routing_checksum", lambda second: int(second >= 120), member="db", **scrapes),
+    inputs = [before, due(alert, team="old", end=scraped, **scrapes), due(alert, team="new", start=scraped, **scrapes),
+              series("quorum_target_routing_checksum", lambda second: int(second >= scraped), member="db", **scrapes),
               series("quorum_view_term", **scrapes)]
-    evaluate(inputs, firing(1, 'team="new"', back, 600) + firing(0, 'team="old"', 420, 600), restarted(back))
-
-
-def test_an_alert_stays_when_the_quorum_is_lost_just_after_an_edit(evaluate):
-    inputs = [due("QuorumServerDown", team="old", end=120), due("QuorumServerDown", team="new", start=120, end=135),
-              series("quorum_target_routing_checksum", lambda second: int(second >= 120), member="db", end=135),
-              series("quorum_view_term", end=135)]
-    evaluate(inputs, firing(1, 'team="new"', 120, 600))
+    evaluate(inputs, firing(1, 'team="new"', max(scraped, back + 30), 600) + firing(0, 'team="old"', 420, 600), restarted(back + 30))
 
 
 def test_an_alert_with_a_team_from_its_rule_stays_without_a_quorum(evaluate):
