@@ -39,7 +39,10 @@ route:
       group_interval: 1m
       repeat_interval: 4h
       routes: *owners
-    # Targets that have waited five minutes for a parent. This warning stands in for their pages, so it has the same owners.
+    # QuorumServerWaiting about a target whose outage would only be a ticket.
+    - matchers: [quorum_outage_severity="warning"]
+      receiver: tickets
+    # Other targets that have waited five minutes for a parent. This warning stands in for their pages, so it has the same owners.
     - matchers: [alertname="QuorumServerWaiting", severity="warning"]
       receiver: tickets
       routes: *owners

@@ -38,6 +38,8 @@ struct AlertmanagerRoutes: Sendable {
     private static let waiting: String = #"alertname="\#(WarningRow.waiting.alert)""#
     /// It follows the route of targets with a lower severity.
     private static let ownersHeading: String = "# Add a route for each owner"
+    /// It follows the route of such targets that wait for a parent.
+    private static let waitingHeading: String = "# Other targets that have waited"
     private static let maximumDestinations: Int = 16
     private static let ownersExample: String = #"# - {matchers: [team="db"], receiver: db-pager}"#
 
@@ -161,7 +163,8 @@ struct AlertmanagerRoutes: Sendable {
                 return [line.replacing(" receiver: ", with: " receiver: " + prefix)]
                     + owners.flatMap { $0.pageLines(waiting: Self.waiting, named: named) }.map { indent + $0 }
             }
-            guard line.hasPrefix(indent + Self.ownersHeading), !warned.isEmpty else { return [line] }
+            let followsTickets: Bool = [Self.ownersHeading, Self.waitingHeading].contains { line.hasPrefix(indent + $0) }
+            guard followsTickets, !warned.isEmpty else { return [line] }
             let children: [String] = warned.map { "\(indent)    " + $0.line(receiver: named($0.warningsReceiver)) }
             return ["\(indent)  routes:"] + children + [line]
         }

@@ -73,7 +73,7 @@ public struct AlertSender: Equatable, Sendable {
         let own: [Target.Label] = held.map { held in due.own.map { Target.Label(name: $0.name, value: held.labels[$0.name]) } } ?? due.own
         return alert(
             named: due.name, runbook: due.name, own + [Target.Label](["member": due.member, "severity": due.severity]),
-            listed: (due.listed + settings).continuing(held), texts: texts)
+            listed: (due.listed + settings.filter(\.isKept)).continuing(held), texts: texts)
     }
 
     /// - Parameter texts: their `description` is only the advice, and gets the summary before it.
@@ -105,9 +105,13 @@ extension [Target.Label] {
     /// An alert that fires keeps the settings that it began with, because other labels would make it another alert.
     fileprivate func continuing(_ alert: Alert?) -> [Target.Label] {
         guard let alert else { return self }
-        func isKept(_ label: Target.Label) -> Bool { label.isSetting && label.name != AlertSender.clusterIDLabel }
-        return filter { !isKept($0) } + alert.labels.filter(isKept)
+        return filter { !$0.isKept } + alert.labels.filter(\.isKept)
     }
+}
+
+extension Target.Label {
+    /// Whether it is a target's setting. Two labels of the alerts themselves have the same prefix.
+    fileprivate var isKept: Bool { isSetting && name != AlertSender.clusterIDLabel && name != DueAlert.outageSeverityLabel }
 }
 
 // MARK: Alerts that do not come from the view

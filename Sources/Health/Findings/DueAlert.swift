@@ -34,6 +34,8 @@ public struct DueAlert: Sendable {
 
     public static let nodeDown: String = "QuorumNodeDown"
     public static let serverDown: String = "QuorumServerDown"
+    /// Of a warning that stands in for a page: the page's severity, unless that is critical. Routes keep the warning as quiet as the page.
+    public static let outageSeverityLabel: String = "quorum_outage_severity"
     static let unwatched: DueAlert = DueAlert(name: "QuorumServersUnwatched", severity: "critical", summary: "no data about its targets")
 
     /// - Parameter written: the target's present address. The label keeps the one that the outage began at.
@@ -85,6 +87,9 @@ extension DueAlert {
             name: warning.row.alert, severity: ["info", "none"].contains(severity) ? severity : "warning", member: warning.target.name,
             listed: warning.target.labels.filter { !$0.isSetting }, title: warning.title,
             summary: warning.row.summary(of: warning.title) + (warning.parent.map { " " + $0 } ?? ""), posting: warning.row.posting)
+        if warning.row.standsInForPage, severity != "critical" {
+            listed.append(Target.Label(name: Self.outageSeverityLabel, value: severity))
+        }
     }
 
     /// Under the name that all kinds share. Nil for a finding that is only shown.

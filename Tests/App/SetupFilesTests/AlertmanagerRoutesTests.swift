@@ -58,6 +58,23 @@ import Testing
         #expect(try receivers(in: routes.whole, of: [Self.page + ["rack=r7"]]) == ["rack"])
     }
 
+    @Test(.needs("amtool"), arguments: [true, false]) func aTargetThatWaitsIsNoLouderThanItsOutage(wantsWarnings: Bool) throws {
+        let pager = [try Receiver("pagerduty:key")]
+        let routes = try AlertmanagerRoutes(
+            pages: pager, warnings: wantsWarnings ? nil : [],
+            owners: [
+                try OwnerRoute(name: "db", matchers: ["team=db"], receivers: pager),
+                try OwnerRoute(name: "web", matchers: ["team=web"], receivers: pager, warnings: [try Receiver("https://chat.example/")]),
+                try OwnerRoute(name: "mute", matchers: ["team=mute"], receivers: pager, warnings: []),
+            ])
+        for kind in [["alertname=QuorumServerDown"], ["alertname=QuorumServerWaiting", "quorum_outage_severity=warning"]] {
+            let alerts = ["db", "web", "mute", "other"].map { kind + ["severity=warning", "team=" + $0] }
+            #expect(try receivers(in: routes.whole, of: alerts) == ["tickets", "web-warnings", "mute-warnings", "tickets"])
+        }
+        let paging = ["alertname=QuorumServerWaiting", "severity=warning", "quorum_outage_severity=page", "team=db"]
+        #expect(try receivers(in: routes.whole, of: [paging]) == ["db"])
+    }
+
     @Test(.needs("amtool"), arguments: ["severity=critical", "alertname=QuorumServerDown"])
     func anOwnerWhoAsksOnlyForPagesHearsOfATargetThatWaits(matcher: String) throws {
         let pager = [try Receiver("pagerduty:key")]

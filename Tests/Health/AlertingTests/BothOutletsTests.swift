@@ -30,6 +30,9 @@ struct BothOutletsTests {
         let posted: [Alert] = world.rules.firing
         #expect(due.map(identity) == posted.map { identity($0.labels) })
         #expect(due.map { $0["quorum_summary"] } == posted.map { $0.annotations["summary"] })
+        for alert in posted + posted.map(world.rules.resolved) {
+            #expect(alert.annotations["description"].hasPrefix(alert.annotations["summary"] + ".\n"))
+        }
         #expect(due.allSatisfy { $0["quorum_posted"] == "true" })
         return due.map { $0["quorum_summary"] }
     }
@@ -90,6 +93,22 @@ struct BothOutletsTests {
         world.maintain("gateway", until: 1_000)
         #expect(summaries() == ["db is down behind gateway, which is in maintenance"])
         #expect(world.rules.firing.map(\.labels) == [first.labels])
+    }
+
+    @Test mutating func theWarningOfATargetThatWaitsHasThePresentSeverityOfItsOutage() {
+        let name: String = "quorum_outage_severity"
+        world.decide(.silent, ["gateway", "db"])
+        world.wait(until: 300)
+        for (severity, expected) in [("warning", ["warning"]), ("critical", []), ("page", ["page"]), ("", [])] {
+            let labels: [Target.Label] = [Target.Label(name: name, value: "own"), Target.Label(name: "severity", value: severity)]
+            var target: Target = Target("db", behind: "gateway")
+            target.labels += labels.filter { !$0.value.isEmpty }
+            world.edit([Target("gateway"), target])
+            for outlet in [world.rules.firing.map(\.labels), series(of: world.view)] {
+                #expect(outlet.map { $0["severity"] } == ["critical", "warning"])
+                #expect(outlet.joined().filter { $0.name == name }.map(\.value) == expected)
+            }
+        }
     }
 
     @Test(arguments: [
