@@ -62,6 +62,10 @@ struct Claims {
             let outcome: String = match.2 == "recovered" ? "Recovered" : match.2 == "were removed" ? "Removed" : "In maintenance"
             expect(firing.isEmpty && Int(match.1) == ended.count && ended.allSatisfy { fits($0, outcome) })
             if let label = match.3 { expect(ended.allSatisfy { has($0, label) }) }
+        } else if let match = title.wholeMatch(of: #/(\d+) targets: ((?:\d+ (?:recovered|in maintenance|removed)(?:, )?)+)/#) {
+            let parts = match.2.matches(of: #/(\d+) (\w)([^,]+)/#).map { (count: Int($0.1) ?? 0, outcome: $0.2.uppercased() + $0.3) }
+            expect(firing.isEmpty && Int(match.1) == ended.count && parts.map(\.count).reduce(0, +) == ended.count)
+            for part in parts { expect(ended.count { fits($0, part.outcome) } >= part.count) }
         } else if let match = title.wholeMatch(of: #/Resolved: the alerts of (\d+) targets(?:: (.*))?/#) {
             expect(firing.isEmpty && Int(match.1) == ended.count)
         } else if let match = title.wholeMatch(of: #/(\d+) of \d+ targets of cluster c are down/#) {
