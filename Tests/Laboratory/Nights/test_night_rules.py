@@ -128,3 +128,24 @@ def test_only_the_rename_of_its_own_parent_changes_a_target(edited: str, how: st
     night = night_of(did(100, "edit", edited, how), final | {"outlet": "api-target", "body": {"history": {"outages": []}}},
                      final | {"outlet": "events", "body": {"events": [event]}}, has_gateways=True)
     assert [one.rule for one in outlets.timelines(night)] == ([] if is_true else ["disagree/events-time"])
+
+
+def test_a_peer_may_once_repeat_the_page_that_a_returning_machine_has_left_out() -> None:
+    old, new, over = alert("t00", 5), alert("t03", 75), alert("t00", 5, 105)
+    night = [*down("t00", 0, 100), *down("t03", 70, 400), *away("c", "freeze", 90, 180), told(60, old), told(120, over, new),
+             told(420, over, alert("t03", 75, 405))]
+    outdated = told(190, old, node="c")
+    assert broken(*night, outdated, told(240, new)) == set()
+    assert broken(*night, told(240, new)) == {"duplicate/page"}
+    assert broken(*night, told(190, old, new, node="c"), told(240, new)) == {"duplicate/page"}
+    assert broken(*night, outdated, told(270, new)) == {"duplicate/page"}
+    assert broken(*night, outdated, told(240, new), told(245, new, node="b")) == {"duplicate/page"}
+    assert "duplicate/page" in broken(*night, told(190, old, node="b"), told(240, new))
+
+
+@pytest.mark.parametrize(("left", "node", "is_excused"), [(110, "c", True), (110, "b", False), (125, "c", False)])
+def test_a_returning_machine_may_resolve_a_group_only_if_it_has_missed_the_page(left: float, node: str, is_excused: bool) -> None:
+    over = alert("t00", 5, 105)
+    rules = broken(*down("t00", 0, 100), *down("t03", 80, 400), *away("c", "freeze", left, 180), told(60, alert("t00", 5)),
+                   told(120, over, alert("t03", 85)), told(190, over, node=node), told(420, alert("t03", 85, 405)))
+    assert rules == (set() if is_excused else {"false/group-resolved"})

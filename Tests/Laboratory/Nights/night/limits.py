@@ -44,6 +44,11 @@ def earlier_in_group(night: Night, mention: Mention) -> list[Record]:
     return [hook for hook in notifications(night) if hook["body"]["groupKey"] == key and hook["t"] < mention.time]
 
 
+def first_page(night: Night, violation: Violation) -> Mention | None:
+    outage = night.outage_at(violation.who, violation.time)
+    return next((mention for mention in mentions(night) if mention.outage is outage and mention.fires), None)
+
+
 def copies(night: Night, mention: Mention) -> list[Record]:
     """The group's latest notifications in a row that have the same alerts in the same states."""
     def content(hook: Record) -> set[tuple[str, str]]:
@@ -60,6 +65,32 @@ def returning_machine(night: Night, mention: Mention) -> bool:
     failures = [Span(outage.start, outage.up_by) for who in TARGETS for outage in night.outages[who]]
     within = GROUP_INTERVAL + PEER_WAITS if touch(failures, mention.time - GROUP_INTERVAL, mention.time) else FEW_SECONDS
     return has_returned(spans, ("cut", "freeze"), mention.time, within)
+
+
+def forgotten_page(night: Night, violation: Violation) -> bool:
+    """The peers remember only a group's last notification. If that was a returning machine's, a page that it lacked is new to them."""
+    mention = violation.mention
+    if not mention:
+        return False
+    if violation.rule == "false/group-resolved":
+        first = first_page(night, violation)
+        return bool(first and has_missed(night, mention.hook["node"], first.hook)) and returning_machine(night, mention)
+    before = earlier_in_group(night, mention)
+    if len(before) < 2:
+        return False
+    page, outdated = before[-2:]
+    has_just_returned = returning_machine(night, next(other for other in mentions(night) if other.hook is outdated))
+    return has_just_returned and has_missed(night, outdated["node"], page) and restores(mention.hook, page, outdated)
+
+
+def has_missed(night: Night, machine: str, page: Record) -> bool:
+    """Whether the machine was away then, or the leader may not have reached it again."""
+    return touch(night.spans("machine", machine), page["t"] - FEW_SECONDS, page["t"])
+
+
+def restores(hook: Record, page: Record, lacking: Record) -> bool:
+    """Whether this notification is the group's next turn after `lacking`, and has an alert of `page` that was missing there."""
+    return hook["t"] - lacking["t"] <= GROUP_INTERVAL + PEER_WAITS and bool(firing_in(hook) & firing_in(page) - firing_in(lacking))
 
 
 def split_peers(night: Night, violation: Violation) -> bool:
@@ -100,15 +131,12 @@ def overtaken_peer(night: Night, violation: Violation) -> bool:
         return False
     before = earlier_in_group(night, mention)
     if violation.rule == "false/group-resolved":
-        outage = night.outage_at(violation.who, violation.time)
-        first = next((other for other in mentions(night) if other.outage is outage and other.fires), None)
+        first = first_page(night, violation)
         return bool(first and is_overtaken(night, first.hook, mention.hook))
     if len(before) < 2:
         return False
     page, late = before[-2:]
-    is_next_turn = mention.time - late["t"] <= GROUP_INTERVAL + PEER_WAITS
-    omitted = firing_in(mention.hook) & firing_in(page) - firing_in(late)
-    return is_overtaken(night, page, late) and is_next_turn and bool(omitted)
+    return is_overtaken(night, page, late) and restores(mention.hook, page, late)
 
 
 def is_overtaken(night: Night, page: Record, late: Record) -> bool:
@@ -155,6 +183,7 @@ def replaced_target(night: Night, violation: Violation) -> bool:
 
 LIMITS: dict[str, Limit] = {
     "returning-machine": Limit(REPEATS + OUTDATED + ("false/in-", "false/receiver"), of_mention(returning_machine)),
+    "forgotten-page": Limit(("duplicate/page", "false/group-resolved"), forgotten_page),
     "split-peers": Limit(REPEATS + OUTDATED, split_peers),
     "refusing-receiver": Limit(REPEATS, of_mention(refusing_receiver)),
     "simultaneous-peers": Limit(REPEATS, of_mention(simultaneous_peers)),
