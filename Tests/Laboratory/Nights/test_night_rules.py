@@ -149,3 +149,13 @@ def test_a_returning_machine_may_resolve_a_group_only_if_it_has_missed_the_page(
     rules = broken(*down("t00", 0, 100), *down("t03", 80, 400), *away("c", "freeze", left, 180), told(60, alert("t00", 5)),
                    told(120, over, alert("t03", 85)), told(190, over, node=node), told(420, alert("t03", 85, 405)))
     assert rules == (set() if is_excused else {"false/group-resolved"})
+
+
+@pytest.mark.parametrize(("node", "is_excused"), [("c", True), ("b", False)])
+def test_only_an_outdated_page_may_say_that_a_partly_repaired_rack_is_down(node: str, is_excused: bool) -> None:
+    page = alert("t00", 5)
+    page["annotations"] |= {"failed_group": "rack r0", "failed_group_all": "true"}
+    night = [*down("t00", 0, 400), *away("c", "freeze", 70, 180), told(190, page, node=node)]
+    rack = [deed for who in ("t01", "t02", "t03", "t04") for deed in down(who, 0, 100)]
+    assert ("false/former-group" not in broken(*night, *rack)) == is_excused
+    assert "false/group" in broken(*night) - broken(*night, *rack)

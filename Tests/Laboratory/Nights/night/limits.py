@@ -182,7 +182,7 @@ def replaced_target(night: Night, violation: Violation) -> bool:
 
 
 LIMITS: dict[str, Limit] = {
-    "returning-machine": Limit(REPEATS + OUTDATED + ("false/in-", "false/receiver"), of_mention(returning_machine)),
+    "returning-machine": Limit(REPEATS + OUTDATED + ("false/in-", "false/receiver", "false/former-group"), of_mention(returning_machine)),
     "forgotten-page": Limit(("duplicate/page", "false/group-resolved"), forgotten_page),
     "split-peers": Limit(REPEATS + OUTDATED, split_peers),
     "refusing-receiver": Limit(REPEATS, of_mention(refusing_receiver)),

@@ -298,8 +298,10 @@ def claims_about(night: Night, mention: Mention, outage: Outage, written: float,
         yield mention.breaks("false/present-cause" if mention.fires else "disagree/last-cause", f"it says {told}, the last is {present}")
     if mention.fires and says.get("failed_group_all") and not is_apart and outage.up_by >= written:
         group = [key for key, target in TARGETS.items() if says["failed_group"] in (f"rack {target.rack}", f"team {target.owner}")]
-        if not all(touch((Span(o.start, o.up_by) for o in night.outages[key]), written, mention.time) for key in group):
-            yield mention.breaks("false/group", f"not all of {says['failed_group']} is down")
+        failures = [[Span(o.start, o.up_by) for o in night.outages[key]] for key in group]
+        if not all(touch(spans, written, mention.time) for spans in failures):
+            was_true = any(all(touch(spans, time, time) for spans in failures) for time in range(int(since), int(written) + 1))
+            yield mention.breaks("false/former-group" if was_true else "false/group", f"not all of {says['failed_group']} is down")
 
 
 def monitoring(night: Night) -> Iterator[Violation]:
