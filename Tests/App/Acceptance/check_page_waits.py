@@ -300,10 +300,13 @@ def services_that_start_after_their_host_do_not_page(site: Site) -> None:
 
 
 def an_hourly_gateway_does_not_page_after_a_short_loss(site: Site) -> None:
-    site.begin(site.add(["db"]), gateway_interval="1h")
+    """The probe that `db` has asked for takes the gateway down, when `db` has recovered and asks no more."""
+    site.begin(site.add(["db"], "1s"), gateway_interval="1h")
     site.switch_off()
+    site.wait_for("down", ["db"])
+    site.rack.start()
     site.wait_for("down", ["gateway"])
-    site.switch_on()
+    site.gateway.start()
     site.expect_no_more_pages([])
 
 

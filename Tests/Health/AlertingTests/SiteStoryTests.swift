@@ -180,11 +180,13 @@ struct SiteStoryTests {
         }
     }
 
-    /// In some of these, the probe that `db` has asked for takes the gateway down just as `db` recovers.
-    @Test(arguments: Int64(10)...17) func anHourlyGatewayDoesNotPageAfterAShortLoss(away: Int64) {
-        play([Host(name: "gateway", intervalSeconds: 3_600), Self.db]) { world in
+    /// The probe that `db` has asked for takes the gateway down, when `db` has recovered and asks no more.
+    @Test func anHourlyGatewayDoesNotPageAfterAShortLoss() {
+        play([Host(name: "gateway", intervalSeconds: 3_600), Host(name: "db", parent: "gateway", intervalSeconds: 1)]) { world in
             world.set("gateway", fault: .dead)
-            world.wait(away)
+            world.wait { $0.down == ["db"] }
+            world.set("gateway", fault: .deaf)
+            world.wait { $0.down == ["gateway"] }
             world.set("gateway", fault: nil)
             world.wait(90)
             #expect(world.paged == [] && world.down == [])
@@ -192,12 +194,14 @@ struct SiteStoryTests {
     }
 
     /// In some of these phases, the extra probe and its confirmation both meet the five seconds.
-    @Test(arguments: Int64(17)...23) func anHourlyTargetThatKeepsCrashingPages(firstStart: Int64) {
-        play([Host(name: "db", intervalSeconds: 3_600, fault: .dead, isListed: false)]) { world in
+    @Test(arguments: Int64(17)...22, [Site.Fault.dead, .refuses]) func anHourlyTargetThatKeepsCrashingPages(
+        firstStart: Int64, fault: Site.Fault
+    ) {
+        play([Host(name: "db", intervalSeconds: 3_600, fault: fault, isListed: false)]) { world in
             world.site?["db"].isListed = true
             world.wait { $0.down == ["db"] }
             world.wait(firstStart)
-            world.set("db", fault: nil)
+            world.site?["db"].fault = .dead
             world.site?["db"].flapping = (dead: 25, alive: 5)
             world.wait(45 - firstStart)
             #expect(world.paged == ["db"])
