@@ -7,6 +7,9 @@ import RaftCore
 /// - **Batches** carry the alerts.
 /// - **Reads** show what has really arrived, what others have posted, and whether Alertmanager has restarted.
 /// - **Inspections** show whether its receivers work.
+///
+/// Alerts are dated by Alertmanager's clock, which is the `Date` of its responses, so the nodes' clocks do not matter. For resolves, the
+/// heartbeat's `updatedAt` corrects the `Date` of a proxy whose clock is ahead.
 struct Courier: Sendable {
     var poster: Poster = Poster()
     private(set) var pulse: Routine = Routine()

@@ -5,6 +5,8 @@ public import StatusDocuments
 ///     var outcome = TestOutcome(inspectionsBeforeThePost, receivers: whereEachHasRoutedIt)
 ///     for position in outcome.awaited { outcome.take(counters, from: position, after: timeSinceThePost) }  // until none is left
 ///     outcome.describe(in: &document)
+///
+/// A test alert fails if its notification is refused, keeps failing for 10 s or hangs for 25 s.
 public struct TestOutcome: Sendable {
     private let before: [Inspection]
     private var sites: [Site?]

@@ -1,6 +1,9 @@
 /// The part of a round about outages: what only the leader knows. Each replica derives the rest, such as when a page is due.
 ///
 /// Every round has one while all members have `FeatureLevel.outages`. No digest includes what follows from it.
+///
+/// A round without one drops all details, and the first round with one assumes them from the rows. So all replicas have the same details,
+/// whenever they were upgraded.
 public struct OutageRound: Equatable, Sendable {
     public var holds: PageHolds
     /// Ascending by target, and only where something has changed.

@@ -3,6 +3,9 @@ public import RaftCore
 /// Maintenance between two times of the wall clock: planned by an operator, or one occurrence of a recurring window.
 ///
 /// It has no time zone. The node that reads a calendar turns it into instants, because the nodes' zone files may differ.
+///
+/// It gives ordinary maintenance, so alerts, uptime and metrics know nothing of plans. It remembers its targets by name, because their IDs
+/// change when they move or return.
 public struct MaintenancePlan: Equatable, Sendable {
     public var subject: Subject
     public var start: WallTime

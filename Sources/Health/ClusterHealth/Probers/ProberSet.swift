@@ -1,6 +1,9 @@
 public import RaftCore
 
 /// The voters that probe some targets. Every rule about verdicts, warnings and isolation applies within one set.
+///
+/// A set with one or two targets cannot show that a prober is isolated, so the targets of all voters decide that, if there are at least
+/// three. A report lists the targets that it skips, because its prober may not have applied an edit yet.
 public struct ProberSet: Equatable, Sendable {
     /// Ascending. A name that is no voter has none here.
     public let voters: [NodeID]

@@ -6,6 +6,10 @@ import RaftCore
 ///
 /// Each round extends it, whichever version proposed that one. Earlier versions drop all or parts of it, so replicas may differ. The one
 /// with less `coverage` then fetches another's. No verdict and no digest depends on it.
+///
+/// A jump of a wall clock by more than 5 s changes dates, and no duration. A suspension of all machines is no data, if the kernel reports
+/// it. A machine that boots with a time in the past does not record how long all nodes were down. Beyond 512 separate times without data,
+/// the closest ones are joined, and their sum stays exact.
 public struct UptimeHistory: Equatable, Sendable {
     public internal(set) var targets = UptimeLedger()
     public internal(set) var nodes = UptimeLedger()

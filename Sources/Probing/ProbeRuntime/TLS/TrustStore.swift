@@ -5,6 +5,9 @@ import Glibc
 /// Parsed CA certificates, with the chains that they have accepted.
 ///
 /// It is `Sendable` because OpenSSL locks a store for lookups, and nothing is added after `init`.
+///
+/// OpenSSL verifies one path of a chain. If another may be valid or last longer, `paths.c` finds all paths off the probe's thread. A
+/// verified chain stays in the cache until it expires or the CA bundle changes.
 @safe final class TrustStore: @unchecked Sendable {
     let store: OpaquePointer
     let chains: ChainCache = ChainCache()
