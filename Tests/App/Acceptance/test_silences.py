@@ -6,6 +6,7 @@ import json
 import re
 import time
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta, timezone
 
@@ -97,11 +98,29 @@ class Night:
         eventually(expire)
 
     def with_timely_gossip(self, check):
-        """A node rightly gives a peer its own copy of a silence when gossip takes 3 s. `check` then starts afresh."""
-        def attempt():
+        """A node rightly gives a peer its own copy of a silence when gossip takes 3 s. Only then does a failed `check` start afresh."""
+        for _ in range(5):
+            with ThreadPoolExecutor(1) as pool:
+                began, attempt = time.time(), pool.submit(check)
+                delay = self.longest_gossip(began, attempt.done)
+            # The node's last look at the peer comes a little before those 3 s are over.
+            if not attempt.exception() or delay < 2.5:
+                break
             self.expire_silences()
-            check()
-        eventually(attempt)
+        attempt.result()
+
+    def longest_gossip(self, began, is_over):
+        """Watches the peers until `is_over`. Returns the most seconds that a new silence of the first took to show at the second."""
+        def starts(one):
+            silences = json.loads(fetch(f"{one.url}/api/v2/silences"))
+            return {silence["id"]: datetime.fromisoformat(silence["startsAt"]).timestamp() for silence in silences}
+
+        first, second = self.alertmanagers[:2]
+        arrivals = {}
+        while not is_over():
+            time.sleep(0.1)
+            arrivals = dict.fromkeys(starts(second), time.time()) | arrivals
+        return max((arrivals.get(silence, time.time()) - start for silence, start in starts(first).items() if start >= began), default=0)
 
     def alerts(self, *words, name="a", status=0):
         result = self.cluster.run("alerts", *words, name=name)
