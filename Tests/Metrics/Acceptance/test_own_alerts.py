@@ -22,7 +22,7 @@ class Reader:
 
     def __init__(self, stack, directory, cluster):
         (directory / "own.yml").write_text(rule_file(SHORTER))
-        job = {"job_name": "quorum", "scrape_interval": "1s", "static_configs": [{"targets": list(cluster.web.values())}]}
+        job = {"job_name": "quorum", "scrape_interval": "2s", "static_configs": [{"targets": list(cluster.web.values())}]}
         self.prometheus = Prometheus(stack, directory, json.dumps({"rule_files": ["own.yml"], "scrape_configs": [job]}))
 
     def ask(self, query):
