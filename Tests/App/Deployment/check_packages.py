@@ -91,6 +91,11 @@ def test_checksums_and_symbol_versions(tmp_path):
     assert "libssl3" in run("dpkg-deb", "--field", package, "Depends")
 
 
+def test_lintian_finds_no_error_and_no_needless_override():
+    report = run("lintian", "--allow-root", "--fail-on=error", "--display-info", *PACKAGES.glob("*.deb"))
+    assert re.findall(r".*(?:unused|mismatched)-override.*", report) == []
+
+
 def test_the_manual_and_the_completions_know_commands_and_options(tmp_path):
     run("tar", "--strip-components=1", "-xf", *PACKAGES.glob("*.tar.gz"), cwd=tmp_path)
     for name in ["quorum-exporter.8", *(f"completions/quorum-exporter.{shell}" for shell in ["bash", "zsh", "fish"])]:
@@ -138,10 +143,12 @@ def test_the_service_runs_under_systemd(roots, settings, cleanup, tmp_path, rele
     fail_to_restart(machine, "--web.listen-address=192.0.2.1:10310", "auto-restart", "192.0.2.1")
 
     if kind == "package":
-        machine.sh("systemctl disable quorum-exporter; dpkg --remove quorum-exporter")
+        machine.sh("dpkg --remove quorum-exporter")
         machine.sh("ls /var/lib/quorum-exporter/quorum.sqlite /etc/quorum-exporter/config.yml")
         machine.sh(f"cd /etc/quorum-exporter; rm {' '.join(set(settings) - {'config.yml'})}; cd /; dpkg --purge quorum-exporter")
         assert machine.sh("find /etc /usr /var/lib -name '*quorum*'") == ""
+        machine.sh(INSTALL[kind])
+        assert machine.sh("systemctl is-enabled quorum-exporter || true") == "disabled\n"
 
 
 def built_version():
