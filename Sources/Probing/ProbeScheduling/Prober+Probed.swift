@@ -1,3 +1,4 @@
+import ClusterHealth
 import RaftCore
 
 extension Prober {
@@ -53,6 +54,24 @@ extension Prober {
             if !confirms { regular = now }
             isUnderWay = true
             recheckAt = nil
+        }
+
+        mutating func record(_ problem: TargetProblem?, at now: MonotonicInstant) {
+            if history.stage == .unprobed { silentSince = began }
+            hasResponded = problem == nil || hasResponded && history.stage != .unprobed
+            recovery.record(isSuccess: problem == nil, wasLost: history.stage == .lost, at: now)
+            if let problem {
+                history.failed(problem)
+                if !isInMaintenance, !hasStaleFailure { isFromMaintenance = false }
+                failedSlowly = now.nanoseconds - began.nanoseconds > rhythm.confirmation
+            } else {
+                if isInMaintenance {
+                    history.answeredInMaintenance()
+                } else {
+                    history.answered(mayBeLuck: isRecheck)
+                }
+                (silentSince, succeeded) = (now, began)
+            }
         }
 
         /// Puts a recheck or an awaited probe before the one that is due, if either comes sooner.

@@ -269,21 +269,7 @@ public struct Prober: Sendable {
         let former = statement(at: position)
         targets[position].noResultSince = nil
         beginHistory(at: position)
-        if targets[position].history.stage == .unprobed { targets[position].silentSince = targets[position].began }
-        targets[position].hasResponded = problem == nil || targets[position].hasResponded && targets[position].history.stage != .unprobed
-        targets[position].recovery.record(isSuccess: problem == nil, wasLost: targets[position].history.stage == .lost, at: now)
-        if let problem {
-            targets[position].history.failed(problem)
-            if !targets[position].isInMaintenance, !targets[position].hasStaleFailure { targets[position].isFromMaintenance = false }
-            targets[position].failedSlowly = now.nanoseconds - targets[position].began.nanoseconds > targets[position].rhythm.confirmation
-        } else {
-            if targets[position].isInMaintenance {
-                targets[position].history.answeredInMaintenance()
-            } else {
-                targets[position].history.answered(mayBeLuck: targets[position].isRecheck)
-            }
-            (targets[position].silentSince, targets[position].succeeded) = (now, targets[position].began)
-        }
+        targets[position].record(problem, at: now)
         let isSeen = problem?.isAnswer ?? true
         sights[targets[position].sight].record(isSeen: isSeen, was: targets[position].isSeen)
         targets[position].isSeen = isSeen
