@@ -24,6 +24,8 @@ PRIVATE: tuple[str, ...] = ("*.md", "Tests/*/test_*.py", "Tests/*/check_*.py", "
 EMBEDDED: str = "docs/runbooks.md"
 # A suite that does not name the manifest depends on it without its test targets.
 MANIFEST: str = "Package.swift"
+# The pages whose commands run on real machines.
+GUIDES: tuple[str, ...] = ("README.md", "docs/changing.md", "docs/getting-started.md", "docs/git.md")
 
 
 def python(names: str) -> tuple[str, ...]:
@@ -36,7 +38,7 @@ SUITES: dict[str, Suite] = {
     "test-nights": Suite(0.6, (NIGHTS,)),
     "test-stores": Suite(0.4, ("Tests/Metrics/Stores/*", "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
     "test-fallbacks": Suite(0.2, python("check_fallbacks")),
-    "test-package": Suite(0.6, ("*.md", *python("check_guide check_installer check_first_year check_team check_packages"))),
+    "test-package": Suite(0.6, (*GUIDES, *python("check_guide check_installer check_first_year check_team check_packages"))),
     "test-receiver-faults-newest": Suite(
         0.3, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.3, python("check_peers check_receiver_faults")),
