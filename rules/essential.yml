@@ -48,6 +48,9 @@ groups:
             topk by (cluster, job, member, since) (1, timestamp(ALERTS{alertname="QuorumServerDown"}) > time() - 195
             # When a target's own labels change, its alert takes the new ones, and so reaches the new owner.
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            # The checksum misses an edit during minutes without a view. A new team must get its page even then.
+            unless on (cluster, job, member) (last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s])
+              unless on (cluster, job, member, team) ALERTS{alertname="QuorumServerDown"})
             # A new alert drops the leader's host, hostname, node and alias, and restores the target's from exported_NAME.
             or on (cluster, job, member, since) label_replace(label_replace(label_replace(label_replace(
               max without (host, hostname, node, alias) (
@@ -131,7 +134,7 @@ groups:
             or last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[1h])
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job, probers) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"}) > time() - 105
+          topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"}) > time() - 195
             or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s]))
         for: 150s
         labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
@@ -143,7 +146,7 @@ groups:
             or last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[1h])
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"}) > time() - 105
+          topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"}) > time() - 195
             or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s]))
         for: 3m
         labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",

@@ -87,6 +87,14 @@ def test_an_edit_of_the_team_moves_the_alert_through_a_restart(evaluate, scraped
     evaluate(inputs, firing(1, 'team="new"', max(scraped, back + 30), 600) + firing(0, 'team="old"', 420, 600), restarted(back + 30))
 
 
+def test_an_edit_of_the_team_moves_the_alert_after_minutes_without_a_view(evaluate):
+    inputs = []
+    for checksum, (team, time) in enumerate({"old": {"end": 120}, "new": {"start": 360, "instance": "b"}}.items()):
+        inputs += [due("QuorumServerDown", team=team, **time), series("quorum_view_term", **time),
+                   series("quorum_target_routing_checksum", checksum, member="db", **time)]
+    evaluate(inputs, firing(1, 'team="old"', 0, 360) + firing(1, 'team="new"', 360, 600) + firing(0, 'team="old"', 360, 600))
+
+
 def test_an_alert_with_a_team_from_its_rule_stays_without_a_quorum(evaluate):
     evaluate([due("QuorumServerDown", end=120), series("quorum_view_term", end=120)], firing(1, 'team="ops"', 0, 600),
              with_label("QuorumServerDown", "team: ops"))
