@@ -6,7 +6,7 @@ SHELL := /bin/bash
 
 include make/settings.mk
 
-.PHONY: demo test test-all test-some lint help
+.PHONY: demo test test-all test-rest test-some lint help
 
 DEMO_OPTIONS ?= --watch
 
@@ -30,6 +30,10 @@ test:
 ## runs the linters and all tests but the long ones
 test-all: test-tools lint test-bundle $(PYTHON_READY)
 	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 5e5 $(PYTHON)
+
+# What CI runs after `make test`.
+test-rest: export TESTS_DONE = $(MAIN_TARGETS) $(MAIN_FILES)
+test-rest: test-all
 
 TESTS ?=
 FILTER ?= .

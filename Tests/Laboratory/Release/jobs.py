@@ -15,7 +15,8 @@ from results import FOLDER, Result
 LIMIT_SECONDS: float = 5 * 3600  # A suite that hangs is ended then.
 # `make -i` or pytest's `-k` would let a suite pass without its tests. Variables of make's command line are in the environment too.
 # The tests' own variables choose fewer seeds, or rewrite the expected results. These are the beginnings of the names.
-UNINHERITED: tuple[str, ...] = ("MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS", "QUORUM_", "CONDITIONS_SEED", "PKI_SEEDS", "RECORD_SCENARIOS")
+UNINHERITED: tuple[str, ...] = (
+    "MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS", "TESTS_DONE", "QUORUM_", "CONDITIONS_SEED", "PKI_SEEDS", "RECORD_SCENARIOS")
 ENVIRONMENT: dict[str, str] = {name: value for name, value in os.environ.items() if not name.startswith(UNINHERITED)}
 ENVIRONMENT |= {"QUORUM_STRICT": "1", "RELEASE_CHECK": "1"}
 # pytest and Swift Testing exit with 0 after these last lines. In the middle of a line, the words are only a test's argument.
