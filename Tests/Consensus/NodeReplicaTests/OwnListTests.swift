@@ -60,9 +60,9 @@ import WireFormat
         var tested = try loneNode()
         let wrong = TargetList([Target(name: "a", address: "a:80")])
         var effects = tested.take(.ownList(wrong)) + tested.pass(.seconds(1))
-        tested.node.ownList.sent = nil
+        let firstPause = tested.node.ownList.pause
         effects += tested.pass(.seconds(30))
-        #expect(tested.node.ownList.sent == wrong.digest)
+        #expect(tested.node.ownList.pause > firstPause, "only another refusal lengthens the pause")
         let lines = effects.compactMap { if case .tell(.error, let line) = $0 { line } else { nil } }
         #expect(lines.count == 1)
         #expect(lines.first?.contains("the list has a target named a, which is the name of a member") == true)
