@@ -159,3 +159,10 @@ def test_only_an_outdated_page_may_say_that_a_partly_repaired_rack_is_down(node:
     rack = [deed for who in ("t01", "t02", "t03", "t04") for deed in down(who, 0, 100)]
     assert ("false/former-group" not in broken(*night, *rack)) == is_excused
     assert "false/group" in broken(*night) - broken(*night, *rack)
+
+
+@pytest.mark.parametrize(("verdict", "end", "rules"), [(10, 150, {"lost/page"}), (60, 150, set()), (150, 200, {"lost/page"})])
+def test_a_verdict_in_the_history_can_only_bring_a_page_forward(verdict: float, end: float, rules: set[str]) -> None:
+    history = {"t": 900, "kind": "final", "outlet": "api-target", "who": "t00",
+               "body": {"history": {"outages": [{"start": date(verdict)}]}}}
+    assert broken(*down("t00", 0, end), history, minutely=["t00"]) == rules

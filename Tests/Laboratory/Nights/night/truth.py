@@ -220,9 +220,17 @@ class Night:
         result = []
         for start, end, _ in joined(failures, pause):
             is_repeated = who in TARGETS and len(joined(span for span in failures if span.start < end)) > 1
+            down_by = min([after(start, detection, obstacles), *self.early_verdicts(who, start, obstacles)])
             result.append(Outage(who, start, end, [span for span in failures if start <= span.start < end], detection,
-                                 after(start, detection, obstacles), after(end, recovery + 40 * is_repeated, obstacles), is_repeated))
+                                 down_by, after(end, recovery + 40 * is_repeated, obstacles), is_repeated))
         return result
+
+    def early_verdicts(self, who: str, start: float, obstacles: list[Span]) -> list[float]:
+        """A target with the interval 1m is usually found down in less than that. From then on, it has the limits of any other target."""
+        responses = self.all("final", outlet="api-target", who=who) if who in self.minutely else []
+        verdicts = (self.time(told["start"]) for r in responses if r["body"] for told in r["body"]["history"]["outages"])
+        usual = self.limits(who)[0]
+        return [after(max(start, verdict + SLACK - usual), usual, obstacles) for verdict in verdicts if verdict >= start]
 
     def unbroken(self, outage: Outage) -> list[Outage]:
         """Each failure of an outage, as an outage of its own. From a target's third failure on, its probers demand up to six more
