@@ -17,7 +17,7 @@ simulator:
 simulate: $(if $(SIMULATOR),,simulator)
 	$(or $(SIMULATOR),.build-release/release/quorum-simulator) --events $(EVENTS) $(if $(STATE),--state $(STATE))
 
-NIGHTS ?= 9011 9012 9013 9014 plain gateways reboots
+NIGHTS ?= 9011 9012 9013 9014 plain gateways reboots holds
 
 # 25 minutes, mostly waiting: four nights play at a time.
 ## plays outages, edits and restarts on real nodes: NIGHTS="SEED CASE" (root)
