@@ -165,7 +165,8 @@ struct OutboxTests {
         #expect(poster.nextBatch(number: 3, at: at(9)).isEmpty)
     }
 
-    @Test func slowReadsAreMadeLessOften() throws {
+    /// A read outlasts its timeout only if the node was frozen.
+    @Test(arguments: [(10, [0, 60, 120]), (70, [0, 120])]) func slowReadsAreMadeLessOften(seconds: Int, expected: [Int]) throws {
         var (courier, reads) = (Courier(), [Int]())
         let sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "")
         var pending: (request: DeliveryRequest, until: Int)?
@@ -177,10 +178,10 @@ struct OutboxTests {
             for request in courier.requests(to: 0, .follow, sender, mayPost: true, at: at(Double(second))) {
                 guard case .read = request.action else { continue }
                 reads.append(second)
-                pending = (request, second + 10)
+                pending = (request, second + seconds)
             }
         }
-        #expect(reads == [0, 60, 120])
+        #expect(reads == expected)
     }
 
     @Test func resolvesForAnAlertmanagerThatIsNeverReadAreKeptForAnHour() {

@@ -227,7 +227,9 @@ struct Courier: Sendable {
         _ listed: [ListedAlert]?, _ failure: String?, _ duty: Duty, startedAt: MonotonicInstant, at now: MonotonicInstant
     ) {
         // With thousands of alerts, any read can cost Alertmanager many seconds of CPU time, which it needs to notify.
-        let pause: Duration = max(duty == .look || duty == .standIn ? .seconds(1) : Self.interval, (now - startedAt) * 5)
+        // Any time beyond the timeout was a pause of this node.
+        let took: Duration = min(now - startedAt, DeliveryRequest.timeout)
+        let pause: Duration = max(duty == .look || duty == .standIn ? .seconds(1) : Self.interval, took * 5)
         let seen: ListedAlert? = listed?.first { $0.alert.name == .heartbeat }
         if duty == .lead, seen == nil { poster.outbox.hiddenSince = poster.outbox.hiddenSince ?? read.worked?.upperBound ?? startedAt }
         read.land(failure: failure, startedAt: startedAt, at: now)
