@@ -20,6 +20,7 @@ check-release: $(PYTHON_READY)
 	@exec $(PYTHON) -B Tests/Laboratory/Release/run.py --settings "$(foreach name,$(SUITE_SETTINGS),$(name)=$($(name)))" $(SUITES)
 
 # As JSON, for the workflow. MORE_SUITES adds to them.
+## lists the suites of check-release
 release-suites:
 	@$(PYTHON3) -B Tests/Laboratory/Release/suites.py $(MORE_SUITES)
 
