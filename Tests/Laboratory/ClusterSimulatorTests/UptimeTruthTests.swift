@@ -51,6 +51,32 @@ import Testing
         #expect(found == (bookedTenths == 20 ? nil : "uptime"))
     }
 
+    @Test func aClockThatIsSetBackAfterAMaintenanceShortensOnlyTheTimeOfTheRestart() throws {
+        var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: false, tolerance: 5_000)
+        var view = ClusterHealthView()
+        let member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "", webURL: "")
+        view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
+        let target = TargetID(1)
+        var (addition, maintenance) = (RosterChange(), RosterChange())
+        addition.added = [Target(name: "db", address: "db:22")]
+        maintenance.maintained = [.init(target: target, maintenance: .init(endMilliseconds: 7_500, reason: ""))]
+        let parts: [Int64: RosterRound] = [
+            1: RosterRound(change: addition), 5: RosterRound(change: maintenance),
+            6: RosterRound(fit: 1, verdicts: [TargetVerdict(target: target, problem: .silent, places: 1)]),
+        ]
+        for second in Int64(0)..<12 {
+            let wall = WallTime(milliseconds: second * 1_000 + ((3..<9).contains(second) ? 600_000 : 0))
+            var round = HealthRound(
+                clusterTime: ClusterTime(milliseconds: UInt64(second * 1_000)), wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
+            round.unwatched = second == 3 ? Unwatched(from: WallTime(milliseconds: 2_000), to: wall) : nil
+            round.roster = parts[second]
+            round.outages = OutageRound(holds: PageHolds(), notes: second == 10 ? [.init(target, .fails(reason: "silent"))] : [])
+            try checker.proposed(round, in: Term(1), view, at: second * 1_000 * RunPlan.millisecond)
+            _ = view.apply(round)
+        }
+        #expect(view.uptime?.targets.totals(of: 1, last: .max).down == 3_000)
+    }
+
     @Test func aNodeThatLeavesAndReturnsBetweenTwoRoundsKeepsItsStateUntilTheSecond() throws {
         var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: true, tolerance: 5_000)
         var view = ClusterHealthView()

@@ -18,6 +18,8 @@ struct UptimeTruth {
         let round: HealthRound
         let term: Term
         let milliseconds: Int64
+        /// The cluster time since the round before.
+        let elapsed: Int64
         /// In the view before the round.
         let accounts: [String: Account]
         /// The true time since the round before, and whether the same leader proposed that.
@@ -61,7 +63,7 @@ struct UptimeTruth {
                 guard !before.hasReturned, var after = accounts[name] else { continue }
                 var grown: UptimeTotals = after.totals
                 grown -= before.totals
-                carry(before, to: &after, grown: grown, by: last.round)
+                carry(before, to: &after, grown: grown, by: last)
                 accounts[name] = after
                 grown = withoutCorrection(grown, from: before, to: after)
                 guard let step = last.step, !isRight(grown, from: before, step, hasGap: last.round.unwatched != nil) else { continue }
@@ -69,7 +71,8 @@ struct UptimeTruth {
             }
         }
         let step = last.map { (milliseconds - $0.milliseconds, $0.term == term) }
-        proposals.append(Proposal(round: round, term: term, milliseconds: milliseconds, accounts: accounts, step: step))
+        let elapsed: Int64 = Int64(clamping: round.clusterTime.milliseconds) - Int64(clamping: view.clusterTime?.milliseconds ?? 0)
+        proposals.append(Proposal(round: round, term: term, milliseconds: milliseconds, elapsed: elapsed, accounts: accounts, step: step))
         if proposals.count > UptimeTruth.maximumProposals { proposals.removeFirst() }
     }
 
@@ -88,10 +91,12 @@ struct UptimeTruth {
     }
 
     /// Counts the times that a correction may reach back on to the end of a round.
-    private func carry(_ before: Account, to after: inout Account, grown: UptimeTotals, by round: HealthRound) {
-        after.unconfirmedMilliseconds = before.isUnconfirmed ? before.unconfirmedMilliseconds.map { $0 + grown.length } : 0
+    private func carry(_ before: Account, to after: inout Account, grown: UptimeTotals, by proposal: Proposal) {
+        // A wall clock that is set back shortens the time for which all nodes were down, and so the whole history.
+        let elapsed: Int64 = max(grown.length, proposal.elapsed)
+        after.unconfirmedMilliseconds = before.isUnconfirmed ? before.unconfirmedMilliseconds.map { $0 + elapsed } : 0
         after.respondingMilliseconds = before.respondsAgain ? before.respondingMilliseconds.map { $0 + grown.up + grown.down } : 0
-        for note in round.outages?.notes ?? [] where note.target == before.target {
+        for note in proposal.round.outages?.notes ?? [] where note.target == before.target {
             if case .responds(let tenths) = note.sight { after.respondingMilliseconds = 100 * Int64(tenths) }
         }
     }
