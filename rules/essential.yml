@@ -24,6 +24,8 @@ groups:
           # An active alert keeps its labels, because a new leader has other scrape labels. A new alert takes those of the leader.
           # The limit on its age covers a restart of Prometheus, which also writes no ALERTS in its first two evaluations.
           topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumNodeDown"}) > time() - 195
+            # In VictoriaMetrics, timestamp() also finds an alert that has resolved.
+            and ALERTS{alertname="QuorumNodeDown"}
             or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted=""}[75s]))
         labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
@@ -46,6 +48,7 @@ groups:
           * on (cluster, job, member, since) group_right (quorum_summary, quorum_display_name, quorum_url)
           max without (instance, pod, alertstate, quorum_posted) (
             topk by (cluster, job, member, since) (1, timestamp(ALERTS{alertname="QuorumServerDown"}) > time() - 195
+            and ALERTS{alertname="QuorumServerDown"}
             # When a target's own labels change, its alert takes the new ones, and so reaches the new owner.
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
             # The checksum misses an edit during minutes without a view. A new team must get its page even then.
@@ -135,6 +138,7 @@ groups:
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job, probers) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"}) > time() - 195
+            and ALERTS{alertname="QuorumProbersMissing"}
             or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s]))
         for: 150s
         labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
@@ -147,6 +151,7 @@ groups:
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"}) > time() - 195
+            and ALERTS{alertname="QuorumServersUnwatched"}
             or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s]))
         for: 3m
         labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
@@ -212,6 +217,7 @@ groups:
             unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerWaiting"}) > time() - 195
+            and ALERTS{alertname="QuorumServerWaiting"}
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[3m:30s]) > 0
             or on (cluster, job, member) label_replace(label_replace(label_replace(label_replace(
               max without (host, hostname, node, alias) (
@@ -296,6 +302,7 @@ groups:
             unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s))
           * on (cluster, job, finding) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job, finding) (1, timestamp(ALERTS{alertname="QuorumFinding"}) > time() - 195
+            and ALERTS{alertname="QuorumFinding"}
             or on (cluster, job, finding) last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[90s]))
         labels: {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}

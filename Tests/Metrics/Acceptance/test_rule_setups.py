@@ -124,7 +124,8 @@ def test_type_and_unit_labels_change_no_alert(evaluate):
 @pytest.mark.parametrize("alert", OUTAGES)
 def test_the_manuals_remedy_drops_a_label_that_a_ruler_adds(evaluate, alert):
     (remedy,) = re.findall(r"`(ruler_cluster: .*?)`", bundled("docs/prometheus.md", {}))
-    rules = re.sub(r"timestamp\(ALERTS.*?\)", r'label_replace(\g<0>, "ruler_cluster", "x", "", "")', with_label(alert, remedy))
+    selectors = r"timestamp\(ALERTS.*?\)|(?<=and )ALERTS\{.*?\}"
+    rules = re.sub(selectors, r'label_replace(\g<0>, "ruler_cluster", "x", "", "")', with_label(alert, remedy))
     evaluate([due(alert), series("quorum_view_term")], firing(1, 'member="db",ruler_cluster=""', 0, 120), rules)
 
 
