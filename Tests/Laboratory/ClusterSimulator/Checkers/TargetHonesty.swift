@@ -39,6 +39,10 @@ struct TargetHonesty {
         var losses = 0
         var mayBeLost = false
         var isForgiven = false
+        /// Its next probe may be the extra one before a page. Then the same of its latest probe, and of the first of its answers.
+        var isRecheckWanted: Bool = false
+        var mayBeRecheck: Bool = false
+        var answersSinceRecheck: Bool = false
         /// When `mayBeLost` last changed, or the first result came.
         var settledAt: MonotonicInstant?
         /// The last answer, or the first probe when there was none.
@@ -49,8 +53,8 @@ struct TargetHonesty {
         var deafFailures = 0
     }
 
-    /// Answers in a row that bring a server back, at first and at most.
-    private static let answersNeeded = (first: 2, most: 16)
+    /// Answers in a row that bring a server back, at first, after the extra probe before a page, and at most.
+    private static let answersNeeded = (first: 2, rechecked: 6, most: 16)
 
     // MARK: What happens
 
@@ -96,7 +100,15 @@ struct TargetHonesty {
         places[slot]?[target]?.isInitial = false
     }
 
+    mutating func areAboutToPage(_ targets: [TargetID], at slot: Int) {
+        for target in targets { places[slot]?[target]?.isRecheckWanted = true }
+    }
+
     mutating func began(_ target: TargetID, from slot: Int, at local: MonotonicInstant) {
+        if let record = places[slot]?[target] {
+            places[slot]?[target]?.mayBeRecheck = record.isRecheckWanted && record.timing.interval > record.timing.pace
+            places[slot]?[target]?.isRecheckWanted = false
+        }
         if places[slot]?[target]?.silentSince == nil { places[slot]?[target]?.silentSince = local }
     }
 
@@ -109,13 +121,17 @@ struct TargetHonesty {
         record.lacksResult = false
         record.results += 1
         if isAnswered {
+            if record.failures > 0 { record.answersSinceRecheck = record.mayBeLost && record.mayBeRecheck }
             record.answers += 1
             record.failures = 0
             record.deafFailures = 0
             record.silentSince = local
-            let needed = record.losses > 1 ? TargetHonesty.answersNeeded.most : TargetHonesty.answersNeeded.first
+            let least: Int = record.answersSinceRecheck ? TargetHonesty.answersNeeded.rechecked : TargetHonesty.answersNeeded.first
+            let needed = record.losses > 1 ? TargetHonesty.answersNeeded.most : least
             if record.answers >= needed { (record.mayBeLost, record.isForgiven) = (false, false) }
         } else {
+            // If that was a regular probe after all, the target was back, and this may be its next outage.
+            if record.answersSinceRecheck, record.mayBeLost, record.answers >= TargetHonesty.answersNeeded.first { record.losses += 1 }
             record.failures += 1
             // The first early probe of a lost server may fail. In its first outage, one answer still stands then.
             record.isForgiven = record.mayBeLost && record.losses < 2 && record.answers > 0 && !record.isForgiven
