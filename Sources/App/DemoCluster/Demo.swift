@@ -109,8 +109,10 @@ struct Demo {
         let home = PrometheusPlan.home(among: PrometheusPlan.searchedFolders(executable: settings.executable))
         let alertmanagerPort: UInt16? =
             servers == nil || settings.prometheusPort == nil ? nil : try startAlertmanager(in: folder, home: home)
+        // Without racks, the demo shows the plain exporter, whose alerts fire in Prometheus.
+        let postingPort: UInt16? = settings.hasRacks ? alertmanagerPort : nil
         let alerting: [String] =
-            alertmanagerPort.map { ["--alert.alertmanager=http://127.0.0.1:\($0)", "--alert.label=job=quorum,cluster=demo"] } ?? []
+            postingPort.map { ["--alert.alertmanager=http://127.0.0.1:\($0)", "--alert.label=job=quorum,cluster=demo"] } ?? []
         for member in plan.members {
             let flags = plan.flags(for: member, dataFolder: "\(folder)/\(member.name)") + watching + alerting
             try table.start(
@@ -137,7 +139,8 @@ struct Demo {
             name: "prometheus", executable: prometheus.executable, arguments: prometheus.arguments, logPath: "\(folder)/prometheus.log")
         say("Prometheus: http://127.0.0.1:\(port)/, \(prometheus.note)")
         if let alertmanagerPort {
-            say("Alertmanager: http://127.0.0.1:\(alertmanagerPort)/. The leader posts to it, and its notifications appear here.")
+            let sender: String = settings.hasRacks ? "The leader" : "Prometheus"
+            say("Alertmanager: http://127.0.0.1:\(alertmanagerPort)/. \(sender) posts to it, and its notifications appear here.")
         }
         say("Grafana: import grafana/quorum-cluster.json and quorum-targets.json with this Prometheus as their data source")
     }

@@ -112,6 +112,24 @@ extension EndToEnd {
         }
     }
 
+    @Test(.needs("script", "prometheus", "prometheus-alertmanager"))
+    func aKilledLeaderFiresInPrometheusAndIsNotified() async throws {
+        let port = try FreePorts.take(1)[0]
+        try await withDemo("--prometheus --prometheus-port \(port)") { terminal in
+            try await terminal.shows("All 3 members are up.")
+            let hint = try await terminal.shows(/see who takes over: +kill -9 (\d+)/)
+            let leader = try #require(pid_t(hint))
+            #expect(kill(leader, SIGKILL) == 0)
+            let name = try await terminal.shows(/Press Enter to start (\w) again/)
+            try await terminal.shows("notification: Member \(name) of cluster demo is down", within: .seconds(150))
+            let path = "/api/v1/query?query=ALERTS%7Balertstate=%22firing%22%7D"
+            let firing = try await offload { try HTTPClient.request(port: port, path: path, timeout: .hangLimit) }
+            #expect(firing.text.contains(#""alertname":"QuorumNodeDown""#))
+            try terminal.type("\u{3}")
+            #expect(try await terminal.process.waitForEnd(within: .hangLimit) == .exited(0))
+        }
+    }
+
     private func start(_ flags: [String], in folder: String) async throws -> NodeProcess {
         let port: UInt16 = try await demoPort()
         let words: [String] = ["demo", "--base-port=\(port)"] + flags
@@ -137,7 +155,7 @@ private func withDemo(_ flags: String = "", _ body: (Terminal) async throws -> V
     let port = try await demoPort()
     let binary = try Binary.locate()
     let terminal = try Terminal(
-        "'\(binary)' demo --base-port \(port) --duration 120 \(flags)", folder: folder,
+        "'\(binary)' demo --base-port \(port) --duration 240 \(flags)", folder: folder,
         environment: ["TMPDIR": folder, "QUORUM_LOG_LEVEL": "loud"])
     defer { terminal.process.killAndWait() }
     do {
