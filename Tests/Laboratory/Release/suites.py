@@ -34,7 +34,6 @@ def python(names: str) -> tuple[str, ...]:
 
 # In the order in which they start, so the long ones come early.
 SUITES: dict[str, Suite] = {
-    "test-all": Suite(),
     "test-nights": Suite(0.6, (NIGHTS,)),
     "test-stores": Suite(0.4, ("Tests/Metrics/Stores/*", "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
     "test-fallbacks": Suite(0.2, python("check_fallbacks")),
@@ -58,6 +57,8 @@ SUITES: dict[str, Suite] = {
     "test-upgrade": Suite(ALONE, python("check_mixed_checks check_membership check_spanning_outage test_sites")),
     "test-large": Suite(ALONE, python("check_large_site")),
     "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
+    # Last, because a fix for any other suite voids its result.
+    "test-all": Suite(),
 }
 
 
