@@ -1,13 +1,6 @@
 """What the record of events costs, against nodes that keep none. Exits with 1 if a goal is missed.
 
-The targets are TCP ports, and Callgrind counts the instructions. Results on the machine of docs/performance.md:
-
-                                                             without a record   with a record
-    instructions for each healthy probe, among 500 targets   72,700             73,000
-    memory with 10,000 targets                               57.5 MiB           56.5 MiB
-    10,000 targets die, until all are down                   6.4 s              6.2 s
-
-Instructions and memory vary by a few percent. Healthy targets cause no write. One target's timeline from three full records takes 0.16 s.
+The targets are TCP ports, and Callgrind counts the instructions. Instructions and memory vary by a few percent.
 """
 
 import argparse

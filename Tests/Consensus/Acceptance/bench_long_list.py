@@ -1,7 +1,4 @@
-"""Measures the longest step of Raft's loop, and the elections, while 20,000 targets with 18 labels replace 20,000 others.
-
-With 0.6.0, on the machine of docs/performance.md, that step took 126 ms of CPU in the worst of six runs, and there was no election.
-"""
+"""Measures the longest step of Raft's loop, and the elections, while 20,000 targets with 18 labels replace 20,000 others."""
 
 import json
 import re

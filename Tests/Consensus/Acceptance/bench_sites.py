@@ -3,19 +3,6 @@
 Each site is a network namespace. A relay process forwards the packets, and adds delay and loss. Each site has its own bandwidth with a
 queue of 200 ms, and TCP uses CUBIC. The nodes are scraped once a second. The figures for packet loss and idle nodes come from
 `--only lossy,lossy-etcd,probes,idle,idle-slower,idle-etcd --jobs 6 --seconds 240`, and a day is scaled from one minute.
-
-Further results on the machine of docs/performance.md. No member is shown down while a list or a snapshot is sent.
-
-- 2 Mbit/s, 150 ms: the view pauses for 3 s while 100 targets become 5,000. A snapshot of 5,000 targets is installed after 3.5 s, and
-  5,000 dead targets are down after 7.1 s.
-- 200 kbit/s, 20 ms: the view pauses for 35 s while 100 targets become 5,000. If only the leader's link is that narrow, `watch apply` of
-  15,000 targets fails there after 4 s, and another node leads.
-- 1 Mbit/s, only for the leader: a list of 2 MB in both followers' files is active after 31 s, one new term and a pause of 3 s.
-- 300 ms: one target that all nodes add to 5,000 is active after 3 s, and no follower sends the list.
-- 300 ms, 20 % jitter, 5 % loss each way: etcd 3.4 keeps its leader too. Of the probes of 100 TCP targets that far away, 1.1 % fail. In
-  four minutes, no target is down or unreliable.
-- 150 ms, and all links stall ten times for 1 to 3 s: 70 % of the scrapes have a view, after 9 new terms. etcd has 8.
-- Idle, with `--health.interval 5s`: the leader sends 0.56 GB a day, and a follower 0.40 GB. etcd without TLS sends 0.37 and 0.23 GB.
 """
 
 import argparse

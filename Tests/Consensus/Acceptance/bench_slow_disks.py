@@ -2,12 +2,7 @@
 
 Usage: bench_slow_disks.py PROGRAM [SECONDS]
 
-strace delays the syncs. Results on the machine of docs/performance.md, with 35 seconds, where etcd 3.4 keeps its leader:
-
-    each sync takes longer by   on                   new terms   scrapes with a view   a dead target is down after
-    300 ms                      all, or a majority   0           100 %                 7.8 s
-    700 ms                      all, or a majority   0           98 %                  see docs/performance.md
-    700 ms                      the leader           1           100 %                 5.6 s
+strace delays the syncs.
 """
 
 import json

@@ -1,7 +1,4 @@
-"""Times every panel on a real Prometheus with many targets. In the simulated history a rack dies, then the leader, then every target.
-
-On the machine of docs/performance.md, with 10,000 targets and Prometheus 2.42, no panel takes more than 1.2 s at the default range.
-"""
+"""Times every panel on a real Prometheus with many targets. In the simulated history a rack dies, then the leader, then every target."""
 
 import argparse
 import sys

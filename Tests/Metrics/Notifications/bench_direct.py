@@ -2,14 +2,6 @@
 
 The times of rules and routes are the bundled ones. Exits with 1 if a goal is missed.
 
-Further results on the machine of docs/performance.md. A dead Prometheus, name server or second Alertmanager adds no time.
-
-                                                                                          Alertmanager 0.25   0.33
-    the leader and one of three peers die with the target, slowest of three               43.4 s              44.9 s
-    10,000 targets at once, in one notification                                           45.7 s              46.0 s
-    no hold and `group_wait: 2s`; the leader alone loses its way to Alertmanager          20.9 s              20.4 s
-    no hold and `group_wait: 2s`; Alertmanager holds 4,000 alerts of `severity: warning`  7.9 s               7.5 s
-
 On an overloaded machine, the 10,000 targets can be several notifications, and come half a minute later.
 """
 

@@ -2,9 +2,6 @@
 
 The rules' figures are those of the whole Prometheus. With healthy targets, most of the essential rules' figure is its own upkeep.
 A pass is one interval of the group with QuorumServerDown, and includes its share of the slower groups.
-
-With the LAN profile, on the machine of docs/performance.md, 0.6.0 replaces a frozen leader after 0.27 s, and shows a killed member down
-after 0.37 s.
 """
 
 import argparse

@@ -4,14 +4,6 @@ The sites have names from dnsmasq, and nginx serves each a page of 100 kB over T
 
 gzip shrinks that page to 24 kB. One node and blackbox_exporter probe 300 sites at the same time. Decoding takes about a fifth of the node's
 CPU time, and blackbox_exporter asks for no compression. The timed targets use plain HTTP or TCP.
-
-Further results on the machine of docs/performance.md, with four clusters at a time:
-
-- `ecdsa`: a probe of a P-256 certificate with CAs of P-384 takes 2.16 ms, and 9.45 ms in blackbox_exporter 0.23.
-- `shard`: a node that imports a sixth of 100,000 targets from its own scrape pool has a peak memory of 115 MiB.
-- `traffic`: with handshakes and headers, a site sends 1.4 GB a day, or 0.46 GB with the settings of `init`.
-- `port`, `refusing`, `hanging`: the slowest of seven notifications takes 58.4 s, 71.0 s and 76.7 s.
-- `rack`: 10 ports and 10 URLs that drop all packets are one notification, after 59.4 s.
 """
 
 import argparse

@@ -1,8 +1,4 @@
-"""Floods the leader's public page with hey, and times its /metrics meanwhile. nginx serves the same bytes for comparison.
-
-On the machine of docs/performance.md, the leader serves status.json of 500 targets 18,200 times a second, without an election. A scrape
-then takes 8.7 ms instead of 4.6 ms. At 2,000 requests a second, scrapes are not slower.
-"""
+"""Floods the leader's public page with hey, and times its /metrics meanwhile. nginx serves the same bytes for comparison."""
 
 import argparse
 import gzip

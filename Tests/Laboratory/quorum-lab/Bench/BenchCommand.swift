@@ -3,8 +3,7 @@ import Glibc
 
 /// Measures three real nodes on loopback and prints one table.
 ///
-/// On the machine of docs/performance.md, a leader that gets SIGTERM is replaced after 18 ms. Such medians in milliseconds depend on the
-/// disk, because each transaction costs four syncs, and vary by a factor of two between runs.
+/// Medians in milliseconds depend on the disk, because each transaction costs four syncs. They vary by a factor of two between runs.
 struct BenchCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "bench", abstract: "Measures failover, commits, memory and scrapes of three nodes on loopback.",

@@ -3,8 +3,6 @@ import CommandParsing
 import Foundation
 
 /// Measures commits of three processes on loopback, one and 64 in flight, beside the disk's own syncs in the same run.
-///
-/// On the machine of docs/performance.md, one commit takes 1.97 ms, and 64 of 1 KiB in flight make 9,200 a second (medians of three runs).
 struct BenchCommitsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "bench-commits", abstract: "Measures commits of three processes on loopback, with one and with 64 in flight.",

@@ -2,15 +2,6 @@ import CommandParsing
 import Foundation
 
 /// Measures three real nodes that watch thousands of servers, in a network of its own, and prints one table.
-///
-/// Further results on the machine of docs/performance.md:
-/// - Beside 1,000 HTTP targets that hang, a dead target is down after 5.9 s, and at worst 6.8 s.
-/// - With `--watch.interval 1s`, one of 1,000 targets is down after 1.3 s.
-/// - After a restart of all nodes, all states are known after 0.7 s.
-/// - While 2,000 HTTPS targets hang in the handshake beside 1,100 healthy ones, a node needs at most 141 MiB, and there is no election.
-/// - With 90 days of weekly outages, a snapshot has 4.6 MiB, a gzip scrape takes 19 ms, and the status page 0.6 s.
-/// - With five nodes and three probers for each target, a follower needs 14.5 % of a core instead of 21.4 %.
-/// - A JSON condition on 2 kB raises a probe from 202 to 219 µs, and 5,000 conditions add 14 MiB. blackbox_exporter 0.28 takes 1,203 µs.
 struct BenchWatchCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "bench-watch", abstract: "Measures three nodes that probe up to 10,000 targets, some of which fail. Needs root.",
