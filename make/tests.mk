@@ -13,8 +13,16 @@ test-plain: test-tools $(PYTHON_READY)
 	unset QUORUM_OPTIMISE QUORUM_COMMIT PYTHONPATH; swift build && swift test
 
 ## tests the rules with Prometheus 3
-test-prometheus3: test-tools $(NEWEST) test-bundle
-	QUORUM_SCRAPE_LABELS=1 GOGC=600 $(WITH_NEWEST) $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
+test-prometheus3: test-prometheus3-rules test-prometheus3-pages
+
+.PHONY: test-prometheus3-rules test-prometheus3-pages
+
+# It only computes, so `check-release` gives it the CPU time that the other suites leave.
+test-prometheus3-rules: test-tools $(NEWEST) test-bundle
+	QUORUM_SCRAPE_LABELS=1 GOGC=600 $(WITH_NEWEST) $(RUN_TESTS) '^AlertRuleTests\.'
+
+test-prometheus3-pages: test-tools $(NEWEST) test-bundle
+	$(WITH_NEWEST) $(RUN_TESTS) '/ServerNotifications/'
 
 # The rules keep their real times.
 ## tests rules and dashboards behind remote write, federation and VictoriaMetrics

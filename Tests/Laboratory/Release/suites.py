@@ -20,7 +20,16 @@ class Suite(NamedTuple):
 SWIFT_TESTS: tuple[str, ...] = ("Tests/*Tests/*.swift",)
 NIGHTS: str = "Tests/Laboratory/Nights/*"
 FUZZERS: str = "Tests/Laboratory/Fuzzing/*"
-PRIVATE: tuple[str, ...] = ("*.md", "Tests/*/test_*.py", "Tests/*/check_*.py", "Tests/*/bench_*.py", *SWIFT_TESTS, NIGHTS, FUZZERS)
+STORES: str = "Tests/Metrics/Stores/*"
+LAB: str = "Tests/Laboratory/quorum-lab/*"
+SIMULATOR: str = "Tests/Laboratory/ClusterSimulator/*"
+MACHINES: tuple[str, ...] = tuple(f"Tests/App/Deployment/{name}.py" for name in ["conftest", "containers", "guided_site", "machines"])
+PACKAGE_TESTS: str = "packaging/tests/*"
+# An edit of this file changes a result only by changing which files count for it.
+SCHEDULE: str = "Tests/Laboratory/Release/suites.py"
+PRIVATE: tuple[str, ...] = (
+    "*.md", "Tests/*/test_*.py", "Tests/*/check_*.py", "Tests/*/bench_*.py", *SWIFT_TESTS, NIGHTS, FUZZERS, STORES, LAB, SIMULATOR,
+    *MACHINES, PACKAGE_TESTS, SCHEDULE)
 EMBEDDED: str = "docs/runbooks.md"
 # A suite that does not name the manifest depends on it without its test targets.
 MANIFEST: str = "Package.swift"
@@ -34,28 +43,30 @@ def python(names: str) -> tuple[str, ...]:
 
 # In the order in which they start, so the long ones come early.
 SUITES: dict[str, Suite] = {
-    "test-nights": Suite(0.6, (NIGHTS,)),
-    "test-stores": Suite(0.4, ("Tests/Metrics/Stores/*", "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
-    "test-fallbacks": Suite(0.2, python("check_fallbacks")),
-    "test-package": Suite(0.6, (*GUIDES, *python("check_guide check_installer check_first_year check_team check_packages"))),
+    "test-nights": Suite(0.8, (NIGHTS,)),
+    "test-package": Suite(
+        0.5, (*GUIDES, *MACHINES, PACKAGE_TESTS, *python("check_guide check_installer check_first_year check_team check_packages"))),
+    "test-stores": Suite(0.17, (STORES, "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
+    "test-fallbacks": Suite(0.15, python("check_fallbacks")),
     "test-receiver-faults-newest": Suite(
-        0.3, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
-    "test-receiver-faults": Suite(0.3, python("check_peers check_receiver_faults")),
-    "test-page-waits": Suite(0.4, python("check_page_waits")),
+        0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
+    "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),
+    "test-page-waits": Suite(0.3, python("check_page_waits")),
     "test-rule-notifications": Suite(0.2, (MANIFEST, *SWIFT_TESTS)),
-    "test-findings": Suite(0.2, python("check_findings")),
+    "test-findings": Suite(0.1, python("check_findings")),
+    "test-large": Suite(0.8, python("check_large_site")),
+    "test-upgrade": Suite(0.4, (LAB, *python("check_mixed_checks check_membership check_spanning_outage test_sites"))),
     "test-tokens": Suite(0.2, python("check_tokens")),
-    "test-returns": Suite(0.2, python("check_returns")),
-    "test-returns-newest": Suite(0.2, python("check_returns")),
-    "test-deploy": Suite(0.6, ("docs/containers.md", *python("check_kubernetes check_pod_updates check_compose"))),
-    "test-openssl": Suite(0.5, python("check_openssl")),
+    "test-returns": Suite(0.3, python("check_returns")),
+    "test-returns-newest": Suite(0.3, python("check_returns")),
+    "test-deploy": Suite(0.5, ("docs/containers.md", *MACHINES, *python("check_kubernetes check_pod_updates check_compose"))),
+    "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.5, python("check_conditions")),
+    "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),
     "lint-workflows": Suite(0.1, ()),
-    "simulate": Suite(IDLE, ()),
+    "simulate": Suite(IDLE, (SIMULATOR,)),
     "test-fuzzers": Suite(IDLE, (FUZZERS,)),
-    "test-prometheus3": Suite(ALONE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
-    "test-upgrade": Suite(ALONE, python("check_mixed_checks check_membership check_spanning_outage test_sites")),
-    "test-large": Suite(ALONE, python("check_large_site")),
+    "test-prometheus3-rules": Suite(IDLE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
     "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
     # Last, because a fix for any other suite voids its result.
     "test-all": Suite(),

@@ -83,6 +83,7 @@ def test_an_edit_repeats_only_the_suites_that_read_the_file(clone: Path) -> None
     for path, text, readers in [
         ("CHANGELOG.md", "", set()), ("docs/node-down.md", "", {"test-stores"}), ("docs/runbooks.md", "", names),
         ("Tests/Probing/check_tokens.py", "", {"test-tokens"}), ("Tests/Web/WebTests/A.swift", "", set()), ("Tests/conftest.py", "", names),
+        ("Tests/Metrics/Stores/stores.py", "", {"test-stores"}), ("Tests/Laboratory/Release/suites.py", "", set()),
         ("Package.swift", '.target(name: "A"),', names), ("Package.swift", '.target(name: "A"),\n.testTarget(\nname: "B"),', set()),
     ]:
         (clone / ".build-runs").unlink()
@@ -104,7 +105,7 @@ def test_waiting_suites_run_side_by_side_after_one_build(clone: Path) -> None:
     assert runs(clone)[0] == "build" and sorted(runs(clone)[1:]) == sorted(names)
 
 
-@pytest.mark.parametrize(("cores", "names"), [(1, ["test-nights", "test-package"]), (64, ["test-tokens", "test-large", "test-upgrade"])])
+@pytest.mark.parametrize(("cores", "names"), [(1, ["test-nights", "test-package"]), (64, ["test-tokens", "test-mass-notification"])])
 def test_a_suite_waits_for_its_cores(clone: Path, cores: int, names: list[str]) -> None:
     write_suites(clone, names, "mkdir .build-busy && sleep 0.5 && rmdir .build-busy")
     assert check(clone, f"--cores={cores}", *names) == (0, dict.fromkeys(names, "passed"))
