@@ -62,8 +62,15 @@ former-program: former-source
 endif
 
 ## upgrades and downgrades three nodes: FORMER=COMMIT
-test-upgrade: $(CHECK_READY) quick-lab former-program
+test-upgrade: test-rolling-upgrade test-mixed-versions
+
+.PHONY: test-rolling-upgrade test-mixed-versions
+
+# It limits the time without a view, so `check-release` runs it alone.
+test-rolling-upgrade: $(CHECK_READY) quick-lab former-program
 	$(DEBUG)/quorum-lab upgrade "$(FORMER_PROGRAM)" $(TESTED)
+
+test-mixed-versions: $(CHECK_READY) former-program
 	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) Tests/Probing/Acceptance/check_mixed_checks.py \
 		Tests/Consensus/Acceptance/check_membership.py Tests/App/Acceptance/check_spanning_outage.py
 
