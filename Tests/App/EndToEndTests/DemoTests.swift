@@ -60,12 +60,7 @@ extension EndToEnd {
         // The test stops the demo when it has seen enough. The duration only ends one that is left behind.
         let demo = try await start(["--duration=600", "--chaos", "--prometheus", "--prometheus-port=\(port)"], in: folder)
         defer { demo.killAndWait() }
-        try await eventually("three targets in Prometheus", within: .hangLimit, every: .milliseconds(300)) {
-            // Chaos may have ended one of them again.
-            let page = "/api/v1/query?query=count(max_over_time(up%5B10m%5D)==1)"
-            let answer = try? await offload { try HTTPClient.request(port: port, path: page, timeout: .hangLimit) }
-            return answer?.text.contains(#","3"]"#) == true ? () : nil
-        }
+        try await waitForThreeScrapes(port)
         try await eventually("an act of chaos, and the exit of each victim", within: .hangLimit, every: .milliseconds(300)) {
             WholeDemoTests.tellsOfChaos(demo.log) ? () : nil
         }
@@ -116,7 +111,7 @@ extension EndToEnd {
     func aKilledLeaderFiresInPrometheusAndIsNotified() async throws {
         let port = try FreePorts.take(1)[0]
         try await withDemo("--prometheus --prometheus-port \(port)") { terminal in
-            try await terminal.shows("All 3 members are up.")
+            try await waitForThreeScrapes(port)
             let hint = try await terminal.shows(/see who takes over: +kill -9 (\d+)/)
             let leader = try #require(pid_t(hint))
             #expect(kill(leader, SIGKILL) == 0)
@@ -127,6 +122,15 @@ extension EndToEnd {
             #expect(firing.text.contains(#""alertname":"QuorumNodeDown""#))
             try terminal.type("\u{3}")
             #expect(try await terminal.process.waitForEnd(within: .hangLimit) == .exited(0))
+        }
+    }
+
+    private func waitForThreeScrapes(_ port: UInt16) async throws {
+        try await eventually("three targets in Prometheus", within: .hangLimit, every: .milliseconds(300)) {
+            // Chaos may have ended one of them again.
+            let page = "/api/v1/query?query=count(max_over_time(up%5B10m%5D)==1)"
+            let answer = try? await offload { try HTTPClient.request(port: port, path: page, timeout: .hangLimit) }
+            return answer?.text.contains(#","3"]"#) == true ? () : nil
         }
     }
 
