@@ -22,7 +22,7 @@ PROGRESS_SECONDS: float = 60
 def expected_cores(name: str) -> float:
     estimate, last = suite(name).cores, latest(name)
     is_measured = last.outcome == "passed" and last.cpu_seconds > 0
-    return last.cpu_seconds / last.seconds if is_measured and estimate not in (ALONE, IDLE) else estimate
+    return max(estimate, last.cpu_seconds / last.seconds) if is_measured and estimate not in (ALONE, IDLE) else estimate
 
 
 class Check:

@@ -10,7 +10,7 @@ IDLE: float = 0  # It only computes, so it takes the CPU time that the others le
 
 
 class Suite(NamedTuple):
-    # An estimate of the cores that it keeps busy. Once the suite has passed, its measured use counts instead.
+    # An estimate of the cores that it keeps busy. A measured use counts only if it is higher, because an average hides the peaks.
     cores: float = ALONE
     # Patterns of those PRIVATE files that it reads. A star also matches a slash.
     reads: tuple[str, ...] = ("*",)

@@ -108,7 +108,8 @@ def test_waiting_suites_run_side_by_side_after_one_build(clone: Path) -> None:
 @pytest.mark.parametrize(("cores", "names"), [(1, ["test-nights", "test-package"]), (64, ["test-tokens", "test-mass-notification"])])
 def test_a_suite_waits_for_its_cores(clone: Path, cores: int, names: list[str]) -> None:
     write_suites(clone, names, "mkdir .build-busy && sleep 0.5 && rmdir .build-busy")
-    assert check(clone, f"--cores={cores}", *names) == (0, dict.fromkeys(names, "passed"))
+    for run in "first", "second":
+        assert check(clone, f"--cores={cores}", f"--settings={run}", *names) == (0, dict.fromkeys(names, "passed")), run
 
 
 def test_a_failed_build_fails_its_suites(clone: Path) -> None:
