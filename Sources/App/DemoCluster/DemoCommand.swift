@@ -10,7 +10,7 @@ public struct DemoCommand: ParsableCommand {
             that is removed at the end. They probe a few local HTTP and TCP targets, one of them slow. Ctrl-C stops them all.
             """)
 
-    @Flag(help: "Also run a Prometheus found on the PATH, with the bundled configuration.")
+    @Flag(help: "Also run a Prometheus found on the PATH, and Alertmanager if it is there, with the bundled configuration.")
     public var prometheus = false
 
     @Option(help: ArgumentHelp("The port of that Prometheus on 127.0.0.1.", valueName: "port"))
