@@ -148,35 +148,6 @@ struct AdminRoutes: Sendable {
         return try answer(outcome, done: "\(member.name) is \(effect)")
     }
 
-    private func transfer(_ request: WebRequest) async throws -> WebResponse {
-        var target: Membership.Member?
-        if let name = request.queryValue("to") {
-            switch named(name) {
-            case .failure(let refusal): return try refused(refusal)
-            case .success(let found): target = found
-            }
-        }
-        let former = driver.snapshot.status.leader
-        let end = ContinuousClock.now + budget(of: request)
-        let outcome = await driver.request(.transferLeadership(target?.id), within: budget(of: request))
-        var successor = target?.name
-        if case .done = outcome, target == nil { successor = try await leader(after: former, until: end) }
-        let words = successor.map { "\($0) leads" } ?? "leadership was handed over, and this node knows of no other leader yet"
-        return try answer(outcome, done: words)
-    }
-
-    /// The name of the next leader. The former one answers before this node has heard of the election.
-    ///
-    /// - Returns: nil when the time is up.
-    private func leader(after former: NodeID?, until end: ContinuousClock.Instant) async throws -> String? {
-        while ContinuousClock.now < end {
-            let status = driver.snapshot.status
-            if let leader = status.leader, leader != former { return status.membership?.member(leader)?.name }
-            try await Task.sleep(for: .milliseconds(10))
-        }
-        return nil
-    }
-
     // MARK: Shared
 
     struct HTTPError: Error {

@@ -149,7 +149,7 @@ func checkAddress(_ address: String) throws {
 public struct TransferLeadershipCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "transfer-leadership", abstract: "Hands leadership to another voter.",
-        discussion: "Run this on any node. It exits with 1 if no other node became leader, or if the outcome is unknown.")
+        discussion: "Run this on any node. It exits with 1 if the chosen voter did not become leader, or if the outcome is unknown.")
 
     @Option(
         name: "to", help: ArgumentHelp("The voter that is to lead. Default: the one with most of the log.", valueName: "name"))

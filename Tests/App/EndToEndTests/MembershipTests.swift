@@ -195,10 +195,13 @@ extension EndToEnd {
         }
 
         @Test func commandsAtAFollowerAreDoneByTheLeaderOrRefusedInOneLine() async throws {
-            try await withCluster(of: 3) { cluster in
+            // A transfer has one election timeout, also when a busy machine is slow to write.
+            try await withCluster(of: 3, flags: ["--raft.election-timeout=3s", "--health.down-after=7s"]) { cluster in
                 try await cluster.startAll()
                 let leader = try await cluster.leader()
                 let (one, other) = (cluster.nodes(except: leader)[0], cluster.nodes(except: leader)[1])
+                // Both followers keep up.
+                try await expect(0, "can stop", at: one, ["members", "can-stop", leader.name], within: .hangLimit)
                 try await expect(0, "\(other.name) leads", at: one, ["transfer-leadership", "--to", other.name])
                 #expect(try await cluster.leader().name == other.name)
                 let handedOver = try await one.command(["transfer-leadership"])
