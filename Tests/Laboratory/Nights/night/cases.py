@@ -34,10 +34,11 @@ CASES = {
     "plain": Case(".*", "t00 t01", 125, [
         *outage("t00", "refused", 0, 125), *outage("t01", "status 503", 0, 140), Step(40, "target", "t01", "silent")]),
     # t00 pages, and three targets wait behind it. t04 has worked without it. t10 is in maintenance, and t20 returns before t22.
+    # Each gateway fails a second before its targets, because steps of the same second have no order.
     "gateways": Case(".*", "t00 t04 t20 t22", 225, [
-        *outage("t00 t01 t02 t03", "refused", 0, 440), *outage("t04", "refused", 150, 320),
-        Step(0, "maintenance", "t10", "off", 480), *outage("t10 t12", "refused", 15, 440),
-        *outage("t20", "refused", 0, 110), *outage("t22", "refused", 0, 280)], has_gateways=True),
+        *outage("t00", "refused", 0, 440), *outage("t01 t02 t03", "refused", 1, 440), *outage("t04", "refused", 150, 320),
+        Step(0, "maintenance", "t10", "off", 480), *outage("t10", "refused", 15, 440), *outage("t12", "refused", 16, 440),
+        *outage("t20", "refused", 0, 110), *outage("t22", "refused", 1, 280)], has_gateways=True),
 
     # The second reboot has only what the first has left of `alert.stopped-for`.
     "reboots": Case(".*", "", 95, [Step(0, "machine", "c", "reboot", 200), Step(230, "machine", "c", "reboot", 220)]),
