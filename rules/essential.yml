@@ -76,16 +76,17 @@ groups:
       - alert: QuorumNoLeader
         # It starts when no node's log has grown between two scrapes, and stays until a node has a leader. It links to a node that responds.
         # `up` must be recent, because it stays 1 for five minutes when a node's agent dies with the node.
+        # Behind federation, a sample can be as old as two scrape intervals.
         expr: |
           (
             max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m]))
-              and ignoring (__type__, __unit__) up * last_over_time(up[75s]) == 1) == 0
-            unless on (cluster, job) (quorum_alerts_delivering == 1 and ignoring (__type__, __unit__) last_over_time(up[75s]) == 1)
+              and ignoring (__type__, __unit__) up * last_over_time(up[135s]) == 1) == 0
+            unless on (cluster, job) (quorum_alerts_delivering == 1 and ignoring (__type__, __unit__) last_over_time(up[135s]) == 1)
             or max by (cluster, job) (ALERTS{alertname="QuorumNoLeader", alertstate="firing"})
           )
           * on (cluster, job) group_left (url, exported_url)
-            topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) last_over_time(up[75s]) == 1 or up)
-          unless on (cluster, job) (quorum_raft_has_leader == 1 and ignoring (__type__, __unit__) last_over_time(up[75s]) == 1)
+            topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) last_over_time(up[135s]) == 1 or up)
+          unless on (cluster, job) (quorum_raft_has_leader == 1 and ignoring (__type__, __unit__) last_over_time(up[135s]) == 1)
         for: 20s
         labels: {severity: critical, url: "", exported_url: ""}
         annotations:

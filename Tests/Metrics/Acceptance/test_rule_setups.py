@@ -100,7 +100,7 @@ def test_an_alert_with_a_team_from_its_rule_stays_without_a_quorum(evaluate):
              with_label("QuorumServerDown", "team: ops"))
 
 
-@pytest.mark.parametrize(("ends_stale", "seconds"), [(False, 120), (True, 60)], ids=["their agents die too", "they leave discovery"])
+@pytest.mark.parametrize(("ends_stale", "seconds"), [(False, 180), (True, 60)], ids=["their agents die too", "they leave discovery"])
 def test_the_loss_of_two_machines_pages_although_no_scrape_fails(evaluate, ends_stale, seconds):
     """The nodes differ only in `host`, as when each agent scrapes localhost."""
     inputs = [series("up"), series("quorum_raft_applied_index", lambda second: min(second, 120)),
@@ -108,6 +108,31 @@ def test_the_loss_of_two_machines_pages_although_no_scrape_fails(evaluate, ends_
     values = {"up": 1, "quorum_raft_applied_index": int, "quorum_raft_has_leader": 1, "quorum_alerts_delivering": 1}
     inputs += [series(name, value, end=120, ends_stale=ends_stale, host=host) for host in "bc" for name, value in values.items()]
     evaluate(inputs, firing(0, 'alertname="QuorumNoLeader"', 0, 120) + firing(1, 'alertname="QuorumNoLeader"', 120 + seconds, 600))
+
+
+@pytest.mark.parametrize("posts_itself", [False, True])
+@pytest.mark.parametrize("delay", [0, 30, 59])
+def test_a_lost_quorum_pages_once_behind_slow_federation(evaluate, delay, posts_itself):
+    """Both scrape once a minute, and a sample arrives `delay` after its time. promtool has no late samples, so the windows shrink."""
+    rules = re.sub(r"\bup\[(\d+)s\]", lambda window: f"up[{int(window[1]) - delay}s]", bundled(ESSENTIAL, {}))
+    values = {"up": 1, "quorum_raft_applied_index": lambda second: min(second, 120), "quorum_alerts_delivering": int(posts_itself),
+              "quorum_raft_has_leader": lambda second: int(second <= 120)}
+    inputs = [series(name, value, every=60) for name, value in values.items()]
+    inputs += [series("up", lambda second: int(second <= 120), every=60, instance=name) for name in "bc"]
+    alert = 'alertname="QuorumNoLeader"'
+    evaluate(inputs, firing(0, alert, 0, 180) + firing(int(not posts_itself), alert, 210, 600), rules)
+
+
+@pytest.mark.parametrize(("flapping", "reaching", "words"), [
+    (1, 2, "it is flapping, and responds again"), (1, 0, "connection refused"), (0, 2, "connection refused")])
+def test_the_full_rules_say_that_a_flapping_member_responds(evaluate, flapping, reaching, words):
+    rule = re.search(r"(?s)      - record: member:quorum_member_down:reason\n.*?\n\n", bundled("rules/quorum.rules.yml", {}))[0]
+    inputs = [series("member:quorum_member_down_info:newest", member="c", reason="refused"), series("instance:quorum_view:newest"),
+              series("member:quorum_member_flapping:newest", flapping, member="c"),
+              series("quorum_member_observers_reaching", reaching, member="c")]
+    check = {"expr": "count by (words) (member:quorum_member_down:reason)", "eval_time": "1m",
+             "exp_samples": [{"labels": f'{{words="{words}"}}', "value": 1}]}
+    evaluate(inputs, [check], f"groups:\n  - name: one\n    rules:\n{rule}")
 
 
 def test_type_and_unit_labels_change_no_alert(evaluate):
