@@ -9,7 +9,8 @@ import time
 import pytest
 
 from alertmanagers import HURRIED, Alertmanager, Target, Webhook
-from programs import Cluster, eventually, serve
+from hung_disks import start_and_hang
+from programs import Cluster, Prometheus, eventually, serve
 
 SECRET = "hunter2"
 GROUPS = {"a": 61001, "b": 61002, "c": 61003}
@@ -163,3 +164,13 @@ def test_the_texts_name_a_prober_that_is_refused_and_a_target_that_fails_repeate
         database.start()
         webhook.wait_for("resolved", "QuorumServerDown")
         assert ("next page may wait five minutes" in alerts(webhook)[-1]["annotations"]["resolution"]) == is_repeated
+
+
+def test_a_cluster_whose_disks_all_hang_pages_while_it_is_scraped(cleanup, tmp_path, binary):
+    receiver = Webhook(cleanup)
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", receiver)
+    hung = start_and_hang(cleanup, tmp_path, binary, f"--alert.alertmanager={alertmanager.url}")
+    job = {"job_name": "quorum", "scrape_interval": "1s", "static_configs": [{"targets": list(hung.web.values())}]}
+    prometheus = Prometheus(cleanup, tmp_path, json.dumps({"scrape_configs": [job]}))
+    receiver.wait_for("firing", "QuorumNoLeader")
+    assert [series["value"][1] for series in prometheus.ask("query", query="up")] == ["1"] * 3
