@@ -68,7 +68,8 @@ extension Prober {
                 if isInMaintenance {
                     history.answeredInMaintenance()
                 } else {
-                    history.answered(mayBeLuck: isRecheck)
+                    // After a failure of a lost target, only a recheck or an awaited probe is no regular one.
+                    history.answered(mayBeLuck: confirms)
                 }
                 (silentSince, succeeded) = (now, began)
             }

@@ -10,8 +10,8 @@ import ClusterHealth
 /// - The probe after a lost target's answer comes early, and a rate limit may refuse it. So its failure only ends the early probes, and
 ///   leaves one answer standing. Status 429 or 503 and a refused connection are no packet loss, so after these each answer counts as 8.
 ///   Any other failure may be chance, so the early probes get a second try.
-/// - An answer to the extra probe before a page must be the first of 6 in a row. A target that keeps crashing could give two by luck, and
-///   would then count as up for a whole interval. The page waits for such a run as it does for that of an unsteady target.
+/// - An answer to an extra probe that the view has asked for must be the first of 6 in a row. A target that keeps crashing could give two
+///   by luck, and would then count as up for a whole interval. The page waits for such a run as it does for that of an unsteady target.
 struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
     /// Of the last probe that failed.
@@ -25,7 +25,7 @@ struct TargetHistory: Equatable, Sendable {
     private var limitedWeight: UInt8?
     /// Whether the early probes have had their second try since the last regular failure.
     private var hasRetried: Bool = false
-    /// Whether the present run of answers began with the extra probe before a page.
+    /// Whether the present run of answers began with an extra probe.
     private var mayBeLuck: Bool = false
 
     enum Stage: UInt8, Sendable {

@@ -208,6 +208,19 @@ struct SiteStoryTests {
         }
     }
 
+    /// The probes that the page waits for come soon after the verdict, so they can meet the short time in which it runs.
+    @Test(arguments: Int64(0)...9) func aHealthyParentHidesNoCrashLoop(firstStart: Int64) {
+        play([Self.gateway, Host(name: "db", parent: "gateway", intervalSeconds: 3_600, fault: .refuses, isListed: false)]) { world in
+            world.site?["db"].isListed = true
+            world.wait { $0.down == ["db"] }
+            world.wait(firstStart)
+            world.site?["db"].fault = nil
+            world.site?["db"].flapping = (dead: 20, alive: 10)
+            world.wait(180)
+            #expect(world.paged == ["db"])
+        }
+    }
+
     @Test func aSecondNamePagesWhenTheFirstGoesIntoMaintenance() {
         play([Self.gateway, Self.db]) { world in
             world.set("db", fault: .dead)

@@ -43,6 +43,8 @@ struct TargetHonesty {
         var isRecheckWanted: Bool = false
         var mayBeRecheck: Bool = false
         var answersSinceRecheck: Bool = false
+        /// A page waits for a probe of it, so any of its probes may be an extra one.
+        var isAwaited: Bool = false
         /// When `mayBeLost` last changed, or the first result came.
         var settledAt: MonotonicInstant?
         /// The last answer, or the first probe when there was none.
@@ -100,14 +102,16 @@ struct TargetHonesty {
         places[slot]?[target]?.isInitial = false
     }
 
-    mutating func areAboutToPage(_ targets: [TargetID], at slot: Int) {
-        for target in targets { places[slot]?[target]?.isRecheckWanted = true }
+    mutating func wished(_ wishes: ProbeWishes, at slot: Int) {
+        let awaited: [TargetID] = wishes.awaited.map(\.target)
+        for target in (places[slot] ?? [:]).keys { places[slot]?[target]?.isAwaited = awaited.contains(target) }
+        for target in wishes.rechecks + awaited { places[slot]?[target]?.isRecheckWanted = true }
     }
 
     mutating func began(_ target: TargetID, from slot: Int, at local: MonotonicInstant) {
         if let record = places[slot]?[target] {
             places[slot]?[target]?.mayBeRecheck = record.isRecheckWanted && record.timing.interval > record.timing.pace
-            places[slot]?[target]?.isRecheckWanted = false
+            places[slot]?[target]?.isRecheckWanted = record.isAwaited
         }
         if places[slot]?[target]?.silentSince == nil { places[slot]?[target]?.silentSince = local }
     }

@@ -70,7 +70,7 @@ extension Simulator {
     mutating func ask(_ requests: ProbeWishes, of slot: Int) {
         guard targets.places[slot]?.boot == machines[slot].boot else { return }
         let moment = machines[slot].clock.moment(at: now)
-        checkers.targets.honesty.areAboutToPage(requests.rechecks, at: slot)
+        checkers.targets.honesty.wished(requests, at: slot)
         targets.places[slot]?.prober.ask(requests, at: moment.monotonic)
         armPlace(slot)
     }
