@@ -162,6 +162,7 @@ public enum Exporter {
             clusterID: clusterID, memberName: own.name, incarnation: own.id, boot: boot, programVersion: BuildInfo.version,
             listenAddress: own.address, webURL: own.webURL, kind: .node, bootstrapped: clusterID != nil)
         hello.telemetryPath = configuration.web.telemetryPath
+        hello.isAddressGuessed = configuration.cluster.isAddressGuessed
         return hello
     }
 

@@ -32,6 +32,7 @@ extension NodeConfiguration.Cluster {
             }
         return NodeConfiguration.Cluster(
             name: name.value, member: member.value, listenAddress: listen.value, advertiseAddress: address,
+            isAddressGuessed: advertised == nil && own == nil,
             listensForMembers: reader.isGiven(OptionTable.clusterListenAddress) || listed != nil || join != nil,
             initialMembers: founders, joinAddresses: others?.map(\.value) ?? [], tls: tls.files, allowsPlaintext: allowsPlaintext.value)
     }

@@ -76,6 +76,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let listenAddress: HostAndPort
         /// Where the other members dial this one. Its port is 0 only when it is derived from a listen address with port 0.
         public let advertiseAddress: HostAndPort
+        /// Whether it is derived from the listen address or the host name, because no option gives it.
+        public let isAddressGuessed: Bool
         /// Whether other members may connect. They need not when this node is a cluster of its own, and no address for them was given.
         public let listensForMembers: Bool
         /// The voters of a first start in the order given, this member among them; 1 to 7, names and addresses all different. Empty where

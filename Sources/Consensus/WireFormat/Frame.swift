@@ -43,6 +43,8 @@ public struct Hello: Equatable, Sendable {
     public var programVersion: String
     /// Where the sender is dialled, `host:port`; empty for an agent that is not.
     public var listenAddress: String
+    /// Whether the sender has derived that address from where it listens, or from its host name.
+    public var isAddressGuessed: Bool = false
     /// Where its web endpoint is reached; may be empty.
     public var webURL: String
     /// The path of its metrics, below `webURL`; empty from an older program.

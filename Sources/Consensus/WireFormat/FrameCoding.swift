@@ -81,6 +81,7 @@ public enum FrameCoding {
         wire.boot = hello.boot.rawValue
         wire.programVersion = hello.programVersion
         wire.listenAddress = hello.listenAddress
+        wire.addressGuessed = hello.isAddressGuessed
         wire.webURL = hello.webURL
         wire.telemetryPath = hello.telemetryPath
         wire.kind = wireCase(hello.kind)
@@ -111,6 +112,7 @@ public enum FrameCoding {
         try checkedCount(wire.voters.count, "hello.voters", limit: WireLimits.nodes)
         hello.voters = wire.voters.map { NodeID($0) }
         hello.featureLevel = wire.featureLevel
+        hello.isAddressGuessed = wire.addressGuessed
         return hello
     }
 }

@@ -41,6 +41,7 @@ import WireFormat
                 incarnation: NodeID(7), boot: BootID(3), programVersion: BuildInfo.version, listenAddress: reached,
                 webURL: "http://a.example:9", kind: .node, bootstrapped: clusterID != nil)
             expected.telemetryPath = "/metrics"
+            expected.isAddressGuessed = !flags.contains { $0 == Self.two || $0.hasPrefix("--cluster.advertise-address") }
             #expect(hello == expected)
         }
     }

@@ -20,8 +20,15 @@ extension Node {
         guard let hello else { return nil }
         // Without certificates, any node that shows the incarnation could take the address. Then an operator decides.
         let hasMoved = admission.provesNames && !membership.members.contains { $0.address == hello.listenAddress }
-        let address = hasMoved && !hello.listenAddress.isEmpty ? hello.listenAddress : member.address
+        let address = hasMoved && isCredible(addressIn: hello, among: membership) ? hello.listenAddress : member.address
         guard address != member.address || hello.webURL != member.webURL else { return nil }
         return .relocate(member.id, address: address, webURL: hello.webURL)
+    }
+
+    /// An operator may have added the member under a better address than its own guess. So a guess counts only when this leader has reached
+    /// the member there, which it tries while the stored address fails. A node that is alone has nobody who could try.
+    private func isCredible(addressIn hello: Hello, among membership: Membership) -> Bool {
+        guard hello.isAddressGuessed, membership.members.count > 1 else { return !hello.listenAddress.isEmpty }
+        return neighbours.hello(at: hello.listenAddress)?.incarnation == hello.incarnation
     }
 }

@@ -154,6 +154,7 @@ struct WireHello: ProtobufMessage {
     var voters: [UInt64] = []
     var featureLevel: UInt32 = 0
     var telemetryPath: String = ""
+    var addressGuessed: Bool = false
     var unknownFields: [UInt8] = []
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -175,6 +176,7 @@ struct WireHello: ProtobufMessage {
             case 114: try reader.packed(&voters) { reader throws(MalformedProtobuf) in try reader.fixed64() }
             case 120: featureLevel = try reader.uint32()
             case 130: telemetryPath = try reader.string()
+            case 136: addressGuessed = try reader.bool()
             default: return false
         }
         return true
@@ -196,6 +198,7 @@ struct WireHello: ProtobufMessage {
         if !voters.isEmpty { writer.tag(114); writer.packed(voters) { $0.fixed64($1) } }
         if featureLevel != 0 { writer.tag(120); writer.uint32(featureLevel) }
         if !telemetryPath.isEmpty { writer.tag(130); writer.string(telemetryPath) }
+        if addressGuessed { writer.tag(136); writer.bool(addressGuessed) }
     }
 }
 
