@@ -7,7 +7,7 @@ public enum RequestOutcome: Equatable, Sendable {
     case committed(LogIndex)
     /// The same for `RosterCommand.end`.
     case ended(LogIndex, MaintenanceEnding.Summary)
-    /// Another node leads, or is just being told to.
+    /// This node has told another to take over, and has stepped down. `LeadershipTransfer` decides what came of that.
     case transferred
     /// The node that asks belongs already: as learner until it has caught up, then as voter.
     case joined

@@ -67,3 +67,12 @@ def test_another_winner_is_named(undecided):
     result = transfer.result()
     assert result.returncode == 1, result
     assert f"{target} did not take over, and {eventually(cluster.leader)} was elected instead" in result.stderr
+
+
+def test_a_frozen_leader_is_not_said_to_lead(start_cluster):
+    cluster = start_cluster(*PATIENT)
+    leader, follower, _ = roles(cluster)
+    assert cluster.succeed("transfer-leadership", "--to", leader, name=follower).startswith(f"{leader} leads")
+    cluster.running[leader].send_signal(signal.SIGSTOP)
+    result = cluster.run("transfer-leadership", "--to", leader, "--timeout=2", name=follower)
+    assert result.returncode == 1 and "leads" not in result.stdout, result

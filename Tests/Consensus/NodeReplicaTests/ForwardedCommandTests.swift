@@ -24,9 +24,21 @@ import WireFormat
         }
 
         /// A leader asserts itself.
-        mutating func hear(term: UInt64, on connection: ConnectionID) {
+        ///
+        /// - Parameter lagging: the voters that do not keep up with it; nil for a leader before 0.5.0.
+        /// - Returns: the answers to the operator.
+        @discardableResult
+        mutating func hear(term: UInt64, on connection: ConnectionID, lagging: [NodeID]? = nil) -> [OperatorOutcome] {
             let heartbeat = Message(term: Term(term), body: .heartbeat(Heartbeat(commit: .zero, round: 1)))
-            node.take(.network(.frame(.raft(heartbeat, nil), on: connection)))
+            var health: HealthAttachment = HealthAttachment()
+            health.tolerance = lagging.map { FailureTolerance(ofQuorum: 0, faults: VoterFaults(lagging: $0)) }
+            return node.take(.network(.frame(.raft(heartbeat, health), on: connection))).answers
+        }
+
+        /// b replies to a request.
+        mutating func reply(to request: OperatorRequest, refusal: String? = nil) -> [OperatorOutcome] {
+            let reply: OperatorReply = OperatorReply(sequence: request.sequence, refusal: refusal, index: .zero)
+            return node.take(.network(.frame(.operatorReply(reply), on: b))).answers
         }
 
         /// An operator gives a command, and has two seconds.
@@ -40,9 +52,7 @@ import WireFormat
         /// Lets time pass.
         ///
         /// - Returns: the answers to the operator.
-        mutating func pass(_ duration: Duration) -> [OperatorOutcome] {
-            node.pass(duration).compactMap { if case .answerCommand(_, let outcome) = $0 { outcome } else { nil } }
-        }
+        mutating func pass(_ duration: Duration) -> [OperatorOutcome] { node.pass(duration).answers }
     }
 
     private let remove = OperatorRequest.Command.changeMembership(.remove(NodeID(3)))
@@ -91,8 +101,40 @@ import WireFormat
     func aHandoverIsDoneOnceTheRightNodeLeads(target: NodeID?) throws {
         var follower = try Follower()
         _ = try follower.forward(.transferLeadership(target))
-        follower.hear(term: 3, on: follower.c)
-        #expect(follower.pass(.milliseconds(600)) == [target == NodeID(7) ? .unknown(OperatorWords.leaderLost) : .done(nil)])
+        let answers: [OperatorOutcome] = follower.hear(term: 3, on: follower.c) + follower.pass(.milliseconds(600))
+        #expect(answers == [target == NodeID(7) ? .unknown(OperatorWords.leaderLost) : .done(nil)])
+    }
+
+    @Test(arguments: [true, false]) func aHandoverWhoseReplyIsLostWaitsForALateWinner(wins: Bool) throws {
+        var follower = try Follower()
+        _ = try follower.forward(.transferLeadership(NodeID(3)))
+        follower.node.take(.network(.closed(follower.b)))
+        #expect(follower.pass(.milliseconds(1_500)) == [])
+        if wins { #expect(follower.hear(term: 3, on: follower.c) == [.done(nil)]) }
+        #expect(follower.pass(.seconds(1)) == (wins ? [] : [.unknown(OperatorWords.leaderLost)]))
+    }
+
+    @Test func aHandoverIsNotDoneWhenTheLeaderHasOnlySteppedDown() throws {
+        var follower = try Follower()
+        let request: OperatorRequest = try follower.forward(.transferLeadership(NodeID(3)))
+        #expect(follower.reply(to: request) == [])
+        #expect(follower.hear(term: 3, on: follower.b) == [.refused("c did not take over, and b was elected instead")])
+    }
+
+    @Test(arguments: [true, false]) func aHandoverToTheLeaderNeedsItsReply(responds: Bool) throws {
+        var follower = try Follower()
+        let request: OperatorRequest = try follower.forward(.transferLeadership(NodeID(2)))
+        if responds { #expect(follower.reply(to: request, refusal: "b is not a voter in contact with the leader") == [.done(nil)]) }
+        #expect(follower.pass(.seconds(3)).map { $0 == .done(nil) } == (responds ? [] : [false]))
+    }
+
+    @Test(arguments: [true, false]) func aHandoverWaitsForTheVotersThatKeptUpAsLongAsItMay(follows: Bool) throws {
+        var follower = try Follower()
+        follower.hear(term: 2, on: follower.b, lagging: [])
+        _ = try follower.forward(.transferLeadership(nil))
+        for _ in 1...3 { #expect(follower.hear(term: 3, on: follower.c, lagging: [NodeID(2)]) + follower.pass(.milliseconds(600)) == []) }
+        #expect(follower.hear(term: 3, on: follower.c, lagging: follows ? [] : [NodeID(2)]) == (follows ? [.done(nil)] : []))
+        #expect(follower.pass(.milliseconds(300)) == (follows ? [] : [.done(nil)]))
     }
 
     /// Without a code, the words are those of version 0.5.0.
@@ -132,4 +174,8 @@ import WireFormat
             #expect(OperatorOutcome(OperatorReply(sequence: 1, refusal: words, index: .zero)) == .refused(words, code: code))
         }
     }
+}
+
+extension [NodeEffect] {
+    fileprivate var answers: [OperatorOutcome] { compactMap { if case .answerCommand(_, let outcome) = $0 { outcome } else { nil } } }
 }

@@ -29,6 +29,8 @@ struct Commands: Equatable, Sendable {
     enum Asker: Equatable, Sendable {
         /// An operator at this node.
         case `operator`(ticket: UInt64)
+        /// The `LeadershipTransfer` of an operator at this node.
+        case transfer(ticket: UInt64)
         /// A member that has forwarded a command.
         case member(NodeID, OperatorRequest)
         /// The leader itself.
@@ -95,7 +97,10 @@ struct Commands: Equatable, Sendable {
     /// own commands wait until the leader has had its whole time. An operator has chosen how long to wait.
     mutating func extend(_ sequence: UInt64, hasArrived: (Forwarded) -> Bool) -> Bool {
         guard let position = forwarded.firstIndex(where: { $0.sequence == sequence }), !forwarded[position].isDoubtful else { return false }
-        if case .operator = forwarded[position].asker { return false }
+        switch forwarded[position].asker {
+        case .operator, .transfer: return false
+        case .member, .leader, .ownList, .ownSource, .newcomer: break
+        }
         let wasInTransit: Bool = forwarded[position].wasInTransit
         forwarded[position].wasInTransit = !hasArrived(forwarded[position])
         return wasInTransit || forwarded[position].wasInTransit

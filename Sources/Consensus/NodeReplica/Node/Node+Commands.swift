@@ -10,10 +10,9 @@ extension Node {
     mutating func begin(_ command: OperatorRequest.Command, for asker: Commands.Asker, within budget: Duration) {
         let status = published.status
         guard let leader = status.leader else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
-        if case .transferLeadership(leader) = command { return answer(asker, .done(nil)) }
         if leader == status.id { return decide(command, for: asker, within: budget) }
         switch asker {
-        case .operator, .ownList, .ownSource: forward(command, to: leader, for: asker, within: budget)
+        case .operator, .transfer, .ownList, .ownSource: forward(command, to: leader, for: asker, within: budget)
         case .member, .leader, .newcomer: break
         }
     }
@@ -93,6 +92,7 @@ extension Node {
     private mutating func answer(_ asker: Commands.Asker, _ outcome: OperatorOutcome) {
         switch asker {
         case .operator(let ticket): emit(.answerCommand(ticket: ticket, outcome))
+        case .transfer(let ticket): transferAnswered(ticket, outcome)
         case .member(let sender, let request):
             passTurn(after: request.command, of: sender, outcome)
             // An unknown outcome is not sent: the sender's own timeout reports it.
@@ -173,12 +173,7 @@ extension Node {
             return timers.set(.commandForwarded(sequence), at: now + Commands.forwardedBudget)
         }
         guard let waiting = commands.takeForwarded(sequence) else { return }
-        let leader = published.status.leader
-        var outcome = OperatorOutcome.unknown(waiting.isDoubtful ? OperatorWords.leaderLost : OperatorWords.timeIsUp)
-        if case .transferLeadership(let target) = waiting.command, let leader, leader != waiting.leader, target == nil || target == leader {
-            outcome = .done(nil)
-        }
-        answer(waiting.asker, outcome)
+        answer(waiting.asker, .unknown(waiting.isDoubtful ? OperatorWords.leaderLost : OperatorWords.timeIsUp))
     }
 
     // MARK: Nodes that are named by their address

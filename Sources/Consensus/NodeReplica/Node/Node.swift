@@ -21,6 +21,7 @@ public struct Node: Sendable {
     var neighbours: Neighbours
     var admission: Admission
     var commands = Commands()
+    var transfers: [LeadershipTransfer] = []
     var timers = Timers()
     var restart: Restart
     var ownList = OwnList()
@@ -130,6 +131,7 @@ public struct Node: Sendable {
         case .proofRequested(let ticket, let budget):
             timers.set(.proof(ticket), at: now + budget)
             hand(.proofRequested(ticket: ticket))
+        case .command(.transferLeadership(let target), let ticket, let budget): beginTransfer(to: target, ticket: ticket, within: budget)
         case .command(let command, let ticket, let budget): begin(command, for: .operator(ticket: ticket), within: budget)
         case .lookup(let lookup, let member, let ticket): look(lookup, replacing: member, ticket: ticket)
         case .stopping:
@@ -200,6 +202,7 @@ public struct Node: Sendable {
         case .retry(let ticket): retry(ticket)
         case .commandForwarded(let sequence): giveUp(sequence)
         case .lookup(let ticket): end(ticket, .nothing("no response from there"))
+        case .transfers: followTransfers()
         case .checkAddresses: checkAddresses()
         case .suspicion(let member): tellSuspicion(of: member)
         case .tellOwnList: tellOwnList()
@@ -258,6 +261,7 @@ public struct Node: Sendable {
         explainOwnList()
         watchTargets()
         requestProbes()
+        followTransfers()
     }
 
     /// The replica wants connections with these members, and with those that must still hear of their removal.

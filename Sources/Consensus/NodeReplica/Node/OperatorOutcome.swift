@@ -214,5 +214,5 @@ public struct OperatorWords: Equatable, Sendable {
         }
     }
 
-    private func name(of node: NodeID) -> String { membership?.member(node)?.name ?? "\(node)" }
+    func name(of node: NodeID) -> String { membership?.member(node)?.name ?? "\(node)" }
 }

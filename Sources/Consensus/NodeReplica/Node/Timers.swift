@@ -23,6 +23,8 @@ struct Timers: Equatable, Sendable {
         case retry(UInt64)
         case commandForwarded(UInt64)
         case lookup(UInt64)
+        /// The first deadline of a `LeadershipTransfer`.
+        case transfers
         /// Look for members that have moved.
         case checkAddresses
         /// A member has been suspect for a while.

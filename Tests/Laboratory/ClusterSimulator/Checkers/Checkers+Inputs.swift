@@ -17,6 +17,7 @@ extension Checkers {
         honesty.heard(input, by: id, at: local)
         stickyVote.handedIn(input, to: id, at: local)
         silence.handedIn(input, to: id, at: local)
+        if let term { transfers.leads(id, in: term) }
         switch input {
         case .receiving(let sender): if let term { rounds.heard(sender, by: id, in: term, at: local) }
         case .received(let message, let health, let sender):
@@ -43,6 +44,7 @@ extension Checkers {
         _ input: ReplicaInput, _ effects: [ReplicaEffect], by id: NodeID, to after: Machine.Standing, _ node: SimulatedNode,
         local: MonotonicInstant, writing: Duration?
     ) throws(Violation) {
+        if after.isLeader { transfers.leads(id, in: after.term) }
         guard id != planted else { return }
         try namedLeader.stepped(id, input, to: after, local: local, electionTimeout: silence.of(id, at: local))
         if case .written = input { awaitingWrite.remove(id) }

@@ -26,6 +26,7 @@ struct Checkers {
     var scrapes = ScrapeOracle()
     var history = ServedHistory()
     var requests = RequestOracle()
+    var transfers: TransferOracle = TransferOracle()
     var liveness = Liveness()
     var rounds = ProofRounds()
     var honesty: ObserverHonesty

@@ -215,6 +215,9 @@ extension Simulator {
     ) throws(Violation) {
         lastTicket += 1
         checkers.requests.asked(ticket: lastTicket, request)
+        if case .transferLeadership(let target) = command {
+            checkers.transfers.asked(ticket: lastTicket, target: target, of: machines[slot].standing)
+        }
         if !isDrill { for slot in machines.indices { checkers.detector.disturbed(slot, now) } }
         let patience = plan.timing.electionTimeout * (isDrill ? 20 : random.element(of: [1, 3, 20]))
         let event = SimulatedEvent.commandWaited(slot: slot, boot: machines[slot].boot, ticket: lastTicket, askedAt: now)
@@ -241,6 +244,7 @@ extension Simulator {
             return try checkers.targets.lists.answered(id, ticket: ticket, outcome) { names in now.filter { names.contains($0.name) } }
         }
         if case .done = outcome { drilled = ticket }
+        try checkers.transfers.answered(ticket: ticket, isDone: outcome == .done(nil), by: machines[slot].identity.id)
         switch try checkers.requests.answered(machines[slot].identity.id, ticket: ticket, outcome, checkers.ledger) {
         case .nothing: break
         case .changed:

@@ -1,0 +1,35 @@
+import RaftCore
+import WireFormat
+
+// An operator's transfer of leadership goes to the leader like any command. Its `LeadershipTransfer` gets the reply and each new state.
+
+extension Node {
+    mutating func beginTransfer(to target: NodeID?, ticket: UInt64, within budget: Duration) {
+        guard transfers.count < Commands.maximumRequests else {
+            return emit(.answerCommand(ticket: ticket, .unavailable(OperatorWords.tooMany)))
+        }
+        transfers.append(LeadershipTransfer(ticket: ticket, to: target, from: published, deadline: now + budget))
+        begin(.transferLeadership(target), for: .transfer(ticket: ticket), within: budget)
+        followTransfers()
+    }
+
+    /// A reply that comes after the result changes nothing.
+    mutating func transferAnswered(_ ticket: UInt64, _ reply: OperatorOutcome) {
+        guard let position = transfers.firstIndex(where: { $0.ticket == ticket }) else { return }
+        transfers[position].reply = reply
+        followTransfers()
+    }
+
+    /// Tells the operators the results that are known now.
+    mutating func followTransfers() {
+        guard !transfers.isEmpty else { return }
+        for var transfer in exchange(&transfers, with: []) {
+            if let outcome = transfer.outcome(in: published, at: now) {
+                emit(.answerCommand(ticket: transfer.ticket, outcome))
+            } else {
+                transfers.append(transfer)
+            }
+        }
+        if let next = transfers.map(\.deadline).min() { timers.set(.transfers, at: next) } else { timers.cancel(.transfers) }
+    }
+}
