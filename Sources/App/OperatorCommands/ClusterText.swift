@@ -19,7 +19,7 @@ struct ClusterText {
         let above: [String] = rows.isEmpty ? awaited : table(head, rows)
         let below = above.isEmpty && servers.isEmpty ? [] : [""]
         return headline(withOthers: true) + above + servers + silences + below
-            + [origin, leader, status.election?.text, guide, log, connections].compactMap { $0?.printable } + sources + alerting
+            + [origin, leader, status.election?.text, guide, log, lag, connections].compactMap { $0?.printable } + sources + alerting
     }
 
     /// For `members list`: one word for the state, so that programs can read the columns.
@@ -128,6 +128,16 @@ struct ClusterText {
     private var log: String? {
         "Raft: \(status.role) in term \(status.term), log applied up to \(status.appliedIndex) of \(status.lastLogIndex)"
             + (status.isReady ? "" : ", not caught up yet")
+    }
+
+    /// Only the leader knows it. A healthy follower lags by an entry for a moment, which is left out.
+    private var lag: String? {
+        let lagging: [String] = (view?.members ?? []).compactMap { member in
+            guard let seconds = member.lagSeconds, seconds >= 1 else { return nil }
+            let entries: String = member.lagEntries.map { " (\(Words.number(Int(clamping: $0))) \($0 == 1 ? "entry" : "entries"))" } ?? ""
+            return "\(member.member) \(Words.span(seconds: seconds))\(entries)"
+        }
+        return lagging.isEmpty ? nil : "Replication lag: " + lagging.joined(separator: ", ")
     }
 
     private var connections: String? {

@@ -50,6 +50,9 @@ public struct MemberRow: Equatable, Sendable {
         self.init(name: member.name, role: member.role, address: member.address, webURL: member.webURL)
     }
 
+    /// Whether it counts as down only because it has not responded for long enough. `downReason` is then about the past.
+    public var respondsAgain: Bool { isUp == false && reachableSince != nil }
+
     /// What a decision replaces.
     var standing: HealthRound.Decision { HealthRound.Decision(state: state, downReason: downReason, flapping: flapping) }
 

@@ -60,6 +60,8 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var since: Timestamp?
     /// `silent`, `refused`, `closed` or `stopped`; absent unless down.
     public var downReason: String?
+    /// True while it counts as down only because it has not responded for long enough; absent otherwise.
+    public var respondsAgain: Bool?
     public var isFlapping: Bool
     /// Other observers that had contact with it in the last round.
     public var observersReaching: UInt32
@@ -69,6 +71,9 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var sample: SampleDocument?
     /// How far the member's log equals the leader's, as the leader knows it now; absent while it is down.
     public var matchIndex: UInt64?
+    /// As in the metrics, and 0 for the leader itself. Only the leader knows them.
+    public var lagEntries: UInt64?
+    public var lagSeconds: Double?
     /// Present while an operator has put it aside.
     public var maintenance: MaintenanceDocument?
     /// `isolated`, `overloaded` or `not_ready`, while it is up and no full prober.
@@ -80,6 +85,9 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case member, id, role, address, state, since, transitions, sample, maintenance, page
         case matchIndex = "match_index"
+        case lagEntries = "lag_entries"
+        case lagSeconds = "lag_seconds"
+        case respondsAgain = "responds_again"
         case proberTrouble = "prober_warning"
         case webURL = "web_url"
         case isUp = "up"

@@ -57,12 +57,13 @@ extension Catalog {
         .gauge(
             "quorum_member_raft_lag_entries",
             help: "Log entries of the leader that are not yet replicated to the node; until the node responds to this leader, "
-                + "estimated from what it last stored, and absent if that is unknown",
+                + "estimated from what it last stored, and absent for a learner or if that is unknown",
             .perMember { $0.replication?.lagEntries }),
         .gauge(
             "quorum_member_raft_lag_seconds",
             help: "Age of the oldest log entry that is not yet replicated to the node, 0 when it has caught up; "
-                + "until the node responds to this leader, estimated from the start of its outage",
+                + "until the node responds to this leader, estimated from the start of its outage; "
+                + "for a node that is up, it starts from 0 again under a new leader",
             .perMember { $0.replication?.lag }),
         .gauge(
             "quorum_heartbeat_rtt_seconds", help: "Round-trip time of the latest heartbeat that the member has responded to",

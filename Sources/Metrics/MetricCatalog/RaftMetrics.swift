@@ -26,7 +26,7 @@ extension Catalog {
                 return (node.membership?.member(id) ?? node.status.membership?.member(id)).map { [$0.name] }
             }),
         .counter(
-            "quorum_raft_leader_changes_total", help: "Leader changes that this node has seen",
+            "quorum_raft_leader_changes_total", help: "Leader changes that this node has seen, including reconnections to the same leader",
             .value { $0.status.counters.leaderChanges }),
         .counter(
             "quorum_raft_elections_started_total", help: "Elections that this node started, excluding pre-votes",

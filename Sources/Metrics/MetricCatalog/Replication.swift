@@ -1,29 +1,37 @@
-import ClusterHealth
-import RaftCore
+package import ClusterHealth
+package import RaftCore
 
-/// How far a follower's log is behind the leader's.
+/// How far a follower's log is behind the leader's. The metrics, the API, `status` and the status page all show these figures.
 ///
 /// A new leader knows nothing of a member that has not responded to it, and would take its log for empty. The view then gives an
-/// estimate. It is only for the metrics, because commits must rest on what the member itself has acknowledged.
-struct Replication: Sendable {
-    /// These two are nil while no round has recorded how much the member has stored.
+/// estimate. It is only for people, because commits must rest on what the member itself has acknowledged.
+package struct Replication: Sendable {
+    /// These two are nil while the view does not say how much the member has stored.
     let matchIndex: UInt64?
-    let lagEntries: UInt64?
-    let lag: Duration
+    package let lagEntries: UInt64?
+    package let lag: Duration
 
-    /// Nil for the leader.
-    init?(of id: NodeID, _ row: MemberRow, in facts: ViewFacts) {
-        guard id != facts.tracking.leader, let progress = facts.tracking.progress[id] else { return nil }
-        let lastIndex: UInt64 = progress.matchIndex.rawValue &+ progress.lagEntries
-        let isEstimate: Bool = progress.matchIndex == .zero
-        let stored: UInt64 = isEstimate ? facts.view.floors[id]?.index.rawValue ?? 0 : progress.matchIndex.rawValue
-        matchIndex = stored == 0 ? nil : stored
-        lagEntries = isEstimate ? matchIndex.map { lastIndex - min($0, lastIndex) } : progress.lagEntries
-        guard isEstimate, row.isUp == false, let now = facts.view.clusterTime else {
+    /// - Parameter progress: what the leader knows of the member.
+    package init(of id: NodeID, _ progress: RaftStatus.PeerProgress, in view: ClusterHealthView) {
+        guard progress.matchIndex == .zero else {
+            matchIndex = progress.matchIndex.rawValue
+            lagEntries = progress.lagEntries
             lag = progress.lag
             return
         }
-        let downSince: ClusterTime = min(now, facts.view.outage(ofMember: id)?.verdictAt ?? row.since)
-        lag = max(progress.lag, .milliseconds(Int64(clamping: now.milliseconds - downSince.milliseconds)))
+        // Rounds record only the floors of voters, so that of a learner has stopped at its demotion.
+        let floor: UInt64 = view.rows[id]?.role == .voter ? view.floors[id]?.index.rawValue ?? 0 : 0
+        matchIndex = floor == 0 ? nil : floor
+        lagEntries = matchIndex.map { progress.lagEntries - min($0, progress.lagEntries) }
+        lag = max(progress.lag, Self.timeDown(id, in: view))
+    }
+
+    /// Cluster time stops while all nodes are down, and a wall clock can be set back. So the longer of the two counts.
+    private static func timeDown(_ id: NodeID, in view: ClusterHealthView) -> Duration {
+        guard let row = view.rows[id], row.isUp == false, let time = view.clusterTime, let wall = view.wallTime else { return .zero }
+        let outage: Outage.Details? = view.outage(ofMember: id)
+        let verdictAt: ClusterTime = min(time, outage?.verdictAt ?? row.since)
+        let byWall: Int64 = wall.milliseconds &- (outage?.verdictWall ?? row.sinceWall).milliseconds
+        return .milliseconds(max(Int64(clamping: time.milliseconds - verdictAt.milliseconds), byWall))
     }
 }

@@ -36,7 +36,7 @@ final class NamedMember: Sendable {
         since = row.sinceWall.milliseconds == 0 ? nil : facts.view.shownSince(row)
         maintenance = facts.view.maintenance(of: row).map { ($0.reason, facts.view.end(of: $0)) }
         tracking = facts.tracking
-        replication = Replication(of: id, row, in: facts)
+        replication = id == tracking.leader ? nil : tracking.progress[id].map { Replication(of: id, $0, in: facts.view) }
     }
 
     var name: String { row.name }

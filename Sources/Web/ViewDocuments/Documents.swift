@@ -54,9 +54,7 @@ package struct Documents: Sendable {
     package func view(_ snapshot: ReplicaSnapshot) -> ViewDocument {
         let view = snapshot.view
         let name = names(view)
-        let members = view.rows.map { id, row in document(row, id: id, view, matchIndex: matchIndex(of: id, snapshot.status)) }.sorted {
-            $0.member < $1.member
-        }
+        let members = view.rows.map { id, row in document(row, id: id, view, snapshot.status) }.sorted { $0.member < $1.member }
         var links: [LinkDocument] = []
         for (observer, report) in view.links {
             for (member, observation) in report.observations where observation != .noOpinion {
@@ -126,7 +124,7 @@ package struct Documents: Sendable {
         return (id == status.id ? status.lastLogIndex : status.progress[id]?.matchIndex)?.rawValue
     }
 
-    private func document(_ row: MemberRow, id: NodeID, _ view: ClusterHealthView, matchIndex: UInt64?) -> MemberStateDocument {
+    private func document(_ row: MemberRow, id: NodeID, _ view: ClusterHealthView, _ status: RaftStatus) -> MemberStateDocument {
         let counts = zip(MemberState.allCases, row.transitionsTo).map { TransitionCountDocument(to: $0.label, count: $1) }
         var member: MemberStateDocument = MemberStateDocument(
             member: row.name, id: id.description, role: row.role.label, address: row.address, webURL: row.webURL, state: row.state.label,
@@ -134,10 +132,15 @@ package struct Documents: Sendable {
             downReason: row.downReason?.label,
             isFlapping: row.flapping, observersReaching: row.observersReaching, transitions: counts,
             // The last numbers of a member that is down would pass for the present.
-            sample: row.isUp == false ? nil : row.sample.map(document), matchIndex: row.isUp == false ? nil : matchIndex,
+            sample: row.isUp == false ? nil : row.sample.map(document), matchIndex: row.isUp == false ? nil : matchIndex(of: id, status),
             maintenance: view.maintenance(of: row).flatMap { document($0, view) })
         member.page = page(of: view.outage(ofMember: id))
         member.proberTrouble = row.isUp == false ? nil : view.roster.warnings.probers[id]?.label
+        member.respondsAgain = row.respondsAgain ? true : nil
+        if id == status.id, status.role == .leader { (member.lagEntries, member.lagSeconds) = (0, 0) }
+        if let replication = status.progress[id].map({ Replication(of: id, $0, in: view) }) {
+            (member.lagEntries, member.lagSeconds) = (replication.lagEntries, replication.lag / .seconds(1))
+        }
         return member
     }
 

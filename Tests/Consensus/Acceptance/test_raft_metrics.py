@@ -43,6 +43,30 @@ def test_members_that_died_before_or_with_the_leader_have_a_growing_lag(start_cl
     assert eventually(lambda: lags(follower, [0, 0]))[0] > second[0] + 2
 
 
+def test_a_dead_learner_lags_through_a_restart_of_all_nodes(start_cluster):
+    cluster = start_cluster("--health.interval=200ms")
+    cluster.succeed("members", "demote", "c")
+    cluster.succeed("transfer-leadership", "--to=a")
+
+    def seen_down():
+        seen = about(cluster, "c")
+        assert seen["member_up"] == 0
+        return seen
+
+    cluster.kill("c")
+    eventually(seen_down, pause=0.1)
+    down = time.monotonic()
+    for name in "ab":
+        cluster.kill(name)
+    time.sleep(4)
+    away = time.monotonic() - down
+    for name in "ab":
+        cluster.start(name)
+    seen = eventually(seen_down, pause=0.1)
+    assert seen["member_raft_lag_seconds"] >= away
+    assert "member_raft_lag_entries" not in seen, "rounds do not record how much a learner has stored"
+
+
 def test_a_round_trip_can_exceed_the_heartbeat_interval(start_cluster, cleanup, tmp_path):
     sites = Sites(cleanup, tmp_path, "abc", round_trip=0.3)
     cluster = start_cluster(*PATIENT, launcher=lambda name: sites.hosts[name].launcher, hosts=[one.address for one in sites.hosts.values()])

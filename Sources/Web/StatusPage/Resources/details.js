@@ -68,9 +68,8 @@ function showDetails({ status, view }) {
   fill("Members", ["Member", "Role", "Term", "Log applied", "Behind", "Elections won", "Reached by", "Version"],
     view.members.map(member => {
       const { raft, version } = member.sample || {};
-      const behind = raft && Math.max(0, view.index - raft.applied_index);
-      return [name(member), member.role, number(raft?.term), number(raft?.applied_index), number(behind), number(raft?.elections_won),
-        number(member.observers_reaching), version || "–"];
+      return [name(member), member.role, number(raft?.term), number(raft?.applied_index), number(member.lag_entries),
+        number(raft?.elections_won), number(member.observers_reaching), version || "–"];
     }));
   fill("Who reaches whom", ["From ↓ to →", ...view.members.map(name)], view.members.map(from => [name(from), ...view.members.map(to => {
     const found = view.links.find(one => one.from === name(from) && one.to === name(to));
