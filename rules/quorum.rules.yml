@@ -403,10 +403,15 @@ groups:
       - record: member:quorum_member_down:reason
         expr: |
           group by (cluster, job, member, words) (
-            label_replace(member:quorum_member_down_info:newest{reason="refused"}, "words", "connection refused", "", "")
-            or label_replace(member:quorum_member_down_info:newest{reason="silent"}, "words", "heartbeats timed out", "", "")
-            or label_replace(member:quorum_member_down_info:newest{reason="closed"}, "words", "its connections closed", "", "")
-            or label_replace(member:quorum_member_down_info:newest{reason="stopped"}, "words", "it was shut down", "", "")
+            label_replace(member:quorum_member_down_info:newest, "words", "it is flapping, and responds again", "", "")
+            and on (cluster, job, member) member:quorum_member_flapping:newest == 1
+            and on (cluster, job, member) (quorum_member_observers_reaching > 0 and on (cluster, job, instance) instance:quorum_view:newest)
+            or on (cluster, job, member) (
+              label_replace(member:quorum_member_down_info:newest{reason="refused"}, "words", "connection refused", "", "")
+              or label_replace(member:quorum_member_down_info:newest{reason="silent"}, "words", "heartbeats timed out", "", "")
+              or label_replace(member:quorum_member_down_info:newest{reason="closed"}, "words", "its connections closed", "", "")
+              or label_replace(member:quorum_member_down_info:newest{reason="stopped"}, "words", "it was shut down", "", "")
+            )
           )
 
       # --- The total time without a view, as the cluster has recorded it.

@@ -105,7 +105,7 @@ public struct AlertRules: Sendable {
             + due.members.map { down in
                 let held: Alert? = held(DueAlert.nodeDown, down.member.name, about: down.outage)
                 let since: String = held?.labels["since"] ?? (view.identifiesOutages ? down.outage.since.alertLabel : "")
-                return Entry(alert: sender.nodeDown(down.member, down.outage, since: since, tolerance: tolerance))
+                return Entry(alert: sender.nodeDown(down.member, down.outage, since: since, tolerance: tolerance, isBack: down.isBack))
             }
     }
 

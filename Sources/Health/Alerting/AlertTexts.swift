@@ -46,8 +46,8 @@ extension AlertSender {
             ])
     }
 
-    func nodeDown(_ member: Target, _ outage: Outage.Details, since: String, tolerance: Int) -> Alert {
-        let due: DueAlert = DueAlert(member: member.name, outage)
+    func nodeDown(_ member: Target, _ outage: Outage.Details, since: String, tolerance: Int, isBack: Bool = false) -> Alert {
+        let due: DueAlert = DueAlert(member: member.name, outage, isBack: isBack)
         let risk: String =
             tolerance == 0
             ? "The failure tolerance is 0: if one more voter fails, the quorum is lost."

@@ -73,6 +73,9 @@ struct ViewChanges {
         for (id, row) in new.rows {
             let (former, outage): (MemberState, Outage?) = (old.rows[id]?.state ?? .unknown, outages.first { $0.id == id.rawValue }?.outage)
             if let outage { add(outage, of: row.name, fields: Self.ofMember) }
+            if row.flapping, row.respondsAgain, old.rows[id]?.respondsAgain == false {
+                add(.state, [row.name], CauseRow.flappingPredicate, fields: Self.ofMember)
+            }
             guard row.state != former else { continue }
             switch row.state {
             case .maintenance: add(.maintenance, [row.name], "in maintenance")

@@ -53,8 +53,10 @@ public struct DueAlert: Sendable {
 }
 
 extension DueAlert {
-    public init(member: String, _ outage: Outage.Details) {
-        let cause: String = CauseRow.ofMembers.first { $0.reason == outage.lastReason ?? outage.reason }?.clause ?? ""
+    /// - Parameter isBack: as in `DueList.MemberDown`.
+    public init(member: String, _ outage: Outage.Details, isBack: Bool) {
+        let failure: String = CauseRow.ofMembers.first { $0.reason == outage.lastReason ?? outage.reason }?.clause ?? ""
+        let cause: String = isBack ? CauseRow.ofReturn(isFlapping: true) : failure
         self.init(
             name: Self.nodeDown, severity: "critical", member: member, cause: cause,
             summary: "member \(member) is down\(cause.isEmpty ? "" : ": ")\(cause)")

@@ -22,6 +22,8 @@ public struct DueList: Sendable {
     public struct MemberDown: Sendable {
         public let member: Target
         public let outage: Outage.Details
+        /// It is flapping, and responds again. Any other member that responds is up in a moment, so its alert does not change.
+        public let isBack: Bool
     }
 
     public struct TargetDown: Sendable {
@@ -57,7 +59,8 @@ public struct DueList: Sendable {
             guard let outage = open.members[id], !members.contains(where: { $0.member.name == row.name }),
                 outage.page != nil || listsWaitingPages || firesAlready(DueAlert.nodeDown, row.name, outage)
             else { continue }
-            members.append(MemberDown(member: Target(name: row.name, address: row.address), outage: outage))
+            let member: Target = Target(name: row.name, address: row.address)
+            members.append(MemberDown(member: member, outage: outage, isBack: row.flapping && row.respondsAgain))
         }
         members.sort { $0.member.name < $1.member.name }
         var paging: [Int] = []
@@ -80,7 +83,7 @@ public struct DueList: Sendable {
     /// - Parameter view: the one that the list was made of.
     public func alerts(in view: ClusterHealthView) -> [DueAlert] {
         let outages: [DueAlert] =
-            members.map { DueAlert(member: $0.member.name, $0.outage) }
+            members.map { DueAlert(member: $0.member.name, $0.outage, isBack: $0.isBack) }
             + targets.map { DueAlert(view.roster.targets[$0.item.position], $0.title, $0.item.details, $0.page) }
         return outages + losses + (unwatched.map { [$0] } ?? []) + warnings.map(DueAlert.init)
     }

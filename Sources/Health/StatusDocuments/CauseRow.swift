@@ -38,6 +38,12 @@ public struct CauseRow: Sendable {
         CauseRow(reason: "stopped", phrase: "shut down", clause: "it was shut down"),
     ]
 
+    /// Of a flapping member that responds again. It can count as down for a minute more, so its reason would mislead.
+    public static let flappingPredicate: String = "flapping, and responds again"
+
+    /// What replaces the clause of a member's reason once the member responds again.
+    public static func ofReturn(isFlapping: Bool) -> String { isFlapping ? "it is \(flappingPredicate)" : "it responds again" }
+
     public static func ofTarget(_ reason: String) -> CauseRow {
         ofTargets.first { $0.reason == reason }
             ?? CauseRow(reason: reason, phrase: reason, clause: reason.hasPrefix("status ") ? "it responds with \(reason)" : reason)

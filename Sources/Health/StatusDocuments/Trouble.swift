@@ -85,7 +85,7 @@ enum Trouble: Int, CaseIterable {
     /// Explains one member's problem in a sentence.
     func explanation(of member: MemberStateDocument, others: Int, hasNamedProbers: Bool) -> String {
         switch self {
-        case .down: Trouble.explanation(ofReason: member.downReason)
+        case .down: Trouble.explanation(ofDown: member)
         case .unknown: "It has not reported yet."
         case .suspect: "Only \(member.observersReaching) of \(others) other members reach it."
         case .flapping: "It has gone up and down too often to be trusted yet."
@@ -95,12 +95,14 @@ enum Trouble: Int, CaseIterable {
         case .notReady: "It reports no results of its probes. Its log says why."
         case .degraded: Trouble.explanation(ofDegradation: member.sample?.degradedReasons ?? [])
         case .behind: "It is still fetching older log entries, or it has stopped doing so. Check its disk and its link to the leader."
-        case .maintenance: member.isUp == false ? "It is down. \(Trouble.explanation(ofReason: member.downReason))" : ""
+        case .maintenance: member.isUp == false ? "It is down. \(Trouble.explanation(ofDown: member))" : ""
         }
     }
 
-    private static func explanation(ofReason reason: String?) -> String {
-        switch reason {
+    private static func explanation(ofDown member: MemberStateDocument) -> String {
+        switch member.downReason {
+        case _ where member.respondsAgain == true:
+            Words.sentence(CauseRow.ofReturn(isFlapping: member.isFlapping)) + " It counts as up once that has lasted."
         case "refused": "Its machine responds, the process does not."
         case "closed": "Its connections closed, and it has not come back."
         case "stopped": "It was stopped on purpose."

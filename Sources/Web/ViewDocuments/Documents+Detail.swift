@@ -48,6 +48,7 @@ extension Documents {
             maintenance: row.maintenance.flatMap { document($0, view) })
         var detail = TargetDetailDocument(kind: "node", target: node)
         detail.target.page = page(of: view.outage(ofMember: id))
+        if row.respondsAgain { detail.target.cause = CauseRow.ofReturn(isFlapping: row.flapping) }
         detail.history = history(of: id.rawValue, in: view.uptime?.nodes, wall: view.wallTime)
         detail.planned = nextPlan(in: view) { $0.subject == .member(id) }
         return detail
