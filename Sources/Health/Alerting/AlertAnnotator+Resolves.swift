@@ -21,7 +21,7 @@ extension AlertAnnotator {
         /// - Parameters:
         ///   - history: newest first. The alert's outage is the first that has ended after its start.
         ///   - upSince: of its row, for an outage that the history has lost.
-        init(recoveryOf name: String, from start: WallTime?, history: [Outage], upSince: WallTime) {
+        init(recoveryOf name: String, from start: WallTime?, history: [Outage], upSince: WallTime, in view: ClusterHealthView) {
             let own: Outage? = start.flatMap { start in
                 // After a crash loop, a full history may have only later ones.
                 let listed: [Outage] = history.filter { history.count < Outage.maximumListed || $0.start <= start }
@@ -29,7 +29,8 @@ extension AlertAnnotator {
                     ?? listed.last { $0.end.map { AlertAnnotator.isLater($0, than: start) } ?? false }
             }
             let seconds: Int64? = own?.seconds ?? start.flatMap { history.isEmpty && $0 <= upSince ? $0.age(at: upSince) / 1_000 : nil }
-            self.init(.recovered, "\(name) recovered" + (seconds.map { " after \(Words.span(seconds: Double($0)))" } ?? ""))
+            let unwatched: Int64 = own.map(view.secondsUnwatched(during:)) ?? 0
+            self.init(.recovered, "\(name) recovered" + (seconds.map { " after \(Words.length(seconds: $0, unwatched: unwatched))" } ?? ""))
             (self.upSince, self.seconds) = (own?.end ?? upSince, seconds)
         }
     }
@@ -93,7 +94,7 @@ extension AlertAnnotator {
         let (present, history): (Outage.Details?, [Outage]) = (outages.details(at: position), view.outages(ofTargetAt: position))
         let hasData: Bool = row.isUp != nil && !row.hasNoData && !view.roster.isBlind
         if present == nil, hasData ? row.isUp == true : history.first?.end != nil {
-            var end: Ending = Ending(recoveryOf: name, from: start, history: history, upSince: row.sinceWall)
+            var end: Ending = Ending(recoveryOf: name, from: start, history: history, upSince: row.sinceWall, in: view)
             if hasFailedRepeatedly(row, history) { end.text += " (it has failed repeatedly, so its next page may wait five minutes)" }
             return end
         }
@@ -127,7 +128,7 @@ extension AlertAnnotator {
         guard let row = member(of: alert)?.value else { return Ending(.removed, "\(name) was removed from the cluster") }
         return switch row.state {
         case .up, .suspect, .degraded:
-            Ending(recoveryOf: name, from: alert.startWall, history: history(of: alert), upSince: row.sinceWall)
+            Ending(recoveryOf: name, from: alert.startWall, history: history(of: alert), upSince: row.sinceWall, in: view)
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
         case .down: Ending(.down, "\(name) is \(isAboutPresentOutage(alert) ? "down" : "down again")")
         case .unknown: Ending(.unknown, "\(name) has no data")

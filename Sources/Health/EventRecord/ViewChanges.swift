@@ -50,7 +50,7 @@ struct ViewChanges {
         }
         let seconds: Int64 = outage.seconds
         fields["seconds"] = String(seconds)
-        let detail: String = ", after \(Words.span(seconds: Double(seconds)))"
+        let detail: String = ", after \(Words.length(seconds: seconds, unwatched: new.secondsUnwatched(during: outage)))"
         events.append(RecordedEvent(.up, of: [name], "up", detail: detail, fields: fields, at: end.milliseconds))
     }
 

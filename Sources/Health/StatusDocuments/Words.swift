@@ -50,6 +50,11 @@ public enum Words {
         return text
     }
 
+    /// The length of an outage, such as `14 s (plus 29 s without a quorum)`.
+    public static func length(seconds: Int64, unwatched: Int64) -> String {
+        span(seconds: Double(seconds)) + (unwatched > 0 ? " (plus \(span(seconds: Double(unwatched))) without a quorum)" : "")
+    }
+
     /// A span of time in its two greatest units at most, such as `4 min 12 s`.
     public static func span(seconds: Double) -> String {
         let all = Int(min(max(0, seconds), 1e12).rounded())

@@ -44,11 +44,18 @@ function strip(spans, now) {
   return states;
 }
 
-/** For how many milliseconds of the last hour a member was in a state. */
-function duration(spans, state, now) {
-  const start = now - minutes * minute;
-  return spans.filter(one => one.state === state)
-    .reduce((sum, { from, to }) => sum + Math.max(0, Math.min(to, now) - Math.max(from, start)), 0);
+/** For how many milliseconds between two times no view existed. */
+function unwatchedTime(record, from, to) {
+  return (record.unwatched || [])
+    .reduce((sum, gap) => sum + Math.max(0, Math.min(to, Date.parse(gap.to)) - Math.max(from, Date.parse(gap.from))), 0);
+}
+
+/** For how many milliseconds of the last hour a member was seen down. As in its uptime, the time without a view does not count. */
+function timeDown(spans, record, now) {
+  return spans.filter(one => one.state === "down").reduce((sum, one) => {
+    const [from, to] = [Math.max(one.from, now - minutes * minute), Math.min(one.to, now)];
+    return sum + Math.max(0, to - from - unwatchedTime(record, from, to));
+  }, 0);
 }
 
 /** The strip as one background: a single element for each member, however much happened. */

@@ -40,7 +40,7 @@ function showMember(row, member, concern, { status, view, record }, now, seen) {
   say(row.since, view.stale || !member.since ? "" : `for ${span(now - Date.parse(member.since))}`);
   const past = spans(member, record, seen, now);
   paint(row.strip, strip(past, now));
-  const downTime = duration(past, "down", now);
+  const downTime = timeDown(past, record, now);
   const summary = `Last hour: ${downTime > 0 ? `down for ${span(downTime)}` : "never down"}`;
   if (row.strip.title !== summary) {
     row.strip.title = summary;

@@ -1,6 +1,6 @@
 "use strict";
 // The history on a target's page: uptime, a bar for each day, and the latest outages.
-/* global $, el, say, patch, span, moment, plural, sentence, reasonText, followArrows, outageLink */
+/* global $, el, say, patch, span, moment, plural, sentence, reasonText, followArrows, outageLink, answer, unwatchedTime */
 /* exported drawHistory */
 
 const windowNames = { "24h": "24 hours", "7d": "7 days", "30d": "30 days", "90d": "90 days" };
@@ -28,7 +28,12 @@ function drawHistory(record, now) {
   patch($("outages"), record.outages.length === 0 ? [el("li", "quiet", "None recorded.")] : record.outages.map(outage => el("li", "",
     outageLink(outage, el("time", "", moment(outage.start, now))),
     el("span", "what", outage.reason ? sentence(reasonText(outage.reason)) : ""),
-    el("span", "state", `${span(1000 * outage.down_seconds)}${outage.end ? "" : ", ongoing"}`))));
+    el("span", "state", outageLength(outage, now)))));
+}
+
+function outageLength({ start, end, down_seconds: down }, now) {
+  const unwatched = unwatchedTime(answer.record, Date.parse(start), end ? Date.parse(end) : now);
+  return `${span(1000 * down)}${unwatched >= 500 ? ` (plus ${span(unwatched)} without a quorum)` : ""}${end ? "" : ", ongoing"}`;
 }
 
 function dayBar({ date, uptime }, isToday) {
