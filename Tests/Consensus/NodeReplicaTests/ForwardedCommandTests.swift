@@ -118,7 +118,8 @@ import WireFormat
         var follower = try Follower()
         let request: OperatorRequest = try follower.forward(.transferLeadership(NodeID(3)))
         #expect(follower.reply(to: request) == [])
-        #expect(follower.hear(term: 3, on: follower.b) == [.refused("c did not take over, and b was elected instead")])
+        let answers: [OperatorOutcome] = follower.hear(term: 3, on: follower.b) + follower.pass(.milliseconds(600))
+        #expect(answers == [.refused("c did not take over, and b was elected instead")])
     }
 
     @Test(arguments: [true, false]) func aHandoverToTheLeaderNeedsItsReply(responds: Bool) throws {
