@@ -198,7 +198,7 @@ struct WireHello: ProtobufMessage {
         if !voters.isEmpty { writer.tag(114); writer.packed(voters) { $0.fixed64($1) } }
         if featureLevel != 0 { writer.tag(120); writer.uint32(featureLevel) }
         if !telemetryPath.isEmpty { writer.tag(130); writer.string(telemetryPath) }
-        if addressGuessed { writer.tag(136); writer.bool(addressGuessed) }
+        if addressGuessed != false { writer.tag(136); writer.bool(addressGuessed) }
     }
 }
 
