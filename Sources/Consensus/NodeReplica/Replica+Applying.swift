@@ -34,6 +34,7 @@ extension Replica {
 
     private mutating func note(_ result: Committed.Result, of entry: LogEntry) {
         invariant(entry.index == appliedIndex.next, "entry \(entry.index) applied behind \(appliedIndex)")
+        if entry.term != appliedTerm { awaitsFirstRound = true }
         switch result {
         case .noop, .restored, .unreadable: break
         case .membership(let membership):
@@ -60,6 +61,7 @@ extension Replica {
     private mutating func note(_ round: HealthRound, _ outcome: ClusterHealthView.ApplyOutcome, of entry: LogEntry) {
         if let divergence = outcome.divergence { effects.append(.diverged("entry \(entry.index): \(divergence)")) }
         appliedHolds = round.outages?.holds
+        if exchange(&awaitsFirstRound, with: false) { firstRoundOfTerm = round.wallTime }
         // What is applied again after a start is no news.
         let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }

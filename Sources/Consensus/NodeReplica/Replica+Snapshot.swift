@@ -25,6 +25,7 @@ extension Replica {
         history.restored()
         unpublished = []
         if let membership = view.membership { removed.applied(membership) }
+        if snapshot.position.term != appliedTerm || awaitsFirstRound { (firstRoundOfTerm, awaitsFirstRound) = (nil, false) }
         appliedIndex = snapshot.position.index
         appliedTerm = snapshot.position.term
         snapshotTakenAt = moment.wall

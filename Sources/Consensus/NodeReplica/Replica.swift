@@ -35,6 +35,10 @@ public struct Replica: Sendable {
     var pace = CommitPace()
     /// The last round applied: its term, and when it was proposed here or applied here.
     var lastRound: (term: Term, at: MonotonicInstant)?
+    /// As in `ReplicaSnapshot`.
+    var firstRoundOfTerm: WallTime?
+    /// Whether an applied entry has begun a term of which no round has followed yet.
+    var awaitsFirstRound: Bool = false
     /// How old that round is for the readers of this node's copy.
     var roundDate: RoundDate?
     /// When a view last existed as far as this process knows: a round was applied while its own leader led.

@@ -161,6 +161,8 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var snapshotTakenAt: WallTime?
     /// When the last applied round was current, which is before its arrival if it came late; nil before this process's first round.
     public var lastRoundAt: MonotonicInstant?
+    /// The time of the first round in the term of the last one; nil when the node has only a snapshot of that time.
+    public var firstRoundOfTerm: WallTime?
     /// On a leader, how old the last round may be for its view to be served. It is longer while commits are slow.
     public var serveLimit: Duration?
     /// As the leader sees it. Nil without a leader, and under one of an earlier version.

@@ -1,4 +1,4 @@
-import ClusterHealth
+package import ClusterHealth
 import MetricCatalog
 package import RaftCore
 package import StatusDocuments
@@ -17,9 +17,16 @@ extension ToleranceDocument {
 }
 
 extension ElectionDocument {
-    package init(_ cause: ElectionCause) {
+    /// Nil while the view does not say why the leader of a term was elected.
+    ///
+    /// - Parameter firstRound: the time of that leader's first round. A time without a view that ends there was a lost quorum.
+    package init?(of term: Term, in view: ClusterHealthView, firstRound: WallTime?) {
+        guard let cause = view.electionCause(in: term) else { return nil }
+        let followsLoss: Bool = view.unwatched.contains { $0.to == firstRound }
         let reason: String =
             switch cause {
+            case .start where followsLoss, .timeout where followsLoss: "the cluster had lost its quorum"
+            case .leaderExited where followsLoss: "the former leader's process exited, and the cluster had lost its quorum"
             case .start: "there was no leader when it started"
             case .leaderExited: "the former leader's process exited"
             case .timeout: "heartbeats timed out"

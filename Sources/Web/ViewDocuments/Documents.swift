@@ -36,7 +36,9 @@ package struct Documents: Sendable {
             members: members, targets: targetsSummary(snapshot.view, scope))
         document.plannedMaintenance = plannedMaintenance(snapshot.view, scope)
         document.tolerance = snapshot.tolerance.map { ToleranceDocument($0, members: status.membership) }
-        if status.leader != nil { document.election = snapshot.view.electionCause(in: status.term).map { ElectionDocument($0) } }
+        if status.leader != nil {
+            document.election = ElectionDocument(of: status.term, in: snapshot.view, firstRound: snapshot.firstRoundOfTerm)
+        }
         return document
     }
 

@@ -64,7 +64,7 @@ struct AppliedEvents {
         if status.term == term, now - since >= Self.causeWaitMilliseconds { leader = leader ?? status.leader.flatMap { view.rows[$0] } }
         guard let leader else { return [] }
         toldTerm = term
-        let document: ElectionDocument? = view.electionCause(in: term).map { ElectionDocument($0) }
+        let document: ElectionDocument? = ElectionDocument(of: term, in: view, firstRound: WallTime(milliseconds: since))
         return [
             RecordedEvent(
                 .leader, of: [leader.name], "the leader of term \(term)", detail: document.map { ". \($0.text.dropLast())" } ?? "",
