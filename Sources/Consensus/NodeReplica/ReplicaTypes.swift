@@ -152,6 +152,8 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var lastContact: NodeMap<WallTime>
     /// Each peer's connection as this node sees it.
     public var peers: NodeMap<PeerLink>
+    /// What this node's own observer says of each member. The connection of a member that hangs stays up.
+    public var observations: NodeMap<Observation> = NodeMap()
     /// Whether it has applied up to a commit index learned from a leader since it started.
     public var caughtUp: Bool
     /// The observer's patience, in thousandths: 1000 when it keeps its own deadlines, at most 2000.

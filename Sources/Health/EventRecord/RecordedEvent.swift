@@ -49,7 +49,7 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         public static let finding: Kind = Kind(rawValue: "finding")
         public static let alert: Kind = Kind(rawValue: "alert")
         public static let command: Kind = Kind(rawValue: "command")
-        /// A node has started or stopped, or has lost its leader.
+        /// A node has started or stopped, or has lost its leader or its majority.
         public static let node: Kind = Kind(rawValue: "node")
         /// Stands for events that `FlapDamper` has left out.
         public static let flapping: Kind = Kind(rawValue: "flapping")

@@ -46,7 +46,9 @@ final class EventInbox: Sendable {
     }
 
     func add(_ new: ReplicaSnapshot, after old: ReplicaSnapshot) {
-        guard new.caughtUp != old.caughtUp || new.appliedIndex != old.appliedIndex || new.status.leader != old.status.leader else { return }
+        let hasSameLinks: Bool = new.peers.elementsEqual(old.peers) { $0.id == $1.id && $0.value.isUp == $1.value.isUp }
+        let hasSameContacts: Bool = hasSameLinks && new.observations == old.observations && new.status.leader == old.status.leader
+        guard new.caughtUp != old.caughtUp || new.appliedIndex != old.appliedIndex || !hasSameContacts else { return }
         state.withLock { content in
             let replacesLast: Bool = content.steps.count >= Self.maximumSteps && content.steps.last?.isReplay == !old.caughtUp
             var entries: [LogEntry] = replacesLast ? content.steps.removeLast().entries : []

@@ -14,6 +14,7 @@ actor EventRecorder: Service {
     private var problem: String?
     /// Nil until the record has said which entries it has. The inbox waits meanwhile.
     private var applied: AppliedEvents?
+    private var missing: MissingVoters = MissingVoters()
     private var damper: FlapDamper = FlapDamper()
     private var parents: Parents = Parents()
     private var log: EventLog
@@ -70,7 +71,8 @@ actor EventRecorder: Service {
         guard applied != nil else { return }
         let (content, now): (EventInbox.Content, Int64) = (inbox.take(), SystemClock.steadyMilliseconds)
         var events: [RecordedEvent] = content.probes.map { RecordedEvent($0.result, of: $0.target, by: $0.way) } + content.events
-        for step in content.steps { events += applied?.events(of: step) ?? [] }
+        for step in content.steps { events += (applied?.events(of: step) ?? []) + missing.events(of: step.snapshot, at: step.at) }
+        events += missing.due(at: SystemClock.wall().milliseconds)
         if let roster = applied?.story.last?.view.roster { events = parents.marking(events, in: roster) }
         record(events.filter { damper.admits($0, at: now) }, lost: content.dropped)
     }

@@ -1,0 +1,69 @@
+import ClusterHealth
+import EventRecord
+import NodeReplica
+import RaftCore
+import StatusDocuments
+
+/// Tells which voters a node does not reach while it lacks a majority. Without a quorum there is no verdict, so nothing else names them.
+///
+/// The words claim only what this node knows, because it may be the one that is cut off. Times are milliseconds since 1970.
+struct MissingVoters {
+    private var absences: NodeMap<Absence> = NodeMap()
+    /// Set while the node has no leader and reaches no majority.
+    private var aloneSince: Int64?
+    private var ownName: String = ""
+
+    private struct Absence {
+        let name: String
+        /// Nil for a voter that this process has never reached.
+        let since: Int64?
+        var isTold: Bool = false
+    }
+
+    /// A node that starts, or wakes from a pause, needs a moment for its connections.
+    private static let waitMilliseconds: Int64 = 3_000
+
+    /// Takes the node's next state.
+    mutating func events(of snapshot: ReplicaSnapshot, at now: Int64) -> [RecordedEvent] {
+        var events: [RecordedEvent] = due(at: now)
+        let status: RaftStatus = snapshot.status
+        guard let membership = status.membership, let own = membership.member(status.id) else { return events }
+        let former: NodeMap<Absence> = exchange(&absences, with: NodeMap())
+        for voter in membership.members where voter.role == .voter && voter.id != own.id {
+            let observation: Observation = snapshot.observations[voter.id] ?? .noOpinion
+            // When one voter returns, the observer withdraws its opinion of the others for a moment.
+            let isSilent: Bool = observation.isLost || (observation == .noOpinion && former.contains(voter.id))
+            if isSilent || snapshot.peers[voter.id]?.isUp != true {
+                absences[voter.id] = former[voter.id] ?? Absence(name: voter.name, since: snapshot.peers[voter.id].map { _ in now })
+            } else if let absence = former[voter.id], absence.isTold {
+                // An outage has one length, which its own event tells.
+                let since: Int64? = snapshot.view.rows[voter.id]?.isUp == false ? nil : absence.since
+                let length: String = since.map { ", after \(Words.span(seconds: Double(now - $0) / 1_000))" } ?? ""
+                events.append(RecordedEvent(.node, of: [voter.name], "reached by \(own.name) again", detail: length, at: now))
+            }
+        }
+        let voters: Int = membership.voters.count
+        let isAlone: Bool = status.leader == nil && voters - absences.values.count < Quorum.majority(of: voters)
+        // A voter that is still away at the next loss of the quorum is a cause of that one too.
+        if isAlone, aloneSince == nil { absences.updateEach { _, absence in absence.isTold = false } }
+        aloneSince = isAlone ? aloneSince ?? now : nil
+        ownName = own.name
+        return events
+    }
+
+    /// The event about the voters that have been missing for long enough, dated at its beginning.
+    mutating func due(at now: Int64) -> [RecordedEvent] {
+        guard let aloneSince else { return [] }
+        var names: [String] = []
+        var began: Int64 = aloneSince
+        absences.updateEach { _, absence in
+            let since: Int64 = max(aloneSince, absence.since ?? aloneSince)
+            guard !absence.isTold, now - since >= Self.waitMilliseconds else { return }
+            absence.isTold = true
+            names.append(absence.name)
+            began = max(began, since)
+        }
+        guard !names.isEmpty else { return [] }
+        return [RecordedEvent(.node, of: names.sorted(), "not reached by \(ownName), which has no majority", at: began)]
+    }
+}
