@@ -51,6 +51,9 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
 
     public var family: Int32 { isIPv6 ? AF_INET6 : AF_INET }
 
+    /// Whether it is `0.0.0.0` or `::`, which the kernel takes for this machine.
+    public var isUnspecified: Bool { bytes.0 == 0 && bytes.1 == 0 }
+
     /// Whether this machine has a route to it. Connecting a datagram socket sends nothing.
     public var isRoutable: Bool {
         let descriptor = socket(family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)

@@ -61,7 +61,12 @@ extension ProbeRun {
     private func resolved(_ resolution: Resolution, _ host: String, _ choice: AddressChoice, _ then: ([NetworkAddress]) -> Void) {
         switch resolution {
         case .addresses(let found):
-            let addresses: [NetworkAddress] = found.map(\.unmapped)
+            var addresses: [NetworkAddress] = found.map(\.unmapped)
+            addresses.removeAll(where: \.isUnspecified)
+            guard !addresses.isEmpty else {
+                let detail: String = "\(host) resolves to \(found[0]), so a DNS filter or the hosts file blocks it"
+                return fail(TargetProblem(.nameNotFound, reason: "name blocked"), detail)
+            }
             if case .any = choice { use(addresses, of: host, then) } else { use(Array(addresses.prefix(1)), of: host, then) }
         case .notFound:
             let wanted = if case .only(let family) = choice { family == .v6 ? "IPv6 address" : "IPv4 address" } else { "address" }
