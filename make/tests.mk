@@ -67,9 +67,9 @@ test-large: $(CHECK_READY)
 	$(CHECK) Tests/App/Acceptance/check_large_site.py
 
 # Twenty minutes, because an address is visited once a minute.
-## fails single addresses of names (root)
-test-fallbacks: $(CHECK_READY)
-	$(CHECK) Tests/Probing/Acceptance/check_fallbacks.py
+## fails single addresses of names, and mDNS (root)
+test-fallbacks: $(CHECK_READY) $(AVAHI)
+	$(CHECK) Tests/Probing/Acceptance/check_{mdns,fallbacks}.py
 
 ## compares JSON conditions with blackbox_exporter's
 test-conditions: $(CHECK_READY) $(BLACKBOX_WITH_CEL)

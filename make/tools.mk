@@ -58,6 +58,13 @@ $(NEWEST):
 .build-victoria/usr/bin/vmalert:
 	Tests/Support/unpack-debian-packages.sh .build-victoria sid victoria-metrics
 
+# Installing them would start Avahi, and change nsswitch.conf.
+AVAHI := .build-avahi/usr/sbin/avahi-daemon
+
+$(AVAHI):
+	Tests/Support/unpack-debian-packages.sh .build-avahi bookworm avahi-daemon libnss-mdns libavahi-core7 libavahi-common3 libdaemon0 \
+		libdbus-1-3 libcap2 libexpat1
+
 BLACKBOX_WITH_CEL := .build-blackbox/usr/bin/prometheus-blackbox-exporter
 
 $(BLACKBOX_WITH_CEL):

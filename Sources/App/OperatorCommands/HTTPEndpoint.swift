@@ -1,3 +1,4 @@
+import NameResolution
 import ProbeHTTP
 package import ProbeOptions
 import ProbeRuntime
@@ -24,7 +25,7 @@ package struct HTTPEndpoint: Sendable {
 
     /// Asks the system for the host's addresses. If it has none, the client's own lookup reports why.
     mutating func lookUp(_ host: String) {
-        if client.looksUpFirstHost { client.knownAddresses = SystemLookup.addresses(of: host) }
+        if client.looksUpFirstHost { client.knownAddresses = SystemLookup(host).addresses }
     }
 
     /// A port of 127.0.0.1.

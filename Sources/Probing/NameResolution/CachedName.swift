@@ -10,8 +10,14 @@ struct CachedName {
     var qualifiedName: String?
     /// When the latest lookup was requested, which also identifies it.
     private(set) var askedAt = CachedName.never
+    /// What the C library has said last, unless DNS or the hosts file has had the name since.
+    private(set) var systemResult: SystemResult?
+    /// When the latest lookup of all search domains and both families was requested.
+    private var searchedAt: Int64 = CachedName.never
     private var v4 = Records()
     private var v6 = Records()
+
+    enum SystemResult { case found, missing }
 
     /// Each family has its own, because queries for one may fail while the other works.
     private struct Records {
@@ -31,6 +37,10 @@ struct CachedName {
     /// Limits the lookups of a name that many failing targets share.
     private static let shortestLife = 50 * MonotonicClock.millisecond
 
+    /// For how long an earlier search domain or the other family is taken to have nothing still. With a TTL of 0, asking for them at each
+    /// probe would at least double the queries, and name servers such as Pi-hole limit those.
+    private static let absenceLife: Int64 = 60 * MonotonicClock.second
+
     /// Those with addresses.
     var families: [AddressChoice.Family] { AddressChoice.Family.allCases.filter { !self[$0].addresses.isEmpty } }
 
@@ -44,7 +54,23 @@ struct CachedName {
         let isDue = wanted.contains { !isAwaited($0) && now >= $0.expiresAt && (!hasRoute || !$0.addresses.isEmpty || $0.error != nil) }
         guard isDue, now > askedAt else { return false }
         askedAt = now
+        if !hasRoute { searchedAt = CachedName.never }
         return true
+    }
+
+    /// Call it when a lookup goes to the name servers.
+    /// - Returns: the families to query under `qualifiedName` alone; nil if a whole search is due.
+    mutating func shortcut() -> [AddressChoice.Family]? {
+        let isRecent: Bool = searchedAt != CachedName.never && askedAt - searchedAt < CachedName.absenceLife
+        guard isRecent, qualifiedName != nil, systemResult == nil, !families.isEmpty else {
+            searchedAt = askedAt
+            return nil
+        }
+        return AddressChoice.Family.allCases.filter { family in
+            let records: Records = self[family]
+            let hadNothing: Bool = records.addresses.isEmpty && records.error == nil && records.askedAt >= searchedAt
+            return !hadNothing
+        }
     }
 
     /// Expires the addresses. Soon after a lookup, the next one is left to the next probe.
@@ -56,7 +82,12 @@ struct CachedName {
         return now - askedAt >= MonotonicClock.second && askIfDue(.any, at: now)
     }
 
-    mutating func expire() { (v4.expiresAt, v6.expiresAt) = (CachedName.never, CachedName.never) }
+    mutating func expire() { (v4.expiresAt, v6.expiresAt, searchedAt) = (CachedName.never, CachedName.never, CachedName.never) }
+
+    /// A slow call of the C library can return after a later lookup has ended, and is outdated then.
+    mutating func note(_ result: SystemResult?, askedAt: Int64) {
+        if askedAt >= max(v4.askedAt, v6.askedAt) { systemResult = result }
+    }
 
     /// - Parameter routable: those of the reply's addresses that have a route.
     mutating func record(_ reply: Reply, for family: AddressChoice.Family, routable: Set<NetworkAddress>, askedAt: Int64, at now: Int64) {

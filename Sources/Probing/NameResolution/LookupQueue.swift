@@ -4,6 +4,7 @@ import Synchronization
 
 /// Starts lookups, puts their results into the cache and wakes the probes that wait. Confined to the resolver's thread.
 final class LookupQueue {
+    let system: SystemLookupPool
     private let resolver: Resolver
     private let loop: IOLoop
     private var files: ResolverFiles
@@ -27,10 +28,14 @@ final class LookupQueue {
     private static let maximumRouteChecks = 64
     /// Only routes need this refresh, because a change of the file expires everything.
     private static let hostsTTLSeconds: UInt32 = 300
+    /// The C library tells no TTL.
+    private static let systemTTLSeconds: UInt32 = 60
+    private static let systemFailure: NameLookup.Replies = both(.failed("the system's name service does not respond"))
 
     init(_ resolver: Resolver, on loop: IOLoop) {
         self.resolver = resolver
         self.loop = loop
+        system = SystemLookupPool(resolver, on: loop)
         // No lookup can begin without them, so this read holds up nothing.
         files = ResolverFiles(resolver.settings)
         servers = NameServers(files.configuration, on: loop)
@@ -85,13 +90,8 @@ final class LookupQueue {
 
     private func useHostsFile(for host: String, askedAt: Int64) -> Bool {
         guard let addresses = files.hosts.addresses(of: host) else { return false }
-        var replies: NameLookup.Replies = [:]
-        for family in AddressChoice.Family.allCases {
-            let found = addresses.filter { $0.isIPv6 == (family == .v6) }
-            replies[family] = found.isEmpty ? .noData : .found(found, ttlSeconds: LookupQueue.hostsTTLSeconds)
-        }
-        resolver.cache.withLock { $0.foundInHostsFile(host) }
-        record(replies, of: host, askedAt: askedAt)
+        resolver.cache.withLock { $0.settledWithoutDNS(host, askedAt: askedAt, systemResult: nil) }
+        record(LookupQueue.replies(addresses, ttlSeconds: LookupQueue.hostsTTLSeconds), of: host, askedAt: askedAt)
         return true
     }
 
@@ -100,17 +100,17 @@ final class LookupQueue {
             if outgoing.isEmpty { (outgoing, incoming) = (incoming.reversed(), []) }
             guard let (host, askedAt) = outgoing.popLast() else { return }
             if let error = files.error {
-                record([.v4: .failed(error), .v6: .failed(error)], of: host, askedAt: askedAt)
+                record(LookupQueue.both(.failed(error)), of: host, askedAt: askedAt)
                 continue
             }
             inFlight += 1
             let candidates = files.configuration.candidates(for: host)
-            let expected = cached(host).qualifiedName ?? (candidates.first == host ? host : nil)
+            let (shortcut, name) = resolver.cache.withLock { ($0.names[host]?.shortcut(), $0.names[host] ?? CachedName()) }
+            let expected = name.qualifiedName ?? (candidates.first == host ? host : nil)
             NameLookup(
-                candidates: candidates, expected: expected, wasFound: cached(host).qualifiedName != nil, families: cached(host).families,
-                servers: servers,
+                candidates: candidates, expected: expected, wasFound: name.qualifiedName != nil, families: name.families, servers: servers,
                 ended: { self.ended(host, askedAt: askedAt, $0, foundAs: $1) }, late: { self.record($0, of: host, askedAt: askedAt) }
-            ).askNext()
+            ).start(shortcut: shortcut)
         }
     }
 
@@ -118,6 +118,44 @@ final class LookupQueue {
         inFlight -= 1
         defer { startLookups() }
         if name == nil, useHostsFile(for: host, askedAt: askedAt) { return }
+        if name == nil, askSystem(for: host, askedAt: askedAt, after: replies) { return }
+        conclude(host, askedAt: askedAt, replies, foundAs: name)
+    }
+
+    /// - Parameter dns: has no address.
+    /// - Returns: whether the C library is asked.
+    private func askSystem(for host: String, askedAt: Int64, after dns: NameLookup.Replies) -> Bool {
+        guard resolver.settings.systemScope.covers(host, services: files.services) else { return false }
+        let name: CachedName = cached(host)
+        let hasDNSFailed: Bool = dns.values.contains { $0.error != nil }
+        // While the name server is dead, mDNS would deny a name that only DNS has. Its last good addresses must stay.
+        if hasDNSFailed, name.systemResult == nil, !name.families.isEmpty { return false }
+        let wasMissing: Bool = name.systemResult == .missing
+        // Members keep their addresses too when multicast is lost or Avahi has stopped. A target would have to be down.
+        let keepsAddresses: Bool = resolver.settings.systemScope == .allNames && name.systemResult == .found
+        func settle(_ result: CachedName.SystemResult, _ replies: NameLookup.Replies) {
+            resolver.cache.withLock { $0.settledWithoutDNS(host, askedAt: askedAt, systemResult: result) }
+            record(replies, of: host, askedAt: askedAt)
+        }
+        system.start(host, wasMissing: wasMissing) { [self] in
+            // A host that is off stays down, however long the queue of such names is.
+            if wasMissing { return settle(.missing, LookupQueue.both(.noName)) }
+            conclude(host, askedAt: askedAt, hasDNSFailed ? dns : LookupQueue.systemFailure, foundAs: nil)
+        } completion: { [self] found in
+            if !found.addresses.isEmpty {
+                settle(.found, LookupQueue.replies(found.addresses, ttlSeconds: LookupQueue.systemTTLSeconds))
+            } else if keepsAddresses {
+                conclude(host, askedAt: askedAt, LookupQueue.systemFailure, foundAs: nil)
+            } else if found.isMissing || !hasDNSFailed {
+                settle(.missing, LookupQueue.both(.noName))
+            } else {
+                conclude(host, askedAt: askedAt, dns, foundAs: nil)
+            }
+        }
+        return true
+    }
+
+    private func conclude(_ host: String, askedAt: Int64, _ replies: NameLookup.Replies, foundAs name: String?) {
         let (now, hasFailed) = (loop.now, name == nil && replies.values.contains { $0.error != nil })
         let control = resolver.cache.withLock { $0.count(host, foundAs: name, hasFailed: hasFailed, at: now) }
         record(replies, of: host, askedAt: askedAt)
@@ -148,4 +186,15 @@ final class LookupQueue {
     }
 
     private func cached(_ host: String) -> CachedName { resolver.cache.withLock { $0.names[host] } ?? CachedName() }
+
+    private static func both(_ reply: Reply) -> NameLookup.Replies { [.v4: reply, .v6: reply] }
+
+    private static func replies(_ addresses: [NetworkAddress], ttlSeconds: UInt32) -> NameLookup.Replies {
+        var replies: NameLookup.Replies = [:]
+        for family in AddressChoice.Family.allCases {
+            let found = addresses.filter { $0.isIPv6 == (family == .v6) }
+            replies[family] = found.isEmpty ? .noData : .found(found, ttlSeconds: ttlSeconds)
+        }
+        return replies
+    }
 }

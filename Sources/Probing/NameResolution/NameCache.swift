@@ -33,7 +33,10 @@ struct NameCache {
     /// - Returns: a name that the caller must look up.
     mutating func count(_ host: String, foundAs qualifiedName: String?, hasFailed: Bool, at now: Int64) -> String? {
         counted.lookups += 1
-        if let qualifiedName { (names[host, default: CachedName()].qualifiedName, control) = (qualifiedName, host) }
+        if let qualifiedName {
+            (names[host, default: CachedName()].qualifiedName, control) = (qualifiedName, host)
+            names[host]?.note(nil, askedAt: now)
+        }
         guard hasFailed else {
             failing.remove(host)
             counted.isFailing = false
@@ -46,7 +49,11 @@ struct NameCache {
         return nil
     }
 
-    mutating func foundInHostsFile(_ host: String) { failing.remove(host) }
+    /// - Parameter systemResult: nil for a name in the hosts file.
+    mutating func settledWithoutDNS(_ host: String, askedAt: Int64, systemResult: CachedName.SystemResult?) {
+        failing.remove(host)
+        names[host]?.note(systemResult, askedAt: askedAt)
+    }
 
     func health(at now: Int64) -> ResolverHealth {
         var health = counted

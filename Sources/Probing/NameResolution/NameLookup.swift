@@ -11,7 +11,8 @@ final class NameLookup {
     private let servers: NameServers
     private let ended: (Replies, _ foundAs: String?) -> Void
     private let late: (Replies) -> Void
-    private var current: String?
+    /// Counts the names that were queried, so that a late reply is not taken for one about the next.
+    private var round: Int = 0
     private var replies: Replies = [:]
     private var firstFailure: Reply?
     private var isExpectedAbsent = false
@@ -39,27 +40,40 @@ final class NameLookup {
         self.late = late
     }
 
-    func askNext() {
-        (current, replies) = (candidates.popFirst(), [:])
-        guard let name = current else {
+    /// - Parameter shortcut: these families of `expected` are queried first, and the search follows only if they have nothing.
+    func start(shortcut: [AddressChoice.Family]?) {
+        if let shortcut, let expected { ask(expected, for: shortcut) } else { askNext() }
+    }
+
+    private func askNext() {
+        guard let name = candidates.popFirst() else {
+            round += 1
             let reply = isExpectedAbsent ? .noName : firstFailure ?? .noName
             return ended([.v4: reply, .v6: reply], nil)
         }
-        for family in AddressChoice.Family.allCases {
+        ask(name, for: AddressChoice.Family.allCases)
+    }
+
+    private func ask(_ name: String, for asked: [AddressChoice.Family]) {
+        (round, replies) = (round + 1, [:])
+        for family in AddressChoice.Family.allCases where !asked.contains(family) { replies[family] = .noData }
+        for family in asked {
             let known: NameServers.Known = !wasFound || name != expected ? .nothing : families.contains(family) ? .thisFamily : .otherFamily
-            servers.query(name, family, known: known) { self.received($0, for: family, of: name) }
+            servers.query(name, family, known: known) { [round] in self.received($0, for: family, of: name, in: round) }
         }
     }
 
-    private func received(_ reply: Reply, for family: AddressChoice.Family, of name: String) {
-        guard name == current, replies[family] == nil else { return }
+    private func received(_ reply: Reply, for family: AddressChoice.Family, of name: String, in round: Int) {
+        guard round == self.round, replies[family] == nil else { return }
         guard !replies.values.contains(where: \.isFound) else { return late([family: reply]) }
         replies[family] = reply
         if reply.isFound { return ended(replies, name) }
         guard let v4 = replies[.v4] else { return }
         guard let v6 = replies[.v6] else {
             guard v4 == .noName else { return }
-            servers.loop.schedule(at: servers.loop.now + NameLookup.graceAfterNoName) { self.received(.noName, for: .v6, of: name) }
+            servers.loop.schedule(at: servers.loop.now + NameLookup.graceAfterNoName) {
+                self.received(.noName, for: .v6, of: name, in: round)
+            }
             return
         }
         if v4 != .noName, let failure = [v4, v6].first(where: { $0.error != nil }) {

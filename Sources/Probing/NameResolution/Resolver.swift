@@ -8,6 +8,7 @@ import Synchronization
 ///     resolver.stop()
 ///
 /// c-ares only exchanges messages. The hosts file, search domains, failover and caching are here, because its versions differ in each.
+/// The C library is asked last, and only about the `SystemScope`.
 public final class Resolver: Sendable {
     let settings: ResolverSettings
     let cache = Mutex(NameCache())
@@ -78,13 +79,34 @@ public final class Resolver: Sendable {
 public struct ResolverSettings: Sendable {
     let server: String?
     let directory: String
+    let systemScope: SystemScope
 
     /// - Parameters:
     ///   - server: `address:port`, to use instead of `resolv.conf`.
     ///   - directory: has `resolv.conf`, `hosts` and `nsswitch.conf`.
-    public init(server: String? = nil, directory: String = "/etc") {
+    public init(server: String? = nil, directory: String = "/etc", systemScope: SystemScope = .localNames) {
         self.server = server
         self.directory = directory
+        self.systemScope = systemScope
+    }
+}
+
+/// Which names go to the C library when DNS has no address for them. Each such lookup takes a thread.
+public enum SystemScope: Sendable {
+    /// For the many names of targets: those below `.local`, if `nsswitch.conf` lists a service for mDNS.
+    case localNames
+    /// For a few servers, which must be found wherever a member would be: all names, if `nsswitch.conf` lists any further service.
+    case allNames
+
+    /// - Parameter services: of the line `hosts`.
+    func covers(_ host: String, services: [String]) -> Bool {
+        switch self {
+        case .allNames: return services.contains { $0 != "files" && $0 != "dns" }
+        case .localNames:
+            // `resolve` is systemd-resolved.
+            let hasMulticast: Bool = services.contains { $0.hasPrefix("mdns") || $0 == "resolve" }
+            return hasMulticast && [".local", ".local."].contains(where: host.lowercased().hasSuffix)
+        }
     }
 }
 

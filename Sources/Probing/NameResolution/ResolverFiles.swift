@@ -5,8 +5,8 @@ import Glibc
 struct ResolverFiles {
     private(set) var configuration = ResolverConfiguration()
     private(set) var hosts = HostsFile()
-    /// Whether `nsswitch.conf` puts DNS before the hosts file.
-    private(set) var prefersDNS = false
+    /// The sources of host names in `nsswitch.conf`, in order.
+    private(set) var services: [String] = []
     /// Set until the files have been read once. Without them, a name that exists could seem not to.
     private(set) var error: String?
     private let settings: ResolverSettings
@@ -16,6 +16,9 @@ struct ResolverFiles {
         self.settings = settings
         _ = reload()
     }
+
+    /// Whether `nsswitch.conf` puts DNS before the hosts file.
+    var prefersDNS: Bool { services.first { $0 == "dns" || $0 == "files" } == "dns" }
 
     /// Keeps the last good content if a file cannot be read now.
     /// - Returns: whether a file has changed.
@@ -34,13 +37,14 @@ struct ResolverFiles {
                 return false
             }
         }
-        (stamps, error, prefersDNS) = (current, nil, false)
+        (stamps, error, services) = (current, nil, [])
         configuration =
             settings.server.map { ResolverConfiguration(Array("nameserver \($0)".utf8)) }
             ?? ResolverConfiguration(texts[0] + ResolverFiles.environment.utf8, hostname: ResolverFiles.hostname)
         hosts = HostsFile(texts[1])
         ResolverFiles.forEachLine(of: texts[2]) { database, sources in
-            if database == "hosts:" { prefersDNS = sources.first { $0 == "dns" || $0 == "files" } == "dns" }
+            // The other words are parts of actions, such as `[NOTFOUND=return]`.
+            if database == "hosts:" { services = sources.filter { !$0.contains(where: "[=]".contains) } }
         }
         return true
     }

@@ -1,3 +1,4 @@
+import NameResolution
 public import ProbeOptions
 public import ProbeRuntime
 import Zlib
@@ -23,7 +24,11 @@ public struct FetchError: Error, CustomStringConvertible {
 }
 
 /// One for the process, so that its resolver keeps a name's last good addresses while the name server fails.
-private let downloads: OneOffProbes = OneOffProbes()
+private let downloads: OneOffProbes = {
+    var settings: ProbeSettings = ProbeSettings()
+    settings.systemScope = .allNames
+    return OneOffProbes(settings)
+}()
 
 /// Requests a URL, with gzip if the server has it.
 ///

@@ -7,6 +7,7 @@ public struct ProbeSettings: Sendable {
     public var authorities: String?
     /// `address:port` of a name server that replaces the system's.
     public var nameServer: String?
+    public var systemScope: SystemScope = .localNames
     /// Whether the built-in HTTP probe follows redirects, unless a target's labels say otherwise.
     public var followsRedirects: Bool = false
     /// Whether the built-in HTTP probe may ask for gzip.
@@ -38,7 +39,7 @@ public final class ProbeEnvironment: Sendable {
 
     /// - Parameter maximumSockets: beyond them, probes have no result.
     public init(_ settings: ProbeSettings, maximumSockets: Int) {
-        resolver = Resolver(ResolverSettings(server: settings.nameServer))
+        resolver = Resolver(ResolverSettings(server: settings.nameServer, systemScope: settings.systemScope))
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
         keepsErrorResponses = settings.keepsErrorResponses

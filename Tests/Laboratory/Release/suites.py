@@ -47,7 +47,7 @@ SUITES: dict[str, Suite] = {
     "test-package": Suite(
         0.5, (*GUIDES, *MACHINES, PACKAGE_TESTS, *python("check_guide check_installer check_first_year check_team check_packages"))),
     "test-stores": Suite(0.17, (STORES, "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
-    "test-fallbacks": Suite(0.15, python("check_fallbacks")),
+    "test-fallbacks": Suite(0.15, python("check_mdns check_fallbacks")),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),

@@ -9,7 +9,7 @@ from collections import Counter
 
 import pytest
 from programs import eventually
-from scripted_dns import CNAME, NXDOMAIN, SERVFAIL, A, record, start_name_server
+from scripted_dns import AAAA, CNAME, NXDOMAIN, SERVFAIL, A, record, start_name_server
 
 LIVE, DEAD, UNROUTABLE = "127.0.0.2", "127.0.0.9", "2001:db8::1"
 ASKED = Counter()
@@ -159,3 +159,49 @@ def test_names_that_move_without_a_gap_are_never_down(zone, watch, cleanup):
         new.accept()[0].close()
     assert {target["state"] for target in node.targets().values()} == {"up"}
     assert ever_down(node) == set()
+
+
+def test_a_ttl_of_0_repeats_only_the_query_that_has_an_answer(network, zone, watch, cleanup):
+    asked, began = Counter(), time.monotonic()
+
+    def counted(respond):
+        return lambda query: asked.update([(query.name, query.kind)]) or respond(query)
+
+    def was_asked(name, kind, times):
+        assert asked[name, kind] >= times
+
+    settings = network.directory / "resolv.conf"
+    cleanup.callback(settings.write_text, settings.read_text())
+    settings.write_text("nameserver 127.0.0.1\nsearch a.test lan\n")
+    zone.update({"tv.a.test": counted(error(NXDOMAIN)), "tv.lan": counted(address(LIVE, ttl=0))})
+    listen(cleanup, LIVE)
+    cleanup.enter_context(socket.create_server(("::1", 80), family=socket.AF_INET6, backlog=4096))
+    node = watch(["tv"], "--watch.interval=1s")
+    eventually(lambda: was_asked("tv.lan", A, 5))
+    # A slow response is asked for again.
+    searches = 2 * (1 + (time.monotonic() - began) // 60)
+    assert max(asked["tv.lan", AAAA], asked["tv.a.test", A], asked["tv.a.test", AAAA]) <= searches, asked
+
+    # What is remembered does not hide a host that moves to the other family and the earlier domain.
+    zone.update({"tv.a.test": counted(address("::1", ttl=0)), "tv.lan": error(NXDOMAIN)})
+    asked.clear()
+    eventually(lambda: was_asked("tv.a.test", AAAA, 3))
+    node.wait_for({"tv:80": "up"})
+    assert ever_down(node) == set()
+
+
+def test_a_blocked_name_is_down_although_the_node_itself_listens(network, zone, watch, binary, tmp_path, cleanup):
+    zone.update({"ads.test": by_family(address("0.0.0.0"), address("::")), "ads6.test": address("::"),
+                 "mapped.test": address("::ffff:0.0.0.0"), "half.test": by_family(address(LIVE), address("::"))})
+    cleanup.enter_context(socket.create_server(("::", 80), family=socket.AF_INET6, dualstack_ipv6=True, backlog=4096))
+    blocked = ["ads.test", "ads6.test", "mapped.test"]
+    targets = watch([*blocked, "half.test"], "--watch.interval=1s").wait_for(
+        {f"{name}:80": "down" for name in blocked} | {"half.test:80": "up"})
+    assert {targets[f"{name}:80"]["reason"] for name in blocked} == {"name blocked"}
+
+    (tmp_path / "modules.yml").write_text(
+        "modules: {port: {prober: tcp}, filter: {prober: dns, dns: {query_name: ads.test, query_type: A, "
+        "validate_answer_rrs: {fail_if_none_matches_regexp: ['0\\.0\\.0\\.0']}}}}")
+    for module, target, end in [("port", "ads.test:80", "hosts file blocks it\n"), ("filter", "127.0.0.1", "\nup\n")]:
+        command = [*network.launcher, binary, "probe", "--probe.config-file=modules.yml", "--module", module, target]
+        assert subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=150).stdout.endswith(end)

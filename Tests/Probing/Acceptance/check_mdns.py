@@ -1,0 +1,181 @@
+"""Machines with `.local` names, as Raspberry Pis have: Debian's Avahi and libnss-mdns on a bridge in namespaces. It needs root."""
+
+import json
+import os
+import signal
+import socket
+import subprocess
+from collections.abc import Callable
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+from alertmanagers import Alertmanager, Target, Webhook
+from network import Host, Network, ip
+from programs import ROOT, Cluster, eventually, start
+from scripted_dns import NXDOMAIN, SERVFAIL, A, Query, record, start_name_server
+
+AVAHI: Path = ROOT / ".build-avahi"
+MOUNTS: str = 'for file in nsswitch.conf passwd group; do mount --bind "$0/$file" /etc/$file; done; mount --bind "$0/run" /run; exec "$@"'
+ROUTER: str = "10.8.0.1"
+
+
+class Machine:
+    """It announces `name`.local. Without a `host`, it is the router, on which the test itself runs."""
+
+    def __init__(self, lan: "LAN", name: str, host: Host | None, address: str) -> None:
+        self.lan, self.name, self.host, self.address = lan, name, host, address
+        self.directory: Path = lan.directory / f"machine-{name}"
+        (self.directory / "run").mkdir(parents=True)
+        for file, text in {
+            "nsswitch.conf": "passwd: files\ngroup: files\nhosts: files mdns4_minimal [NOTFOUND=return] dns\n",
+            "passwd": "root:x:0:0::/:/bin/sh\navahi:x:0:0::/:/bin/false\n", "group": "root:x:0:\navahi:x:0:\n",
+            "avahi.conf": f"[server]\nhost-name={name}\nenable-dbus=no\nuse-ipv6=no\nallow-interfaces={'uplink' if host else 'lan'}\n",
+        }.items():
+            (self.directory / file).write_text(text)
+        libraries = ":".join(map(str, [*AVAHI.glob("lib/*-linux-gnu"), *AVAHI.glob("usr/lib/*-linux-gnu")]))
+        self.launcher = [*(host or lan.network).launcher, "sh", "-ec", MOUNTS, self.directory, "env", f"LD_LIBRARY_PATH={libraries}"]
+        self.start()
+
+    def start(self) -> None:
+        self.avahi = start(self.lan.stack, self.directory, "avahi", *self.launcher, AVAHI / "usr/sbin/avahi-daemon", "--no-drop-root",
+                           "--no-chroot", "--no-rlimits", "--file", self.directory / "avahi.conf")
+
+        def has_name() -> None:
+            command = [*self.launcher, "getent", "ahostsv4", f"{self.name}.local"]
+            found = subprocess.run(command, capture_output=True, text=True, timeout=150)
+            assert self.address in found.stdout, (self.directory / "avahi.log").read_text()
+        eventually(has_name, 30)
+
+    def stop(self) -> None:
+        self.avahi.terminate()
+        self.avahi.wait()
+
+
+class LAN:
+    """Its name server gives each query to `respond`. The router is pager.local."""
+
+    def __init__(self, stack: ExitStack, directory: Path) -> None:
+        self.stack, self.directory, self.network = stack, directory, Network(stack, directory)
+        self.respond: Callable[[Query], list[bytes]] = lambda query: [query.response(code=NXDOMAIN)]
+        ip("link add lan type bridge mcast_snooping 0", f"address add {ROUTER}/24 dev lan", "link set lan up")
+        (directory / "resolv.conf").write_text(f"nameserver {ROUTER}\n")
+        start_name_server(stack, lambda query: self.respond(query), ROUTER)
+        self.machines: dict[str, Machine] = {}
+
+    def add(self, *names: str) -> None:
+        for name in names:
+            number = len(self.machines) + 2
+            host, address = Host(self.stack, self.network, number), f"10.8.0.{number}"
+            ip(f"address flush dev host{number}", f"link set host{number} master lan")
+            host.ip("address flush dev uplink", f"address add {address}/24 dev uplink")
+            self.machines[name] = Machine(self, name, host, address)
+        self.machines["pager"] = Machine(self, "pager", None, ROUTER)
+
+    def start_alertmanager(self, port: int) -> Webhook:
+        webhook = Webhook(self.stack)
+        Alertmanager(self.stack, self.directory / f"alertmanager-{port}", webhook, address=f"{ROUTER}:{port}")
+        return webhook
+
+    def start_cluster(self, binary: Path, names: str, targets: dict[str, str], *flags: str) -> Cluster:
+        groups = [{"targets": [address], "labels": {"member": name}} for name, address in targets.items()]
+        (self.directory / "targets.json").write_text(json.dumps(groups))
+        cluster = Cluster(self.stack, self.directory, binary, "--watch.file=tcp=targets.json", "--alert.for=2s", *flags, names="",
+                          launcher=lambda name: self.machines[name].launcher)
+        cluster.web = {name: f"{self.machines[name].address}:10310" for name in names}
+        cluster.peers = {name: f"{name}.local:10311" if len(names) > 1 else "127.0.0.1:10311" for name in names}
+        for name in names:
+            cluster.start(name)
+        return cluster
+
+
+def knowing_only(name: str, otherwise: int) -> Callable[[Query], list[bytes]]:
+    """A name server for which `name` is the router."""
+    def respond(query: Query) -> list[bytes]:
+        records = [record(A, socket.inet_aton(ROUTER), ttl=0)] if query.kind == A else []
+        return [query.response(*records) if query.name == name else query.response(code=otherwise)]
+    return respond
+
+
+@pytest.fixture
+def lan(cleanup: ExitStack, tmp_path: Path) -> LAN:
+    return LAN(cleanup, tmp_path)
+
+
+def test_a_cluster_with_local_names_probes_and_pages(lan: LAN, binary: Path, cleanup: ExitStack) -> None:
+    lan.add("a", "b", "c", "nas")
+    webhook, nas, database = lan.start_alertmanager(9093), lan.machines["nas"], Target(cleanup, f"{ROUTER}:5432")
+    with nas.host.visit():
+        cleanup.enter_context(socket.create_server(("", 80), backlog=4096))
+    cluster = lan.start_cluster(binary, "abc", {"nas": "nas.local:80", "off": "off.local:80", "db": database.address},
+                                "--alert.alertmanager=http://pager.local:9093")
+    # No node has ever seen off.local.
+    assert cluster.wait_for({"nas": "up", "off": "down", "db": "up"})["off"]["reason"] == "name not found"
+    webhook.wait_for("firing", "QuorumServerDown", "off")
+    command = [*lan.machines["a"].launcher, binary, "probe", "off.local:80", "--timeout=10s"]
+    assert "down: name not found" in subprocess.run(command, capture_output=True, text=True, timeout=150).stdout
+
+    nas.stop()
+    nas.host.ip("link set uplink down")
+    webhook.wait_for("firing", "QuorumServerDown", "nas")
+    for name in "abc":
+        cluster.kill(name)
+    for name in "abc":
+        cluster.start(name)
+
+    def each_has_looked() -> None:
+        for name in "abc":
+            assert cluster.metrics(name).get('quorum_target_probes_total{result="name not found"}', 0) >= 4
+    eventually(each_has_looked)
+    cluster.wait_for({"nas": "down", "off": "down", "db": "up"})
+    assert "resolved" not in webhook.statuses("QuorumServerDown")
+    nas.host.ip("link set uplink up")
+    nas.start()
+    webhook.wait_for("resolved", "QuorumServerDown", "nas")
+
+    # The name server dies. Changing the hosts file expires all that the nodes have cached.
+    asked: list[str] = []
+    lan.respond = lambda query: asked.append(query.name) or []
+    (lan.directory / "hosts").write_text("127.0.0.1 localhost changed\n")
+
+    def is_looked_up() -> None:
+        assert "pager.local" in asked
+    eventually(is_looked_up)
+    database.kill()
+    webhook.wait_for("firing", "QuorumServerDown", "db")
+
+
+def test_a_hung_avahi_stops_no_other_probe_and_no_page_to_another_alertmanager(lan: LAN, binary: Path, cleanup: ExitStack) -> None:
+    lan.add("a")
+    by_name, by_address, database = lan.start_alertmanager(9093), lan.start_alertmanager(9094), Target(cleanup, f"{ROUTER}:5432")
+    Target(cleanup, f"{ROUTER}:80")
+    lan.respond = knowing_only("db.local", otherwise=NXDOMAIN)
+    stuck = {f"host{number}": f"host{number}.local:80" for number in range(40)}
+    os.kill(lan.machines["a"].avahi.pid, signal.SIGSTOP)
+    cluster = lan.start_cluster(binary, "a", stuck | {"db": "db.local:5432", "web": "pager.local:80"},
+                                "--alert.alertmanager=http://pager.local:9093", f"--alert.alertmanager=http://{ROUTER}:9094")
+    cluster.wait_for(dict.fromkeys([*stuck, "web"], "unknown") | {"db": "up"})
+    database.kill()
+    by_address.wait_for("firing", "QuorumServerDown", "db")
+    assert by_name.notifications == []
+
+    os.kill(lan.machines["a"].avahi.pid, signal.SIGCONT)
+    by_name.wait_for("firing", "QuorumServerDown", "db")
+    cluster.wait_for(dict.fromkeys([*stuck, "db"], "down") | {"web": "up"})
+
+
+def test_a_failing_name_server_neither_hides_mdns_nor_takes_its_own_local_names_down(lan: LAN, binary: Path, cleanup: ExitStack) -> None:
+    """The stub of systemd-resolved fails for `.local` names in this way."""
+    lan.add("a")
+    Target(cleanup, f"{ROUTER}:80")
+    lan.respond = knowing_only("db.local", otherwise=SERVFAIL)
+    cluster = lan.start_cluster(binary, "a", {"db": "db.local:80", "web": "pager.local:80", "off": "off.local:80"})
+    states = {"db": "up", "web": "up", "off": "down"}
+    cluster.wait_for(states)
+    asked: list[tuple[str, int]] = []
+    lan.respond = lambda query: asked.append((query.name, query.kind)) or [query.response(code=SERVFAIL)]
+
+    def has_failed_often() -> None:
+        assert asked.count(("db.local", A)) >= 5
+    eventually(has_failed_often)
+    assert {name: target["state"] for name, target in cluster.targets().items()} == states
