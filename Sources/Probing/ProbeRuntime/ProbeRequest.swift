@@ -9,6 +9,7 @@ public final class ProbeRequest: Sendable {
     /// In nanoseconds.
     let timeout: Int64
     let connectTimeout: Int64
+    let connectAdvice: String?
     let isBuiltIn: Bool
     let isScheduled: Bool
     let excludesLookup: Bool
@@ -23,19 +24,21 @@ public final class ProbeRequest: Sendable {
 
     /// - Parameters:
     ///   - connectTimeout: for the first connection, when that has less time than the whole probe.
+    ///   - connectAdvice: how to raise `connectTimeout`, for the detail of a probe that exceeds it.
     ///   - isBuiltIn: any address of a name may respond, the lookup is excluded, and a certificate without
     ///     alternative names is valid for its common name.
     ///   - isScheduled: the timeouts start again after the first lookup, so that a slow resolver cannot make the target look slow.
     ///   - secrets: they are masked in the detail.
     public init(
-        address: String, hostname: String = "", timeout: Duration, connectTimeout: Duration? = nil, isBuiltIn: Bool = false,
-        isScheduled: Bool = false, secrets: [Secret] = [], start: @escaping @Sendable (ProbeRun) -> Void
+        address: String, hostname: String = "", timeout: Duration, connectTimeout: Duration? = nil, connectAdvice: String? = nil,
+        isBuiltIn: Bool = false, isScheduled: Bool = false, secrets: [Secret] = [], start: @escaping @Sendable (ProbeRun) -> Void
     ) {
         self.address = address
         self.hostname = hostname
         // A year keeps sums of times far from overflowing.
         self.timeout = min(timeout, .seconds(365 * 86_400)).wholeNanoseconds
         self.connectTimeout = min(connectTimeout?.wholeNanoseconds ?? .max, self.timeout)
+        self.connectAdvice = connectAdvice
         self.isBuiltIn = isBuiltIn
         self.isScheduled = isScheduled
         excludesLookup = isScheduled || isBuiltIn

@@ -285,6 +285,8 @@ public final class ProbeRun {
         onTimeout?()
         let milliseconds = timeout / MonotonicClock.millisecond
         let seconds = milliseconds % 1_000 == 0 ? "\(milliseconds / 1_000)" : "\(Double(milliseconds) / 1_000)"
-        fail(.silent, "timed out after \(seconds) s" + (phases.last.map { " in the \($0.name) phase" } ?? ""))
+        let phase: String = phases.last.map { " in the \($0.name) phase" } ?? ""
+        let advice: String = request.connectAdvice.flatMap { timeout == request.connectTimeout ? "; " + $0 : nil } ?? ""
+        fail(.silent, "timed out after \(seconds) s" + phase + advice)
     }
 }

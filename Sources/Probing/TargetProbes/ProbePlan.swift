@@ -13,8 +13,11 @@ struct ProbePlan {
         case .success(let module):
             timing = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: defaults)
             isLight = module.kind.isLight
+            // No flag is named after this timeout, so people raise --watch.timeout in vain. An imported target cannot have the label.
+            let lacksLabel: Bool = target.builtInModule != nil && target.timeoutMilliseconds == 0 && target.source.isEmpty
             request = ProbeRequest(
                 address: target.address, hostname: target.hostname, timeout: timing.timeout, connectTimeout: timing.connectTimeout,
+                connectAdvice: lacksLabel ? "the label __watch_timeout__ raises this limit" : nil,
                 isBuiltIn: target.builtInModule != nil, isScheduled: isScheduled, secrets: module.secrets
             ) { module.kind.start($0) }
         case .failure(let unavailable):

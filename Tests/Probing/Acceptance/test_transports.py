@@ -162,6 +162,23 @@ def test_each_echo_has_a_new_identifier_and_sequence_number(watch, network, clea
     assert len({packet[24:26] for packet in packets}) == len({packet[26:28] for packet in packets}) == 3
 
 
+def test_a_ping_that_times_out_names_its_limit_and_the_label(start_cluster, launcher, network, cleanup, tmp_path):
+    host = Host(cleanup, network, 3)
+    with host.visit():
+        Path("/proc/sys/net/ipv4/icmp_echo_ignore_all").write_text("1")
+    detail = "timed out after 1.25 s in the rtt phase; the label __watch_timeout__ raises this limit"
+    (tmp_path / "pings.json").write_text(json.dumps([
+        {"targets": [host.address], "labels": {"member": "usual"}},
+        {"targets": [host.address], "labels": {"member": "own", "__watch_timeout__": "2s"}}]))
+    node = start_cluster("--watch.file=icmp=pings.json", "--watch.timeout=10s", names="a", launcher=lambda name: launcher)
+
+    def has_details():
+        found = {name: target.get("detail") for name, target in node.targets().items()}
+        assert found == {"usual": detail, "own": "timed out after 2 s in the rtt phase"}
+    eventually(has_details)
+    assert detail in node.run("probe", "--target", "usual").stdout
+
+
 def test_a_prober_that_stood_still_does_not_blame_the_target(launcher, binary, listen, cleanup):
     server, port = listen()
     command = [*launcher, binary, "probe", f"http://127.0.0.1:{port}", "--timeout", "6s"]
