@@ -97,6 +97,7 @@ extension Exporter {
             let strangers: Finding? = Finding(.proberUnknown, lines: voters.flatMap { files.targets?.strangeProbers(besides: $0) } ?? [])
             let unused: Finding? = Finding(.advice, remarks: configuration.remarks.filter { $0.level == .ineffective })
             (report.errors, report.findings) = (files.errors, files.findings + [strangers, unused].compactMap(\.self))
+            if !files.errors.isEmpty { report.errors += configuration.missingFiles }
             report.targetCount = files.targets?.count
             let warnings: [String] = files.findings.flatMap(\.lines).map { "warning: \($0)" }
             report.summary = (["a node accepts these files" + files.summary] + files.planned + warnings).joined(separator: "\n")
@@ -166,7 +167,7 @@ extension Exporter {
                 return ["\(error)"]
             }
         }
-        guard mistakes.isEmpty else { throw ConfigurationMistakes(lines: mistakes) }
+        guard mistakes.isEmpty else { throw ConfigurationMistakes(lines: mistakes + configuration.missingFiles) }
     }
 
     /// Refuses to run without /proc, as in a plain chroot: the library that runs the threads reads their states there, and ends the process

@@ -83,6 +83,7 @@ extension NodeConfiguration {
             let file = YAMLSource(path: path.value, bytes: bytes, options: OptionTable.all)
             let settings = file.settings.merging(outer) { $1 }
             reader = SettingsReader(settings: settings, mistakes: reader.mistakes + file.mistakes)
+            reader.missingFiles = MissingFiles.remarks(in: settings)
             reader.isFileGenerated = bytes.starts(with: Setup.heading.utf8)
             for (option, consequence) in protections where settings[option.key] == nil {
                 reader.warnings += file.warning(ifEmpty: [option.key], so: consequence)
@@ -116,7 +117,8 @@ extension NodeConfiguration {
         guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log,
             let prometheus, let alerts
         else {
-            throw ConfigurationMistakes(reader.mistakes.isEmpty ? [Remark(.finding, "the configuration is incomplete")] : reader.mistakes)
+            let mistakes: [Remark] = reader.mistakes.isEmpty ? [Remark(.finding, "the configuration is incomplete")] : reader.mistakes
+            throw ConfigurationMistakes(mistakes + reader.missingFiles)
         }
         self.web = web
         self.cluster = cluster
@@ -129,7 +131,9 @@ extension NodeConfiguration {
         self.alerts = alerts
         self.log = log
         self.recordingPath = recordingPath
-        remarks = reader.warnings + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)
+        missingFiles = reader.missingFiles.map(\.description)
+        let own: [Remark] = reader.warnings + reader.missingFiles
+        remarks = own + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)
         given = reader.texts
     }
 

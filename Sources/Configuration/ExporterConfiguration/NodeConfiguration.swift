@@ -26,8 +26,10 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let log: Log
     /// Where to record what the replica takes in; nil for nowhere.
     public let recordingPath: String?
-    /// About empty values that leave a protection off.
+    /// About empty values that leave a protection off, and `missingFiles`.
     public let remarks: [Remark]
+    /// Where the configuration file's relative paths have led, if nothing is there. These lines go with the errors about those files.
+    public let missingFiles: [String]
     public var warnings: [String] { remarks.map(\.description) }
     /// The values given for each option, as text by its key; defaults are not among them.
     let given: [String: [String]]

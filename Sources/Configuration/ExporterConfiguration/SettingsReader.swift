@@ -4,6 +4,8 @@ import Remarks
 struct SettingsReader {
     private(set) var mistakes: [Remark]
     var warnings: [Remark] = []
+    /// See `MissingFiles`.
+    var missingFiles: [Remark] = []
     /// Whether `init` has written the configuration file.
     var isFileGenerated: Bool = false
     private let settings: [String: [Located<String>]]
@@ -18,7 +20,10 @@ struct SettingsReader {
 
     /// Without the options whose keys begin like this.
     func without(_ prefixes: [String]) -> SettingsReader {
-        SettingsReader(settings: settings.filter { !prefixes.contains(where: $0.key.hasPrefix) }, mistakes: mistakes)
+        let kept: [String: [Located<String>]] = settings.filter { !prefixes.contains(where: $0.key.hasPrefix) }
+        var reader: SettingsReader = SettingsReader(settings: kept, mistakes: mistakes)
+        reader.missingFiles = MissingFiles.remarks(in: kept)
+        return reader
     }
 
     /// Whether any source gives the option.

@@ -139,3 +139,22 @@ def test_the_kubernetes_recovery_deletes_volumes_only_after_the_restore(tmp_path
 def test_only_a_typo_of_it_suggests_the_command_that_pages(binary, word, is_meant):
     result = subprocess.run([binary, "alerts", word], capture_output=True, text=True)
     assert result.returncode == 2 and ("did you mean 'quorum-exporter alerts test'" in result.stderr) == is_meant, result.stderr
+
+
+@pytest.mark.parametrize("key, prefix, command", [
+    ("probe.config-file", "", "serve"), ("probe.config-file", "", "check-config"), ("web.config.file", "", "serve"),
+    ("maintenance.file", "", "serve"), ("watch.file", "icmp=", "check-config")])
+def test_a_relative_path_in_the_configuration_says_where_it_has_led(binary, tmp_path, key, prefix, command):
+    def run():
+        words = [binary, command, "--config.file=etc/config.yml", "--storage.path=data", f"--web.listen-address={free_addresses(1)[0]}"]
+        result = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, timeout=150)
+        assert result.returncode == 2, result
+        # The log escapes quotes.
+        return result.stderr.replace('\\"', '"')
+
+    (tmp_path / "etc").mkdir()
+    (tmp_path / "etc/config.yml").write_text(f"{key}: {prefix}own.yml\n")
+    tried = f'etc/config.yml:1:{len(key) + 3}: {key}: "{tmp_path}/own.yml" does not exist; a relative path begins at the working directory'
+    assert tried in (output := run()) and "beside" not in output
+    (tmp_path / "etc/own.yml").write_text("{}")
+    assert f'{tried}. For the file beside this configuration, write "{prefix}{tmp_path}/etc/own.yml"' in run()

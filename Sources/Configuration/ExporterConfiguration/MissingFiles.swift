@@ -1,0 +1,50 @@
+import Glibc
+import Remarks
+
+/// Explains the relative paths in a configuration file that lead nowhere. They begin at the working directory, but people expect them to
+/// begin at the configuration's directory, as in Prometheus.
+enum MissingFiles {
+    /// The node makes these files itself.
+    private static let outputs: [String] = [OptionTable.adminSocket.description.key, OptionTable.debugRecord.description.key]
+
+    static func remarks(in settings: [String: [Located<String>]]) -> [Remark] {
+        let inputs: [OptionDescription] = OptionTable.all.filter {
+            ["FILE", "PATTERN"].contains($0.placeholder) && !outputs.contains($0.key)
+        }
+        return inputs.flatMap { settings[$0.key] ?? [] }.compactMap(remark)
+    }
+
+    private static func remark(about setting: Located<String>) -> Remark? {
+        guard case .file(let configuration, _, _, _) = setting.place, !exists(setting.value) else { return nil }
+        // A value of `watch.file` may begin with `MODULE=`.
+        let module: Substring = setting.value.prefix { $0 != "=" && $0 != "/" }
+        let hasModule: Bool = setting.value.dropFirst(module.count).hasPrefix("=")
+        let path: String = String(setting.value.dropFirst(hasModule ? module.count + 1 : 0))
+        guard !path.hasPrefix("/"), !exists(path), exists(configuration), let working = absolute("."),
+            let directory = absolute(configuration.lastIndex(of: "/").map { String(configuration[...$0]) } ?? ".")
+        else { return nil }
+        let tried: String = "\(MistakeText.quoted(working + path)) does not exist; a relative path begins at the working directory"
+        guard exists(directory + path) else {
+            // A pattern may be meant for files that come later.
+            return path.contains(where: "*?[".contains) ? nil : setting.place.remark(tried, as: .advice)
+        }
+        let beside: String = MistakeText.quoted((hasModule ? module + "=" : "") + directory + path)
+        return setting.place.remark("\(tried). For the file beside this configuration, write \(beside)", as: .advice)
+    }
+
+    private static func exists(_ pattern: String) -> Bool {
+        var found = unsafe glob_t()
+        defer { unsafe globfree(&found) }
+        // A file that this process merely cannot look at is not missing.
+        let isAbsent: Bool = unsafe access(pattern, F_OK) != 0 && errno == ENOENT
+        return unsafe !isAbsent || glob(pattern, GLOB_NOSORT, nil, &found) == 0
+    }
+
+    /// With a slash at the end.
+    private static func absolute(_ directory: String) -> String? {
+        guard let resolved = unsafe realpath(directory, nil) else { return nil }
+        defer { unsafe free(resolved) }
+        let path: String = unsafe String(cString: resolved)
+        return path.hasSuffix("/") ? path : path + "/"
+    }
+}
