@@ -12,18 +12,10 @@ from unittest import mock
 import pytest
 
 from alertmanagers import HURRIED, Alertmanager, Target, Webhook, watch
-from programs import HOST, Cluster, eventually, fetch, free_addresses, serve, start
+from programs import HOST, Cluster, eventually, fetch, free_addresses, serve, start_nginx
 
 CASES = ["to_tls", "to_other_host", "unreadable", "limited", "clock_ahead"]
 NAMES = ["t1", "t2", "t3", "t4"]
-
-
-def start_nginx(stack, directory, servers):
-    temporary = " ".join(f"{kind}_temp_path {kind};" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
-    (directory / "nginx.conf").write_text(
-        f"daemon off; master_process off; pid nginx.pid; events {{}} http {{ access_log off; {temporary} "
-        + " ".join(f"server {{ {server} }}" for server in servers) + "}")
-    start(stack, directory, "nginx", "nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr")
 
 
 def start_proxy(stack, upstream, keeps=lambda alert: True, seconds_ahead=0):
