@@ -13,6 +13,7 @@ import ScrapeRendering
 import StatusDocuments
 import StatusPage
 import ViewDocuments
+import WebSecurity
 
 /// What the node answers over HTTP, as routes for a server that knows nothing of it.
 struct WebRoutes: Sendable {
@@ -242,7 +243,8 @@ struct WebRoutes: Sendable {
 
     private func page(_ request: WebRequest) -> WebResponse {
         var random = SystemRandomNumberGenerator()
-        let page = StatusPage(nonce: String(random.next(), radix: 36) + String(random.next(), radix: 36), telemetryPath: telemetryPath)
+        let nonce: String = String(random.next(), radix: 36) + String(random.next(), radix: 36)
+        let page = StatusPage(nonce: nonce, telemetryPath: telemetryPath, configuredHeaders: facts.security?.headers ?? [])
         var response = WebResponse.html(page.html)
         response.headers += [("Content-Security-Policy", page.securityPolicy), ("Referrer-Policy", "no-referrer")]
         return response

@@ -17,14 +17,26 @@ public struct StatusPage: Sendable {
     /// - Parameters:
     ///   - nonce: random letters and digits, different for each answer.
     ///   - telemetryPath: where the links to the metrics lead. It begins with `/` and has nothing that HTML must escape.
-    public init(nonce: String, telemetryPath: String = "/metrics") {
+    ///   - configuredHeaders: those of `--web.config.file`. They decide who may frame the page, and by default nobody may.
+    public init(nonce: String, telemetryPath: String = "/metrics", configuredHeaders: [(name: String, value: String)] = []) {
         var page = StatusPage.template.joined(separator: nonce)
         if telemetryPath != "/metrics" { page.replace(#"href="metrics""#, with: #"href=".\#(telemetryPath)""#) }
         html = Array(page.utf8)
         securityPolicy = """
             default-src 'none'; script-src 'nonce-\(nonce)'; style-src 'nonce-\(nonce)'; connect-src 'self'; img-src data:; \
-            base-uri 'none'; form-action 'none'; frame-ancestors 'none'
+            base-uri 'none'; form-action 'none'; \(StatusPage.framing(configuredHeaders))
             """
+    }
+
+    /// Browsers ignore `X-Frame-Options` beside `frame-ancestors`. The rest of a configured policy is left out, because it cannot know the
+    /// nonce, and so would block the page's scripts.
+    private static func framing(_ headers: [(name: String, value: String)]) -> String {
+        func value(_ name: String) -> String { headers.first { $0.name.lowercased() == name }?.value ?? "" }
+        for directive in value("content-security-policy").split(whereSeparator: ";,".contains) {
+            let words: [Substring] = directive.split(whereSeparator: \.isWhitespace)
+            if words.first?.lowercased() == "frame-ancestors" { return words.joined(separator: " ") }
+        }
+        return value("x-frame-options").lowercased() == "sameorigin" ? "frame-ancestors 'self'" : "frame-ancestors 'none'"
     }
 
     /// The document, cut where the nonce goes.
