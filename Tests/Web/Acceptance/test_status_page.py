@@ -68,9 +68,9 @@ def test_problems_come_first_then_the_grid_then_one_row_of_nodes(browser, site, 
     browser.wait(each("#targets .name"), ["rack r7", "db3", "web7"])
     browser.wait(text("#targets"), re.compile(r"Status 503; expected.*connect\s[\d.]+\sms.*new disk", re.S))
     browser.wait(TITLES, ["r3", "r7", "r1", "r2", "r4", "r5", "r6", "r10"])
-    browser.wait(f"new Set({each('.member', 'offsetTop')}).size", 1)
-    # A node in trouble moves up, and a test machine may have a full disk.
+    # A node in trouble moves up and gets a wider card, and a test machine may have a full disk.
     site.changes["status"] = lambda status: status | {"headline": status["headline"] | {"concerns": []}}
+    browser.wait(f"new Set({each('.member', 'offsetTop')}).size", 1)
     browser.wait(each("#problems, #grid, #nodes", "id"), ["problems", "grid", "nodes"])
     assert browser.value("document.documentElement.scrollWidth") == size[0]
     assert (int(browser.value(r"getComputedStyle(document.body).backgroundColor.match(/\d+/)[0]")) < 128) == (theme == "dark")

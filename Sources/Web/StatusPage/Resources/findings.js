@@ -33,10 +33,13 @@ function showFindings({ others = [] }) {
 }
 
 function findingContent({ level, title, detail, runbook }) {
-  const line = [el("b", "", (signs[level] || signs.unknown)[0]), el("span", "", title)];
-  if (!detail && !runbook) return el("div", "finding", ...line);
+  // That the next failure ends all monitoring must show without a tap.
+  const isUrgent = detail?.startsWith("No failure tolerance left");
+  const line = [el("b", "", (signs[level] || signs.unknown)[0]), el("span", "", isUrgent ? `${title} ${detail}` : title)];
+  const folded = isUrgent ? undefined : detail;
+  if (!folded && !runbook) return el("div", "finding", ...line);
   const guide = runbook && Object.assign(el("a", "", "What to do"), { href: `runbooks#${runbook.toLowerCase()}` });
-  return el("details", "", el("summary", "finding", ...line), el("p", "", detail && `${detail} `, guide));
+  return el("details", "", el("summary", "finding", ...line), el("p", "", folded && `${folded} `, guide));
 }
 
 $("more-findings").addEventListener("click", () => {
