@@ -33,7 +33,7 @@ struct WebResponder: Sendable {
         }
         switch routes.match(method: incoming.method, path: target.path) {
         case .unknownPath:
-            answer = .text("not found", status: 404)
+            answer = .text("not found. If a reverse proxy serves this port below a prefix, the proxy must remove that prefix.", status: 404)
         case .otherMethods(let allow):
             answer = .text("method not allowed", status: 405)
             answer.headers.append(("Allow", allow))

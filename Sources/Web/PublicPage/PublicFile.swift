@@ -12,8 +12,9 @@ public struct PublicFile: Sendable {
         PublicFile(path: "/public.js", contentType: "text/javascript; charset=utf-8", bytes: EmbeddedFile("public.js").bytes),
     ]
 
+    /// The hash is that of the script inside `public.html`.
     public static let securityPolicy: String =
-        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; base-uri 'none'; "
-        + "form-action 'none'"
+        "default-src 'none'; script-src 'self' 'sha256-8/51J+T3DthqIAhmBhAZitfrjfXoZKASp6oXMOWHrGg='; style-src 'self'; "
+        + "connect-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'"
     public static let logoPolicy: String = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox"
 }

@@ -4,6 +4,8 @@
 /** The last answers, and when they came by both clocks: one stands still while the machine sleeps, the other may be set back. */
 let answer = null;
 let heardAt = { wall: Date.now(), steady: performance.now() };
+/** Whether a proxy has turned the last request away, because its session has ended. */
+let needsLogin = false;
 const requestLimit = 3000;
 const shortestPause = 1000;
 /** Answers older than this are not shown as the present. A pause that the page itself makes is no silence of the node. */
@@ -32,6 +34,17 @@ async function ask(path) {
   return response.json();
 }
 
+/** A redirect to a login page on another host fails like a dead node, so this request follows none. */
+async function isLoggedOut() {
+  try {
+    const options = { cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(requestLimit) };
+    const response = await fetch(new URL("api/v1/status", location.origin + location.pathname), options);
+    return response.type === "opaqueredirect" || [401, 403].includes(response.status);
+  } catch {
+    return false;
+  }
+}
+
 async function poll() {
   const began = performance.now();
   const former = answer;
@@ -42,9 +55,11 @@ async function poll() {
     if (answer && answer.status.version !== status.version) location.reload();
     answer = { status, view, record };
     heardAt = { wall: Date.now(), steady: performance.now() };
+    needsLogin = false;
     show();
   } catch (error) {
     console.warn(error);
+    needsLogin = error.name !== "TimeoutError" && await isLoggedOut();
   }
   const least = document.hidden ? 5000 : shortestPause;
   // A browser can freeze the tab in the middle of a round, for any time.
@@ -120,17 +135,28 @@ function source(status, view, age) {
 /** Runs on its own, so that no request that hangs can keep an old answer on the page. */
 function watchSilence() {
   if (silence() < patience) return;
+  if (needsLogin) showLogin();
+  else showNoResponse();
+  $("guide").hidden = $("others").hidden = true;
+  $("main").classList.add("old");
+  say($("source"), "");
+}
+
+function showLogin() {
+  const reload = Object.assign(el("a", "", "Reload this page"), { href: location.href.split("#")[0] });
+  banner("unknown", "Log in again.", "Your session has ended, so the present state is not known. ", reload, ".");
+  document.title = "? Log in again";
+}
+
+function showNoResponse() {
   const name = answer ? answer.status.node.member : "This node";
   const others = answer ? answer.status.members.filter(member => member.id !== answer.status.node.id && webAddress(member.web_url)) : [];
   const links = others.flatMap((member, at) => [at === 0 ? " Look at " : at === others.length - 1 ? " or " : ", ",
-    link(member.member, member.web_url + location.search)]);
+    link(member.member, member.web_url, location.search)]);
   banner("unknown", `${name} does not respond.`,
     `The last response came ${span(silence())} ago.`.replace(/^.*$/, text => answer ? text : ""),
     ...links, links.length ? "." : "");
-  $("guide").hidden = $("others").hidden = true;
   document.title = `? ${name} does not respond`;
-  $("main").classList.add("old");
-  say($("source"), "");
 }
 
 // A page that comes back to the front, or from a sleep, does not wait for its turn.

@@ -1,6 +1,9 @@
 "use strict";
 // Elements, and how numbers and times read. All text of the cluster goes in as text, never as markup.
 
+// Behind a proxy, relative URLs need the slash after its prefix.
+if (!/(\/|\.html)$/.test(location.pathname)) window.history.replaceState(null, "", location.href.replace(/[?#]|$/, "/$&"));
+
 const $ = id => document.getElementById(id);
 
 /** An element with a class and children; texts among them become text nodes. */
@@ -36,12 +39,12 @@ function patch(node, children) {
 
 const targetAddress = name => `?target=${encodeURIComponent(name)}`;
 
-/** A link for addresses of the web, otherwise the bare text. */
-function link(text, address) {
+/** A link to a node's status page if the address is one of the web, otherwise the bare text. */
+function link(text, address, query = "") {
   const url = webAddress(address);
   if (!url) return document.createTextNode(text);
   const node = el("a", "", text);
-  node.href = url;
+  node.href = url.replace(/\/?$/, "/") + query;
   node.rel = "noreferrer";
   return node;
 }
