@@ -422,8 +422,18 @@ copy_files() {
 	echo "$host $given" >$remembered
 }
 
+# The kernel refuses a range with groups that an unprivileged container lacks. A later file then has one that fits, and that covers the
+# present range. Two lines in one file would not do, because systemd-sysctl tries only the last.
 permit_pings() {
-	sysctl --quiet --load /etc/sysctl.d/60-quorum-exporter.conf || true
+	narrower=/etc/sysctl.d/61-quorum-exporter-container.conf
+	sysctl --quiet --load /etc/sysctl.d/60-quorum-exporter.conf 2>/dev/null || true
+	last=$(sysctl --values net.ipv4.ping_group_range | awk -v group="$(id -g quorum-exporter)" '
+		{ last = $2 > group ? $2 : group; print (last > 65535 ? last : 65535) }')
+	if [ "$last" = 2147483647 ]; then
+		rm -f $narrower
+	elif sysctl --quiet --write "net.ipv4.ping_group_range=0 $last"; then
+		(umask 022 && echo "net.ipv4.ping_group_range = 0 $last" >$narrower) || true
+	fi
 	if ! sysctl --values net.ipv4.ping_group_range | awk -v group="$(id -g quorum-exporter)" '{ exit !($1 <= group && group <= $2) }'; then
 		echo "Warning: net.ipv4.ping_group_range cannot be set on this machine, so ICMP targets will be unknown." >&2 || true
 	fi
