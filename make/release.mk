@@ -103,7 +103,7 @@ deploy-tools: $(DEPLOY_TOOLS)/bin/kube-apiserver
 
 ## tests the Kubernetes and Compose recipes (root)
 test-deploy: servers $(PROGRAM_READY) kubernetes deploy-tools $(PYTHON_READY)
-	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,pod_updates,compose}.py
+	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,operator,pod_updates,compose,pings}.py
 
 $(DEPLOY_TOOLS)/bin/kube-apiserver:
 	micromamba create --yes --quiet --prefix $(abspath $(DEPLOY_TOOLS)) --channel conda-forge \

@@ -59,7 +59,9 @@ SUITES: dict[str, Suite] = {
     "test-tokens": Suite(0.2, python("check_tokens")),
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
-    "test-deploy": Suite(0.5, ("docs/containers.md", *MACHINES, *python("check_kubernetes check_pod_updates check_compose"))),
+    "test-deploy": Suite(
+        0.5, ("docs/containers.md", "docs/watching.md", *MACHINES,
+              *python("check_kubernetes check_operator check_pod_updates check_compose check_pings"))),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.5, python("check_conditions")),
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),

@@ -5,5 +5,7 @@ kind: Kustomization
 resources: [service-monitor.yaml, prometheus-rule.yaml]
 
 labels:
-  # Add the labels by which your Prometheus selects monitors and rules, such as `release: kube-prometheus-stack`.
-  - pairs: {app.kubernetes.io/name: quorum-exporter}
+  - pairs:
+      app.kubernetes.io/name: quorum-exporter
+      # Add the labels by which your Prometheus selects monitors and rules. kube-prometheus-stack wants the name of its Helm release:
+      # release: kube-prometheus-stack
