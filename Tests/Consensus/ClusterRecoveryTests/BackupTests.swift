@@ -94,6 +94,15 @@ import WireFormat
         #expect(wanted.sorted() == ["gateway", "hourly"] && OpenOutages(undecided: view).targets.count == 3)
     }
 
+    /// Release 1.0.0 made it.
+    @Test func aReleasedBackupOpensWithADeadMemberAndItsHandovers() throws {
+        let state = try BackupFile.decode(try Self.fixture("backup-17569685.txt"))
+        let view = state.view
+        #expect(state.position.index == LogIndex(142) && view.handovers == 2)
+        #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
+        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

@@ -209,6 +209,15 @@ import Zlib
         #expect(wanted.sorted() == ["gateway", "hourly"])
     }
 
+    /// With a backup likewise. Release 1.0.0 was killed after two handovers, while a target and a member were down.
+    @Test func aStoreWithADeadMemberOpensWithItsHandoversAndOutages() throws {
+        let view = try lastView(in: "store-17569685.gz.txt")
+        #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
+        #expect(view.handovers == 2 && view.unplannedElections == 0)
+        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

@@ -54,6 +54,14 @@ struct ReleasedRecordTests {
         #expect(events.contains { $0.subjects == ["behind"] && $0.summary.contains("no page yet") })
     }
 
+    /// Release 1.0.0 wrote it.
+    @Test func `a released record opens with a dead member and the operator's commands`() throws {
+        let events = try events(of: "17569685", at: 1_798_829_900_000)
+        #expect(events.filter { $0.kind == .down }.flatMap(\.subjects).sorted() == ["c", "dead", "returned"])
+        #expect(events.filter { $0.kind == .up }.map(\.detail) == [", after 8 s"])
+        #expect(events.count { $0.summary.contains("leadership transferred") } == 2)
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]

@@ -57,7 +57,8 @@ class Cluster:
         self.program.start_alertmanager(self.web["alertmanager"], webhook=f"http://{self.closed}/")
         for name in "da":
             self.start(name)
-        self.observe("json /api/v1/status .waiting_for[].reason string", "route GET /http_sd 503")
+        self.observe("json /api/v1/status .waiting_for[].reason string", "route GET /http_sd 503",
+                     "public-route GET /badge/state.svg 503", "public-route GET /badge/uptime.svg 503")
         self.command("status", "without a leader")
         for name in "bc":
             self.start(name)
@@ -71,7 +72,8 @@ class Cluster:
         self.announce()
         self.silence()
         self.lose_quorum()
-        self.observe("json /api/v1/view .members[].reason string", "json /api/v1/view .links[].reason string")
+        self.observe("json /api/v1/view .members[].reason string", "json /api/v1/view .links[].reason string",
+                     "json /api/v1/status .tolerance.lagging[] string")
         self.observe("label quorum_page_waiting role=", "json /api/v1/view .members[].page.reason string",
                      "json /api/v1/status .members[].page.reason string")
         shutil.rmtree(self.program.directory / "c")
@@ -185,6 +187,7 @@ class Cluster:
             (self.program.directory / file).write_text("[")
             self.observe(f"json /api/v1/status .{key}_errors array", f"label quorum_finding kind={finding}")
             (self.program.directory / file).write_text(content)
+        self.observe("json /api/v1/timeline .events[].fields.brief string")
 
     def announce(self) -> None:
         self.succeed("POST", "/api/v1/notices?text=Repairs&for=3600&target=closed")
