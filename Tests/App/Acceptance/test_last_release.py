@@ -1,0 +1,32 @@
+"""A real node on the store of release 1.0.0. It needs no root, unlike test_released_stores.py, which restarts a whole cluster."""
+
+import base64
+import gzip
+import json
+import subprocess
+from contextlib import ExitStack
+from pathlib import Path
+
+from programs import ROOT, eventually, fetch, free_addresses, start
+
+STORE: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures/store-17569685.gz.txt"
+
+
+def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(tmp_path: Path, cleanup: ExitStack, binary: Path) -> None:
+    (tmp_path / "data").mkdir(mode=0o700)
+    (tmp_path / "data/quorum.sqlite").write_bytes(gzip.decompress(base64.b64decode(STORE.read_text())))
+    web, peer = free_addresses(2)
+
+    def run(*words: str) -> str:
+        return subprocess.check_output([binary, *words, "--storage.path=data"], cwd=tmp_path, text=True, timeout=150)
+
+    # The store is that of one voter among three, which could not lead alone.
+    run("recover", f"--cluster.advertise-address={peer}", "--yes")
+    start(cleanup, tmp_path, "a", binary, "serve", "--cluster.member=a", "--storage.path=data", f"--web.listen-address={web}",
+          f"--cluster.listen-address={peer}")
+
+    def targets() -> list[str]:
+        assert 'quorum_member_up{member="a"} 1' in fetch(f"http://{web}/metrics")
+        return sorted(target["name"] for target in json.loads(fetch(f"http://{web}/api/v1/targets"))["targets"])
+    assert eventually(targets, pause=0.2) == ["dead", "returned", "serviced", "spare", "steady"]
+    assert [notice["text"] for notice in json.loads(run("notice", "list", "--json"))] == ["frozen notice"]
