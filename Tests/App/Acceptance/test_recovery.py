@@ -14,6 +14,7 @@ import subprocess
 from collections import Counter
 
 import pytest
+from abilities import need_programs
 from programs import ROOT, Cluster, Prometheus, eventually, request, serve
 
 RACK = [f"127.0.26.{host}:9" for host in range(1, 5)]
@@ -229,8 +230,8 @@ def test_it_asks_and_keeps_the_old_store_and_its_owner(saved, binary, tmp_path):
         assert (file.stat().st_uid, file.stat().st_mode & 0o777) == (owner, 0o600)
 
 
-@pytest.mark.skipif(not shutil.which("strace"), reason="needs strace")
 def test_a_kill_at_any_change_of_a_file_leaves_the_old_store_or_the_new_one(saved, binary, tmp_path):
+    need_programs("strace")
     strace = ["strace", "-fy", "-o", tmp_path / "trace", "-e", "trace=/^(pwrite|fsync|fdatasync|unlink|link|rename|mkdir)"]
     assert recover(binary, shutil.copytree(saved / "a", tmp_path / "whole"), "--yes", launcher=strace).returncode == 0
     old = (tmp_path / "whole/before-recovery-1/quorum.sqlite").read_bytes()

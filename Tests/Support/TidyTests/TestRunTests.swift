@@ -10,7 +10,9 @@ import Testing
         ✔ Test one() passed after 0.1 seconds.
         ✔ Test two(n:) with 3 test cases passed after 0.1 seconds.
         ➜ Test three() skipped: "no root"
-        ✔ Test run with 3 tests in 1 suite passed after 0.2 seconds.
+        ➜ Suite Mounts skipped: "no root"
+        ➜ Test four() skipped: "no root"
+        ✔ Test run with 4 tests in 2 suites passed after 0.2 seconds.
         """
 
     @Test func everyTestTargetRunsExactlyOnce() throws {
@@ -30,7 +32,7 @@ import Testing
     @Test func theLastLineCountsTheTests() throws {
         let run = try TestRunTests.run(saying: TestRunTests.good)
         #expect(run.status == 0, "\(run.output)")
-        #expect(run.output.hasSuffix("\n6 passed, 0 failed\n"), "\(run.output)")
+        #expect(run.output.hasSuffix("\n6 passed, 0 failed, 6 skipped\n"), "\(run.output)")
         #expect(run.output.contains("no root"))
     }
 
@@ -45,7 +47,7 @@ import Testing
     func whatIsNotRightFailsAndIsShown(said: String, status: Int) throws {
         let run = try TestRunTests.run(saying: said, status: status)
         #expect(run.status == 1, "\(run.output)")
-        #expect(run.output.hasSuffix(" passed, 3 failed\n"), "\(run.output)")
+        #expect(run.output.hasSuffix(" passed, 3 failed, 0 skipped\n"), "\(run.output)")
         if said.contains("details") { #expect(run.output.contains("1 == 2\n↳ details\n"), "\(run.output)") }
         if said.contains("started") { #expect(run.output.contains("not over: a()"), "\(run.output)") }
     }
@@ -53,7 +55,8 @@ import Testing
     @Test func aSimulatorThatFindsSomethingFails() throws {
         let run = try TestRunTests.run(saying: TestRunTests.good, simulator: "echo violation: two leaders; exit 1")
         #expect(run.status == 1)
-        #expect(run.output.contains("violation: two leaders") && run.output.hasSuffix("\n6 passed, 1 failed\n"), "\(run.output)")
+        #expect(run.output.contains("violation: two leaders"), "\(run.output)")
+        #expect(run.output.hasSuffix("\n6 passed, 1 failed, 6 skipped\n"), "\(run.output)")
     }
 
     // MARK: The stand-in
