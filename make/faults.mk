@@ -1,6 +1,6 @@
 # Long searches for faults.
 
-.PHONY: simulator simulate test-nights mutants fuzz-tools fuzz test-fuzzers soak test-leaks
+.PHONY: simulator simulate test-nights mutant-tools mutants test-patches fuzz-tools fuzz test-fuzzers soak test-leaks
 
 EVENTS ?= 1e7
 STATE ?=
@@ -26,11 +26,19 @@ test-nights: $(CHECK_READY)
 
 MUTANTS ?=
 
+mutant-tools:
+	@$(call require,patch)
+
 # Half an hour and more: each bug is built and run. MUTANTS="01 07" for some.
 ## plants bugs, and shows which checker finds each
-mutants: servers
-	@$(call require,$(BUILD_PACKAGES) patch)
+mutants: servers mutant-tools
+	@$(call require,$(BUILD_PACKAGES))
 	nice Tests/Laboratory/Mutants/run $(MUTANTS)
+
+# It is no part of `test-all`, so that a change near a planted bug is not held up.
+## checks that the patch of each planted bug applies
+test-patches: mutant-tools
+	Tests/Laboratory/Mutants/run --dry-run
 
 FUZZ ?=
 FUZZ_SECONDS ?= 600
