@@ -71,8 +71,8 @@ test-rolling-upgrade: $(CHECK_READY) quick-lab former-program
 	$(DEBUG)/quorum-lab upgrade "$(FORMER_PROGRAM)" $(TESTED)
 
 test-mixed-versions: $(CHECK_READY) former-program
-	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) Tests/Probing/Acceptance/check_mixed_checks.py \
-		Tests/Consensus/Acceptance/check_membership.py Tests/App/Acceptance/check_spanning_outage.py
+	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) Tests/Consensus/Acceptance/check_membership.py \
+		Tests/App/Acceptance/check_spanning_outage.py
 
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 

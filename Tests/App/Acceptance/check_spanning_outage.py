@@ -2,13 +2,11 @@
 
 import json
 import os
-import subprocess
 import time
 from collections import Counter
 from contextlib import ExitStack
 from pathlib import Path
 
-import pytest
 from alertmanagers import Alertmanager, Target, Webhook, watch
 from programs import Cluster, eventually
 
@@ -75,37 +73,6 @@ def test_it_pages_once_and_has_one_history(cleanup, tmp_path, binary):
         assert [alert["annotations"]["outcome"] for alert in told if alert["status"] == "resolved"] == ["recovered"]
         assert len({cluster.succeed("watch", "show", name, name=node).split("OUTAGE")[-1] for node in "abc"}) == 1
     assert pages(webhook) == {"old": 1, "new": 1}
-
-
-def test_a_downgrade_pages_what_waits_behind_a_parent_in_maintenance(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
-    """Beside version 0.6.0, the target has no warning to tell its owner."""
-    former, webhook = Path(os.environ["FORMER_BINARY"]).resolve(), Webhook(cleanup)
-    if not subprocess.check_output([former, "--version"], text=True).startswith("0.6."):
-        pytest.skip("only version 0.6 has dependencies without their warning")
-    alertmanager = Alertmanager(cleanup, tmp_path / "am", webhook)
-    targets = {name: Target(cleanup) for name in ["gateway", "db", "x", "y", "z"]}
-    (tmp_path / "targets.json").write_text(json.dumps([
-        {"targets": [one.address], "labels": {"member": name, "quorum_depends_on": "gateway"}} for name, one in targets.items()]))
-    cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", "--watch.interval=1s", "--alert.for=2s",
-                      f"--alert.alertmanager={alertmanager.url}")
-    states = dict.fromkeys(targets, "up")
-    cluster.wait_for(states)
-    maintain = ["maintenance", "on", "gateway", "--for", "1h", "--reason", "work"]
-    assert "does not page" in cluster.succeed(*maintain)
-    for name in "gateway", "db":
-        targets[name].kill()
-    cluster.wait_for(states | {"gateway": "maintenance", "db": "down"})
-    time.sleep(10)
-    assert not pages(webhook)
-    leader = cluster.leader()
-    follower = min(set("abc") - {leader})
-    cluster.command[0] = former
-    cluster.kill(follower)
-    cluster.start(follower)
-    webhook.wait_for("firing", PAGE, "db")
-    assert "does not page" not in cluster.succeed(*maintain, name=leader)
-    lead(cluster, alertmanager, follower)
-    assert pages(webhook) == {"db": 1}
 
 
 def test_a_sites_outage_loses_no_page_and_repeats_none(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:

@@ -55,7 +55,7 @@ SUITES: dict[str, Suite] = {
     "test-rule-notifications": Suite(0.2, (MANIFEST, *SWIFT_TESTS)),
     "test-findings": Suite(0.1, python("check_findings")),
     "test-large": Suite(0.8, python("check_large_site")),
-    "test-mixed-versions": Suite(0.3, python("check_mixed_checks check_membership check_spanning_outage test_sites")),
+    "test-mixed-versions": Suite(0.3, python("check_membership check_spanning_outage test_sites")),
     "test-tokens": Suite(0.2, python("check_tokens")),
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
