@@ -1,7 +1,7 @@
 # Tests of upgrades, packages and deployments.
 
 .PHONY: check-release release-suites former-source former-program test-upgrade former-package package-tools test-package test-openssl
-.PHONY: deploy-tools test-deploy
+.PHONY: fresh-tools test-fresh deploy-tools test-deploy
 
 # These would prove nothing if they skipped what root may not do.
 test-package test-deploy test-nights test-page-waits test-large test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
@@ -10,7 +10,7 @@ test-package test-deploy test-nights test-page-waits test-large test-findings te
 SUITES ?=
 
 # A result counts only for these values.
-SUITE_SETTINGS := FORMER FORMER_BINARY FORMER_PACKAGE EVENTS STATE NIGHTS FUZZ
+SUITE_SETTINGS := FORMER FORMER_BINARY FORMER_PACKAGE EVENTS STATE NIGHTS FUZZ DEBIAN KEEP
 
 # Each runs even if an earlier one has failed. Without root, they would skip tests.
 ## runs what must pass before a release, and resumes a stopped run (root)
@@ -89,6 +89,16 @@ test-package: $(PROGRAM_READY) package image .build-release/unicode.flags packag
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) && \
 	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py; \
 	status=$$?; wait $$! && exit $$status
+
+DEBIAN ?= bookworm trixie
+KEEP ?=
+
+fresh-tools:
+	@$(call require,debootstrap ca-certificates git)
+
+## runs the README's two commands in a new Debian 12 and 13 (root)
+test-fresh: fresh-tools
+	for release in $(DEBIAN); do KEEP="$(KEEP)" packaging/tests/fresh-system $$release || exit; done
 
 # The program of the Debian package, which uses the system's OpenSSL. A BINARY without that twin beside it is run itself.
 ## tests with each series of OpenSSL 3

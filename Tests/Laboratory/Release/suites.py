@@ -70,6 +70,7 @@ SUITES: dict[str, Suite] = {
     "test-prometheus3-rules": Suite(IDLE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
     "test-rolling-upgrade": Suite(ALONE, (LAB,)),
     "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
+    "test-fresh": Suite(ALONE, ("README.md", PACKAGE_TESTS, MANIFEST, *SWIFT_TESTS, *python("test_*"))),
     # Last, because a fix for any other suite voids its result.
     "test-all": Suite(),
 }
