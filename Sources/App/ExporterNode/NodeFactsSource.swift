@@ -33,6 +33,7 @@ struct NodeFactsSource: Sendable {
     let ownList: OwnListFiles
     /// When an earlier process stopped because its replica differed.
     let divergedAt: WallTime?
+    let startTime: WallTime? = ProcessMetrics.measure().startTime
     var modules = ActiveModules()
     var windows: ActiveWindows = ActiveWindows()
     var servesProbeRoute: Bool = false
@@ -127,7 +128,7 @@ struct NodeFactsSource: Sendable {
     }
 
     private func process() -> NodeFacts.ProcessFacts {
-        let measured = ProcessMetrics.measure()
+        let measured = ProcessMetrics.measure(startTime: startTime)
         var facts = NodeFacts.ProcessFacts()
         facts.cpuTime = measured.cpuTime
         facts.residentBytes = measured.residentBytes

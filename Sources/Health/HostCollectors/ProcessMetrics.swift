@@ -20,15 +20,19 @@ public struct ProcessMetrics: Equatable, Sendable {
 
     /// Reads this process's files. Takes some tens of microseconds.
     ///
-    /// - Parameter procRoot: Where the kernel's files are mounted.
-    public static func measure(procRoot: String = "/proc") -> ProcessMetrics {
+    /// - Parameters:
+    ///   - procRoot: Where the kernel's files are mounted.
+    ///   - startTime: That of an earlier measurement. The kernel derives it from the clock, so each step of the clock would move it.
+    public static func measure(procRoot: String = "/proc", startTime: WallTime? = nil) -> ProcessMetrics {
         var metrics = ProcessMetrics()
+        metrics.startTime = startTime
         metrics.attempt { metrics throws(ProbeError) in
             let times = try ProcSelfStat(procRoot: procRoot)
             metrics.cpuTime = times.cpuTime
             metrics.residentBytes = times.residentBytes
             metrics.virtualBytes = times.virtualBytes
             metrics.threads = times.threads
+            guard startTime == nil else { return }
             let boot = try ProcStat.bootTime(try ProcFile(procRoot + "/stat"))
             metrics.startTime = WallTime(milliseconds: boot.milliseconds + times.startedAfterBootMilliseconds)
         }
