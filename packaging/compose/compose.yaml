@@ -73,7 +73,7 @@ services:
     volumes:
       - ./datasource.yml:/etc/grafana/provisioning/datasources/prometheus.yml:ro
       - ../../grafana/provisioning/dashboards/quorum.yml:/etc/grafana/provisioning/dashboards/quorum.yml:ro
-      - ../../grafana:/var/lib/grafana/dashboards:ro
+      - ../../grafana:/var/lib/grafana/quorum-exporter:ro
       - grafana:/var/lib/grafana
     restart: unless-stopped
 

@@ -7,5 +7,6 @@ providers:
     allowUiUpdates: true
     updateIntervalSeconds: 30
     options:
-      path: /var/lib/grafana/dashboards
+      # Not in /var/lib/grafana/dashboards: a provider of that folder would read the files too, and Grafana stops updating duplicates.
+      path: /var/lib/grafana/quorum-exporter
       foldersFromFilesStructure: false

@@ -7,5 +7,7 @@ datasources:
     access: proxy
     url: http://127.0.0.1:9090
     jsonData:
+      # A query with many selected values is too long for the URL of a GET behind a proxy.
+      httpMethod: POST
       # As scrape_interval in prometheus.yml.
       timeInterval: 5s
