@@ -9,26 +9,27 @@ from programs import ROOT, eventually, fetch
 from guided_site import PAGE_SECONDS, TARGETS, blocks, expect_refusal
 
 GUIDE = "docs/getting-started.md"
-# Columns of the tables of members: why one is down, why its page waits, and its maintenance.
-SILENT_WHEN_HEALTHY = ["Members B", "Members C", "Machines C", "Machines D"]
 
 
 def silent_panels(prometheus):
-    """The dashboard's queries that have no result, by panel."""
+    """The dashboard's panels in which no query has a result."""
+    def ask(query):
+        command = "curl --silent --fail http://127.0.0.1:9090/api/v1/query --data-urlencode " + shlex.quote("query=" + query)
+        return json.loads(prometheus.sh(command))["data"]["result"]
+
+    nodes = ask("quorum_build_info")
+    assert nodes
+    labels = nodes[0]["metric"]
     text = (ROOT / "grafana/quorum-cluster.json").read_text()
     variables = {
-        "$__rate_interval": "1m", "$__interval_ms": "15000", "$__interval": "15s", "$__range_s": "600", "$__range": "10m",
-        "$cluster": ".*", "$job": ".+", "$label_name": "rack", "$origin_label": "unset", "$page": "http://a:10310",
+        "$__rate_interval": "2m", "$__interval": "15s", "$__range": "10m", "$label_name": "rack",
+        "$cluster": labels.get("cluster", ""), "$job": labels["job"],
     }
     for variable, value in variables.items():
         text = text.replace(variable, value)
     panels = json.loads(text)["panels"]
     panels += [inner for panel in panels for inner in panel.get("panels", [])]
-
-    def ask(query):
-        command = "curl --silent --fail http://127.0.0.1:9090/api/v1/query --data-urlencode " + shlex.quote("query=" + query)
-        return json.loads(prometheus.sh(command))["data"]["result"]
-    return [f"{panel['title']} {one['refId']}" for panel in panels for one in panel.get("targets", []) if not ask(one["expr"])]
+    return [panel["title"] for panel in panels if "targets" in panel and not any(ask(one["expr"]) for one in panel["targets"])]
 
 
 def test_the_guide_has_at_most_six_commands():
@@ -62,7 +63,7 @@ def test_three_machines(start_site):
     site.follow(GUIDE, "Adding Prometheus")
 
     def has_the_dashboard_and_the_rules():
-        assert silent_panels(monitor) == SILENT_WHEN_HEALTHY
+        assert silent_panels(monitor) == []
         assert "QuorumWatchdog" in c.sh("amtool alert query")
     eventually(has_the_dashboard_and_the_rules, pause=2)
 

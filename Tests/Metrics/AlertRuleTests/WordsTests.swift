@@ -27,10 +27,10 @@ struct WordsTests {
     }
 
     @Test func theDashboardsHaveThePhrasesOfCausesAndWarnings() throws {
-        #expect(try table("REASONS", in: "grafana/source/members.py") == phrases(CauseRow.ofMembers))
-        #expect(try table("REASONS", in: "grafana/source/selected_targets.py") == phrases(CauseRow.ofTargets))
+        #expect(try table("MEMBER_REASONS", in: "grafana/source/words.py") == phrases(CauseRow.ofMembers))
+        #expect(try table("TARGET_REASONS", in: "grafana/source/words.py") == phrases(CauseRow.ofTargets))
         let voted: [(String, String)] = WarningRow.all.filter { $0.relief != nil }.map { ($0.kind, $0.phrase) }
-        #expect(try table("WARNINGS", in: "grafana/source/selected_targets.py") == Dictionary(uniqueKeysWithValues: voted))
+        #expect(try table("WARNINGS", in: "grafana/source/words.py") == Dictionary(uniqueKeysWithValues: voted))
     }
 
     @Test func theFullRulesHaveTheClausesAndTheAdviceOfTheCauses() throws {

@@ -1,4 +1,7 @@
-"""Times every panel on a real Prometheus with many targets. In the simulated history a rack dies, then the leader, then every target."""
+"""Times every panel on a real Prometheus with many targets, and adds up its CPU time for each dashboard.
+
+In the simulated history a rack dies, then the leader, then every target.
+"""
 
 import argparse
 import sys
@@ -11,7 +14,7 @@ from pathlib import Path
 
 from backfill import FLAGS, backfill
 from history import RACK_SIZE, Phase
-from programs import Prometheus
+from programs import Prometheus, cpu_seconds
 from screen import DASHBOARD, TARGETS, Screen
 
 LIMIT_SECONDS = 5
@@ -37,18 +40,18 @@ def main():
             ("targets, most up", TARGETS, {}, end - 600, "Down", RACK_SIZE), ("one rack", TARGETS, {"value": "r0"}, end, "Down", RACK_SIZE),
         ]:
             screen = Screen(prometheus, at, 3600 * options.hours, options.interval, dashboard, **filters)
-            parts = {f"${key}": partial(screen.options, key) for key, one in screen.definitions.items() if one.get("regex")}
+            parts = {f"${key}": partial(screen.options, key) for key, one in screen.definitions.items() if one["type"] == "query"}
             parts |= {"annotations": screen.annotations} | {title: partial(screen.__getitem__, title) for title in screen.panels}
             for title, part in parts.items():
-                began = time.monotonic()
+                began, used = time.monotonic(), cpu_seconds(prometheus.process.pid)
                 part()
                 seconds[f"{name}: {title}"] = time.monotonic() - began
-                totals[name] += seconds[f"{name}: {title}"]
+                totals[name] += cpu_seconds(prometheus.process.pid) - used
             assert screen[tile] == (down, "red")
     for title in sorted(seconds, key=seconds.get):
         print(f"{seconds[title]:6.2f} s  {title}")
     for name, total in totals.items():
-        print(f"{total:6.2f} s  {name}: all queries, one after the other")
+        print(f"{total:6.2f} s  {name}: Prometheus's CPU time for all queries")
     if max(seconds.values()) > LIMIT_SECONDS:
         sys.exit(f"a panel took more than {LIMIT_SECONDS} s")
 

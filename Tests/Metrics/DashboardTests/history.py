@@ -28,13 +28,13 @@ class Phase:
     expiring: range = range(0)
     waits: dict = field(default_factory=dict)  # Reasons by member or target.
     target_name: str = "db{}"
+    address: str = "db{}:5432"
     isolated: Sequence[str] = ""
     members: Sequence[str] = "abc"  # One name per instance.
     dead: Sequence[str] = ""
     frozen: Sequence[str] = ""  # Those of the dead that keep their connections.
     behind: Sequence[str] = ""
     lag: int = 265  # Of those behind, in seconds.
-    counts_behind: bool = False  # In the failure tolerance, as earlier releases do.
     unscraped: Sequence[str] = ""  # They run, but do not respond to Prometheus.
     leader: str = "a"
     term: int = 1
@@ -53,12 +53,14 @@ class Phase:
         samples = {}
         for number, member in enumerate(self.members):
             attached = {"cluster": cluster, "job": "quorum", "instance": f"node{number}:10310", **self.node_labels}
+            attached = {name: value for name, value in attached.items() if value}
             for name, labels, value in [("up", {}, 0)] if member in [*self.dead, *self.unscraped] else self._scrape(number, member, since):
                 exported = {renamed(key, labels) if key in attached else key: text for key, text in labels.items()}
                 samples[tuple(sorted({"__name__": name, **exported, **attached}.items()))] = value
         for name, severity in self.alerts.items():
             alert = {"__name__": "ALERTS", "alertname": name, "alertstate": "firing", "severity": severity}
-            samples[tuple(sorted({**alert, "cluster": cluster, "job": "quorum", **self.node_labels}.items()))] = 1
+            attached = {"cluster": cluster, "job": "quorum", **self.node_labels}
+            samples[tuple(sorted((name, value) for name, value in (alert | attached).items() if value))] = 1
         return samples
 
     def _scrape(self, number, member, since):
@@ -100,7 +102,7 @@ class Phase:
             yield "quorum_alerts_delivering", {}, 1
         yield from (("quorum_alert_due", labels | ({"quorum_posted": "true"} if self.posts else {}), float) for labels in self.due)
         yield "quorum_view_election_info", {"cause": "leader_exited" if self.dead else "start"}, 1
-        failed = {*self.dead, *(self.behind if self.lag > 10 and not self.counts_behind else [])}
+        failed = {*self.dead, *(self.behind if self.lag > 10 else [])}
         yield "quorum_raft_failure_tolerance", {}, max(0, (len(self.members) - 1) // 2 - len(failed))
         yield "quorum_unwatched_seconds_total", {}, self.unwatched
         for member in self.members:
@@ -149,7 +151,7 @@ class Phase:
             if own["member"] in self.waits:
                 yield "quorum_page_waiting", own | {"reason": self.waits[own["member"]]}, 1
             if number in self.down:
-                yield "quorum_member_down_info", own | rack | {"reason": "silent", "address": f"db{number}:5432"}, 1
+                yield "quorum_member_down_info", own | rack | {"reason": "silent", "address": self.address.format(number)}, 1
         yield from (("quorum_targets", {"state": state}, count) for state, count in counts.items())
         yield from (("quorum_prober_warning", {"member": member, "kind": "isolated"}, 1) for member in self.isolated)
         yield "quorum_targets_blind", {}, counts["unknown"] == self.targets

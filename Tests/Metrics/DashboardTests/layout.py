@@ -1,5 +1,7 @@
 """What fits into a panel: a model of Grafana's grid, column widths and legends, in pixels. Widths of text are estimates for its font."""
 
+import math
+
 LONGEST_NAME = 40  # Longer texts may be cut.
 ROWS = 5  # So many rows of a table or a legend show without scrolling.
 LAPTOP = 1440
@@ -42,7 +44,7 @@ def _tile(_screen, panel):
 
 
 def _table(screen, panel):
-    (width, height), rows = room(panel), screen[panel["title"]]
+    (width, height), rows = room(panel), screen.rows(panel["title"])
     columns = {name: config for name, config in screen.columns(panel).items() if not config.get("custom.hidden")}
     widths = column_widths(columns, width)
     if sum(widths.values()) > width + 1:
@@ -64,7 +66,13 @@ def _timeline(screen, panel):
 
 def _graph(screen, panel):
     (width, height), legend = room(panel), panel["options"]["legend"]
-    width, height = (0.6 * width, height) if legend["placement"] == "right" else (width, 0.35 * height)
-    if (1 + ROWS) * LEGEND_ROW > height:
+    names, beside_name = list(screen[panel["title"]]), 45 + 60 * len(legend["calcs"])
+    if legend["placement"] == "right":
+        width, rows = 0.6 * width, 1 + ROWS
+    else:
+        # A list wraps into as many rows as its entries need.
+        widest = max((text_width(name, 12) for name in names), default=0) + 30 + 50 * len(legend["calcs"])
+        height, rows = 0.35 * height, math.ceil(min(len(names), ROWS) / max(1, width // widest))
+    if rows * LEGEND_ROW > height:
         yield "the legend hides rows"
-    yield from _cut(screen[panel["title"]], width - 45 - 60 * len(legend["calcs"]), 12)
+    yield from _cut(names, width - beside_name, 12)

@@ -27,8 +27,7 @@ HISTORIES: dict[str, list[Phase]] = {
     "minor": [replace(OUTAGE, due=[TARGET, *FINDINGS])],
     "own severity": [replace(OUTAGE, due=[TARGET | {"severity": "page"}, *FINDINGS])],
     "both ways": [replace(OUTAGE, due=[UNWATCHED], alerts={"QuorumServersUnwatched": "critical"})],
-    "federated recovery": [OUTAGE, Phase(1, 2, posts=True, after_restart=True)],
-    "former leader": [OUTAGE, Phase(0.25, 2, posts=True, leader="b", term=2, after_restart=True)],
+    "two leaders": [OUTAGE, replace(OUTAGE, minutes=0.25, leader="b", term=2, after_restart=True)],
 }
 CRITICAL: tuple[str, str] = ("critical", "red")
 WARNING: tuple[str, str] = ("warning", "orange")
@@ -45,22 +44,23 @@ def show(stack: ExitStack, tmp_path_factory: pytest.TempPathFactory) -> Callable
     return lambda cluster: Screen(prometheus, end, cluster=cluster)
 
 
-@pytest.mark.parametrize("cluster", ["waiting", "left to the rules", "federated recovery", "former leader"])
+@pytest.mark.parametrize("cluster", ["waiting", "left to the rules"])
 def test_what_is_not_posted_is_not_shown(show: Callable[[str], Screen], cluster: str) -> None:
     screen = show(cluster)
     assert (screen["Alerts"], screen["Firing alerts"]) == (("no rules", GREY), [{"Alert": "no rules"}])
 
 
 @pytest.mark.parametrize("cluster, tile, rows", [
-    ("posted", (2, "red"), [("QuorumNodeDown", CRITICAL), ("QuorumServerDown", WARNING)]),
-    ("replicas", (2, "red"), [("QuorumNodeDown", CRITICAL), ("QuorumServerDown", WARNING)]),
-    ("minor", (3, "orange"), [("QuorumServerDown", WARNING), ("QuorumFinding", WARNING)]),
-    ("own severity", (3, "red"), [("QuorumServerDown", ("page", GREY)), ("QuorumFinding", WARNING)]),
-    ("both ways", (1, "red"), [("QuorumServersUnwatched", CRITICAL)]),
+    *((cluster, {(1, "red"), (1, "orange")}, [("QuorumNodeDown", CRITICAL), ("QuorumServerDown", WARNING)])
+      for cluster in ["posted", "replicas", "two leaders"]),
+    ("minor", {(3, "orange")}, [("QuorumFinding", WARNING), ("QuorumServerDown", WARNING)]),
+    ("own severity", {(1, "red"), (2, "orange")}, [("QuorumServerDown", ("page", GREY)), ("QuorumFinding", WARNING)]),
+    ("both ways", {(1, "red")}, [("QuorumServersUnwatched", CRITICAL)]),
 ])
 def test_a_posted_alert_counts_once_with_its_severity(show: Callable[[str], Screen], cluster: str, tile: object, rows: object) -> None:
     screen = show(cluster)
-    assert screen["Alerts"] == tile
+    counts = screen["Alerts"]
+    assert set(counts if isinstance(counts, list) else [counts]) == tile
     assert [(row["Alert"], row["Severity"]) for row in screen["Firing alerts"]] == rows
 
 

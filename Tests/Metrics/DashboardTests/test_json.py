@@ -2,8 +2,10 @@
 
 import json
 import re
+import statistics
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -36,7 +38,7 @@ def test_the_committed_files_are_current(tmp_path):
 
 
 @pytest.mark.parametrize("path, uid, variables, ids", [
-    (DASHBOARD, "quorum-exporter", [], {*range(2, 30), 31, 33, 34, 35, 40}),
+    (DASHBOARD, "quorum-exporter", [], {*range(2, 30), 31, 33, 34, 35, 40, 61, 62}),
     (TARGETS, "quorum-targets", ["value", "search", "target"], set(range(1, 15))),
 ])
 def test_links_to_the_released_dashboard_keep_working(path, uid, variables, ids):
@@ -68,7 +70,7 @@ def test_the_provisioned_data_source_displaces_no_other():
 
 @pytest.mark.parametrize("path, titles", [
     (DASHBOARD, {"Members down", "Members", "Leader", "Failure tolerance", "Alerts", "Targets down",
-                 "Term", "Elections", "Replication lag"}),
+                 "Term", "Elections", "Replication lag", "Clusters"}),
     (TARGETS, {"Down", "Unknown", "Down now", "Warnings"}),
 ])
 def test_the_first_screen_says_what_is_down(path, titles):
@@ -91,13 +93,27 @@ def test_panels_are_built_in_kinds_with_a_description_and_an_identity(dashboard)
     assert all(panel["title"] and panel["description"] for panel in panels if panel["type"] != "row")
 
 
-@pytest.mark.parametrize("title, metric", [
-    ("Term", "quorum_raft_term"), ("Elections", "quorum_raft_elections_won_total"), ("Replication lag", "quorum_member_raft_lag_seconds"),
-])
-def test_a_description_has_the_plain_query_of_the_guide(title: str, metric: str) -> None:
-    (query,) = re.findall(rf"^\|.*\| `(.*\b{metric}\b.*)` \|$", (ROOT / "docs/own-alerts.md").read_text(), re.MULTILINE)
+@pytest.mark.parametrize("title", ["Term", "Elections", "Replication lag"])
+def test_the_graphs_of_the_first_screen_have_their_legend_below(title: str) -> None:
     (panel,) = (panel for panel in panels_of(load(DASHBOARD)) if panel["title"] == title)
-    assert f"`{query}`" in panel["description"]
+    assert panel["options"]["legend"]["placement"] == "bottom"
+
+
+def test_the_cluster_dashboard_offers_one_cluster_at_a_time() -> None:
+    choices = [one for one in load(DASHBOARD)["templating"]["list"] if one["name"] in ["cluster", "job"]]
+    assert [(bool(one.get("multi")), bool(one.get("includeAll"))) for one in choices] == 2 * [(False, False)]
+
+
+@pytest.mark.parametrize("path", ["grafana/provisioning/datasources/prometheus.yml", "packaging/compose/datasource.yml"])
+def test_a_data_source_posts_its_queries(path: str) -> None:
+    assert re.search(r"^ {6}httpMethod: POST$", (ROOT / path).read_text(), re.MULTILINE)
+
+
+def test_the_provider_shares_no_path_with_grafanas_sample() -> None:
+    path = Path(re.search(r"path: (\S+)", (ROOT / "grafana/provisioning/dashboards/quorum.yml").read_text())[1])
+    sample = Path("/var/lib/grafana/dashboards")
+    assert not path.is_relative_to(sample) and not sample.is_relative_to(path)
+    assert f"grafana:{path}:ro" in (ROOT / "packaging/compose/compose.yaml").read_text()
 
 
 def test_panels_fit_the_grid_without_overlap(dashboard):
@@ -116,28 +132,34 @@ def test_queries_read_documented_metrics_and_no_recording_rule(dashboard):
         for suffix in ["_bucket", "_sum", "_count"] if kind == "histogram" else [""]:
             known[name + suffix] = re.findall(r"\w+", labels)
     queries = re.sub(r'"[^"]*"', "", " ".join(one["expr"] for one in objects(dashboard) if "expr" in one))
-    labels = {"quorum_value", "quorum_posted", "exported_quorum_posted"}
+    labels = {"quorum_posted"}
     assert set() < set(re.findall(r"[\w:]*(?:quorum|process)[\w:]+", queries)) - labels <= known.keys()
-    # The label that the reader chooses, and one that must not exist.
-    queries = re.sub(r"exported_|\$label_name|\bunset\b", "", queries)
+    # The label that the reader chooses.
+    queries = re.sub(r"exported_|\$label_name", "", queries)
     for name, matchers in re.findall(r"([\w:]+)\{(.*?)\}", queries):
         assert set(re.findall(r"\w+", matchers)) <= {"cluster", "job", "instance", "le", *known[name]}, name
 
 
-def test_queries_fit_the_limit_of_victoriametrics_with_twenty_urls(dashboard) -> None:
-    urls = any_of([f"https://shop{number}.eu.example.com/api/v1.2/health.json?id=".ljust(60, "0") for number in range(20)])
+def test_queries_fit_the_limit_of_victoriametrics_with_forty_urls(dashboard) -> None:
+    urls = any_of([f"https://shop{number}.eu.example.com/api/v1.2/health.json?id=".ljust(60, "0") for number in range(40)])
 
     def filled(query: str) -> str:
-        return re.sub(r"\$([a-z_]+)", lambda match: urls if match[1] in ["target", "steady"] else 20 * "x", query)
+        return re.sub(r"\$([a-z_]+)", lambda match: urls if match[1] == "target" else 20 * "x", query)
 
     # The default of -search.maxQueryLen.
     assert max(len(filled(query).encode()) for query in queries_of(dashboard)) < 16_384
 
 
-def test_no_query_names_the_graphed_targets_more_than_six_times() -> None:
-    assert 0 < max(len(re.findall(r"\$\{?target\b", query)) for query in queries_of(load(TARGETS))) <= 6
+def test_the_queries_stay_short() -> None:
+    lengths = {path: [len(re.sub(r"\n *", "", query)) for query in queries_of(load(path)) if "(" in query] for path in FILES}
+    everything = lengths[DASHBOARD] + lengths[TARGETS]
+    assert max(lengths[DASHBOARD]) <= 900 and max(lengths[TARGETS]) <= 1100
+    assert statistics.median(everything) <= 300 and sum(everything) <= 26_000
 
 
-def test_the_panels_queries_stay_short() -> None:
-    # A clause in a shared helper of grafana/source is repeated in hundreds of places.
-    assert sum(len(query) for path in FILES for query in queries_of(load(path)["panels"])) < 135_000
+def test_a_panels_query_has_lines_that_fit_the_editor(dashboard) -> None:
+    assert max(len(line) for query in queries_of(dashboard["panels"]) for line in query.splitlines()) <= 170
+
+
+def test_only_a_url_and_a_labels_name_are_hidden(dashboard) -> None:
+    assert [one["name"] for one in dashboard["templating"]["list"] if one.get("hide")] == ["page", "label_name"]

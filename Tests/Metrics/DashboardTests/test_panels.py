@@ -10,7 +10,7 @@ from pytest import approx
 from backfill import FLAGS, backfill
 from history import Phase
 from programs import Prometheus, eventually, fetch
-from screen import GREY, NO_DATA, TARGETS, Screen
+from screen import GREY, NO_DATA, NO_VIEW, TARGETS, Screen
 
 BEFORE = Phase(65)
 HISTORIES = {
@@ -19,7 +19,7 @@ HISTORIES = {
     "all down": [BEFORE, Phase(6, down=range(48))],
     "quorum lost": [BEFORE, Phase(6, dead="ab", leader="")],
     "all nodes gone": [BEFORE, Phase(6, dead="abc", leader="")],
-    "long gone": [Phase(65, dead="abc", leader="", alerts={"QuorumAllTargetsGone": "critical"})],
+    "long gone": [Phase(75, 0), Phase(65, dead="abc", leader="", alerts={"QuorumAllTargetsGone": "critical"})],
     "no targets": [Phase(65, targets=0)],
     "all unknown": [BEFORE, Phase(6, unknown=range(48))],
     "some unknown": [BEFORE, Phase(6, unknown=range(12))],
@@ -46,20 +46,22 @@ SPECIAL = {
     ],
     "young": [Phase(6, 1)],
     "young with a gap": [Phase(12, 1), Phase(8, dead="abc", leader=""), Phase(6, 1)],
-    "gap at the start": [Phase(75, 1), Phase(70, members=""), Phase(50, 1)],
+    "gap at the start": [Phase(75, 1), Phase(70, dead="abc", leader=""), Phase(50, 1)],
     "late targets": [Phase(12, 0), Phase(6, 1)],
-    "behind": [Phase(1, 0, behind="c", counts_behind=True)],
+    "behind": [Phase(1, 0, behind="c")],
     "lagging": [Phase(1, 0, behind="c", lag=20)],
     "frozen": [Phase(6, 0, members="abcde"), Phase(3, 0, members="abcde", dead="d", frozen="d")],
     "frozen majority": [Phase(3, 0, members="abcde"), Phase(1, 0, members="abcde", dead="abc", frozen="abc", leader="")],
-    "frozen and behind": [Phase(3, 0, members="abcde", dead="d", frozen="d", behind="c", counts_behind=True)],
+    "frozen and behind": [Phase(3, 0, members="abcde", dead="d", frozen="d", behind="c")],
     "leader unscraped": [Phase(1, 0, unscraped="a")],
     "four of five": [Phase(1, 1, members="abcde", dead="e")],
-    "warned": [Phase(1, 0, alerts={"QuorumA": "info", "QuorumB": "warning"})],
-    "paged": [Phase(1, 0, alerts={"QuorumC": "critical"})],
+    "warned": [Phase(1, 0, alerts={"QuorumA": "warning", "QuorumB": "warning"})],
+    "paged": [Phase(1, 0, alerts={"QuorumA": "info", "QuorumB": "warning", "QuorumC": "critical"})],
+    # Service discovery has dropped its nodes.
+    "vanished": [Phase(12, 0), Phase(6, members="", alerts={"QuorumAllTargetsGone": "critical"})],
 }
-NO_RESPONSE = ("✕ no verdict", "orange")
-UP, DOWN, NO_VIEW = ("● up", "green"), ("▼ down", "red"), ("◌ no verdict", "purple")
+YES, NO = ("yes", "transparent"), ("✕ no", "red")
+UP, DOWN, NO_VERDICT = ("● up", "green"), ("▼ down", "red"), ("◌ no verdict", "purple")
 NO_TARGETS = ("no targets", GREY)
 
 
@@ -77,24 +79,28 @@ HEALTHY = {
 }
 RACK_DOWN = {"Targets down": (24, "red"), "Up": (24, "blue"), "Uptime": (0.95, "red")}
 WITHOUT_VIEW = {
-    "Targets down": NO_DATA, "Up": NO_DATA, "Members down": NO_DATA, "Last election": NO_DATA,
-    "Failure tolerance": NO_DATA, "Time without target data": (360, "orange"), "Probers ready": NO_DATA, "Leader": {"": NO_DATA},
-    "Time without a view": {"cluster": NO_DATA, "Prometheus": (360, "orange")},
+    "Targets down": NO_VIEW, "Up": NO_VIEW, "Members down": NO_VIEW, "Last election": NO_DATA,
+    "Failure tolerance": NO_VIEW, "Time without target data": (360, "orange"), "Probers ready": NO_VIEW, "Leader": {"": NO_VIEW},
+    "Time without a view": {"Prometheus": (360, "orange")},
 }
 # How the tiles differ from those of a healthy cluster.
 TILES = {
     "healthy": {}, "renamed": {}, "renamed at a restart": {}, "moved": {},
     "rack down": RACK_DOWN, "nodes in a rack": RACK_DOWN,
     "all down": {"Targets down": (48, "red"), "Up": (0, GREY), "Uptime": (0.9, "red"), "Probers ready": (0, "red")},
-    "quorum lost": WITHOUT_VIEW | {"Failure tolerance": ("quorum lost", "red"), "Leader": {"none": ("no leader", "red")}},
+    "quorum lost": WITHOUT_VIEW | {
+        "Failure tolerance": ("quorum lost", "red"), "Leader": {"none": ("no leader", "red")}, "Probers ready": (1, "red"),
+    },
     "all nodes gone": WITHOUT_VIEW,
     "long gone": WITHOUT_VIEW | {
         "Alerts": (1, "red"), "Uptime": NO_DATA, "Time without target data": NO_DATA,
-        "Time without a view": {"cluster": NO_DATA, "Prometheus": (3600, "orange")},
+        "Time without a view": {"Prometheus": (approx(3600, abs=15), "orange")},
     },
-    "no targets": dict.fromkeys(["Targets down", "Probers ready", *OF_TARGETS], NO_TARGETS),
+    "no targets": {
+        "Targets down": NO_TARGETS, "Probers ready": NO_TARGETS, "Up": (0, GREY), "Uptime": NO_DATA, "Time without target data": NO_DATA,
+    },
     "all unknown": {
-        "Targets down": ("all unknown", "orange"), "Up": (0, GREY), "Time without target data": (360, "orange"),
+        "Targets down": ("some unknown", "orange"), "Up": (0, GREY), "Time without target data": (360, "orange"),
         "Probers ready": (0, "red"),
     },
     "some unknown": {"Targets down": ("some unknown", "orange"), "Up": (36, "blue"), "Time without target data": (90, "orange")},
@@ -107,7 +113,7 @@ TILES = {
     "gap": {
         "Time without target data": (300, "orange"), "Time without a view": {"cluster": (300, "orange"), "Prometheus": (300, "orange")},
     },
-    "every state": {"Members down": NO_DATA},
+    "every state": {"Members down": ("some unknown", "orange")},
 }
 
 
@@ -144,8 +150,7 @@ def test_no_panel_fails_or_shows_nan(show, cluster):
 def test_nothing_is_green_without_a_view(show, cluster):
     screen = show(cluster)
     assert screen.green() == set()
-    assert show(cluster, dashboard=TARGETS)["Down now"] == [{"Why": "no view: see Quorum cluster", "Since": "–"}]
-    assert screen["Worst by $label_name"] == [{"Label value": "no data", "Down": "–"}]
+    assert show(cluster, dashboard=TARGETS)["Down now"] == screen["Worst by $label"] == screen["Who reaches whom"] == "no view"
 
 
 def test_a_healthy_cluster_is_green(show):
@@ -154,25 +159,31 @@ def test_a_healthy_cluster_is_green(show):
         "Targets down", "Members down", "Failure tolerance", "Probers ready", "Member states", "Members", "Role of each node",
         "Who reaches whom",
     }
-    assert show("healthy", dashboard=TARGETS)["Down now"] == [{"Why": "none", "Since": "–"}]
+    assert show("healthy", dashboard=TARGETS)["Down now"] == [{"Target": "none", "Cluster": "healthy", "Since": "–"}]
+    assert screen["Worst by $label"] == [{"Down": "none"}]
 
 
-@pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone", "long gone"])
-def test_one_cluster_does_not_hide_the_trouble_of_another(show, lost):
-    screen = show(f"healthy|{lost}")
-    assert screen["Targets down"] == screen["Probers ready"] == NO_DATA
-    assert screen["Failure tolerance"] == TILES[lost]["Failure tolerance"]
-    assert show(f"rack down|{lost}")["Targets down"] == (24, "red")
+def test_the_first_screen_shows_the_trouble_of_other_clusters_and_leads_there(show):
+    screen = show("healthy")
+    states = {name: cell.value for name, cell in screen.column("Clusters", "Cluster", "State").items()}
+    assert states.items() >= {
+        **dict.fromkeys(["quorum lost", "all nodes gone", "long gone", "vanished", "federated leader lost"], "no view"),
+        "leader dead": "member down", "rack down": "targets down", "behind": "no tolerance", "some unknown": "targets unknown",
+        **dict.fromkeys(["healthy", "no targets", "federated recovery"], "healthy"),
+    }.items()
+    worst_first = ["no view", "member down", "targets down", "no tolerance", "targets unknown", "healthy"]
+    assert list(states.values()) == sorted(states.values(), key=worst_first.index)
+    assert screen.links("Clusters", "Cluster")[0].endswith("&var-job=quorum&var-cluster=all%20nodes%20gone")
 
 
-@pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone", "long gone"])
-@pytest.mark.parametrize("other", ["healthy", "leader dead"])
-def test_the_first_screens_name_the_cluster_without_a_view(show, lost, other):
-    named, tile = (f"no data {lost}", GREY), show(f"{other}|{lost}")["Members down"]
-    assert tile == named if other == "healthy" else set(tile) == {("a leader dead", "red"), named}
-    targets, text = show(f"{other}|{lost}", dashboard=TARGETS), "no view: see Quorum cluster"
-    assert targets["Warnings"][0] == {"Name": "all targets", "Cluster": lost, "Warning": text}
-    assert targets.column("Down now", "Cluster", "Why") == {lost: text} | ({} if other == "healthy" else {other: "timed out"})
+@pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone", "long gone", "vanished", "federated followers lost"])
+@pytest.mark.parametrize("other, tile", [("healthy", NO_VIEW), ("rack down", (24, "red"))])
+def test_one_cluster_does_not_hide_that_another_has_no_view(show, lost, other, tile):
+    targets = show(f"{other}|{lost}", dashboard=TARGETS)
+    assert targets["Down"] == tile
+    assert {targets[title].colour for title, panel in targets.panels.items() if panel["type"] == "stat"} & {"green"} == set()
+    assert targets["Warnings"][0] == {"Cluster": lost, "Warning": "no view: see Quorum cluster"}
+    assert {row["Cluster"] for row in targets["Down now"]} == {other}
 
 
 def test_no_graph_has_a_present_value_when_all_nodes_are_gone(show):
@@ -185,17 +196,18 @@ def test_no_graph_has_a_present_value_when_all_nodes_are_gone(show):
 def test_the_tables_name_the_targets_that_are_down(show, cluster, racks):
     screen, names = show(cluster), [f"db{number}" for number in range(24 * len(racks))]
     targets = show(cluster, dashboard=TARGETS)
-    assert {row["Target"]: (row["rack"], row["Why"], row["Since"]) for row in targets["Down now"]} == {
+    assert {row["Target"]: (row.get("exported_rack", row["rack"]), row["Why"], row["Since"]) for row in targets["Down now"]} == {
         name: (racks[number // 24], "timed out", 1000 * (screen.end - 360)) for number, name in enumerate(names)
     }
-    assert set(targets["Down now"][0]) == {"Target", "Why", "Since", "address", "rack"}
-    assert screen.column("Worst by $label_name", "Label value", "Down") == dict.fromkeys(racks, 24)
+    assert set(targets["Down now"][0]) == {"Target", "Cluster", "Why", "Since", "Address", "rack"} | (
+        {"exported_rack"} if cluster == "nodes in a rack" else set())
+    assert screen.column("Worst by $label", "Label value", "Down") == dict.fromkeys(racks, 24)
     assert screen["Targets that are not up"] == {"down": len(names), "unknown": 0, "maintenance": 0}
     assert [row["Uptime"] for row in targets["Uptime by target"]] == len(names) * [(0.9, "red")] + (48 - len(names)) * [(1, "blue")]
 
 
 def test_downtime_spans_leaders_and_leaves_out_the_time_without_data(show):
-    assert show("leader dead", dashboard=TARGETS)["Uptime by target"][0] == {"Target": "db0", "Uptime": (0.8, "red")}
+    assert next(iter(show("leader dead", dashboard=TARGETS).column("Uptime by target", "Target", "Uptime").items())) == ("db0", (0.8, "red"))
     assert show("unknown minute", dashboard=TARGETS)["Uptime by target"][0]["Uptime"].value == approx(53 / 59)
 
 
@@ -212,15 +224,15 @@ def test_only_a_gap_after_the_first_scrape_is_a_fault(show, cluster, shown):
 @pytest.mark.parametrize(("cluster", "lag"), [("behind", (265, "red")), ("lagging", (20, "orange"))])
 def test_a_voter_that_is_behind_comes_first_and_adds_no_tolerance(show, cluster, lag):
     screen = show(cluster)
-    assert [screen["Members"][0][column] for column in ["Member", "Why", "Lag"]] == ["c", "is more than 10 s behind", lag]
-    assert list(screen.legend("Replication lag")) == ["c", "b"]
+    assert [screen["Members"][0][column] for column in ["Member", "Lag"]] == ["c", lag]
+    assert screen.legend("Replication lag") == {"b": 0, "c": lag[0]}
     assert screen["Failure tolerance"] == (0, "red")
 
 
 def test_a_dead_follower_has_a_rising_lag_and_counts_once(show):
     screen = show("frozen")
     assert [screen["Members"][0][column] for column in ["Member", "State", "Why", "Lag"]] == ["d", DOWN, "timed out", (179, "red")]
-    assert next(iter(screen.legend("Replication lag").items())) == ("d", 179)
+    assert screen.legend("Replication lag")["d"] == 179
     (line,) = (values for labels, values in screen.series(screen.panels["Replication lag"]["targets"][0]) if labels["member"] == "d")
     assert line[-13:] == [0, *range(14, 180, 15)]
     assert (screen["Failure tolerance"], show("frozen and behind")["Failure tolerance"]) == ((1, "green"), (0, "red"))
@@ -230,35 +242,20 @@ def test_probers_are_green_only_if_all_are_ready(show):
     assert show("four of five")["Probers ready"] == (4, "orange")
 
 
-def test_without_a_view_the_members_say_what_is_known(show):
-    def rows(cluster):
-        return [(row["Member"], row["State"], row["Why"]) for row in show(cluster)["Members"]]
-
-    lost = [(name, NO_RESPONSE, "no response to Prometheus or peers") for name in "ab"]
-    assert rows("quorum lost") == [*lost, ("c", NO_VIEW, "responds to Prometheus, has no leader")]
-    assert rows("all nodes gone") == [(name, NO_RESPONSE, "no response to Prometheus") for name in "abc"]
-    assert rows("leader unscraped")[:2] == [
-        ("a", NO_RESPONSE, "responds to peers, not to Prometheus"), ("b", NO_VIEW, "responds to Prometheus"),
-    ]
-    screen = show("quorum lost")
-    assert screen["Members"][0]["Since"] == 1000 * (screen.end - 360)
-    assert screen["Who reaches whom"] == [{"Observer": "c", **dict.fromkeys("ab", ("no response", "orange"))}]
-
-
-def test_a_frozen_node_does_not_respond_to_its_peers_although_it_is_connected(show):
-    screen = show("frozen majority")
-    assert screen.column("Members", "Member", "Why") == {
-        **dict.fromkeys("abc", "no response to Prometheus or peers"), **dict.fromkeys("de", "responds to Prometheus, has no leader"),
-    }
-    row = screen["Who reaches whom"][0]
-    assert (row["Observer"], row["a"], row["e"]) == ("d", ("no response", "orange"), ("responds", "purple"))
+@pytest.mark.parametrize("cluster, rows", [
+    ("quorum lost", [("a", NO), ("b", NO), ("c", YES)]), ("federated followers lost", [("b", NO), ("c", NO), ("a", YES)]),
+    ("all nodes gone", [("a", NO), ("b", NO), ("c", NO)]), ("long gone", [("a", NO), ("b", NO), ("c", NO)]),
+    ("leader unscraped", [("a", ("only to peers", "orange")), ("b", YES), ("c", YES)]),
+    # A frozen node keeps its connections.
+    ("frozen majority", [("a", NO), ("b", NO), ("c", NO), ("d", YES), ("e", YES)]),
+])
+def test_without_a_view_the_members_that_do_not_respond_come_first(show, cluster, rows):
+    assert [(row["Member"], row["Responds"]) for row in show(cluster)["Members"]] == rows
 
 
 def test_critical_alerts_come_first_and_alone_are_red(show):
-    assert (show("warned")["Alerts"], show("warned|paged")["Alerts"]) == ((2, "orange"), (3, "red"))
-    assert [row["Severity"] for row in show("warned|paged")["Firing alerts"]] == [
-        ("critical", "red"), ("warning", "orange"), ("info", GREY),
-    ]
+    assert (show("warned")["Alerts"], sorted(show("paged")["Alerts"])) == ((2, "orange"), [(1, "orange"), (1, "orange"), (1, "red")])
+    assert [row["Severity"] for row in show("paged")["Firing alerts"]] == [("critical", "red"), ("info", GREY), ("warning", "orange")]
 
 
 def test_only_the_newest_view_counts(show):
@@ -277,7 +274,7 @@ def test_maintenance_is_not_down(show):
     screen = show("maintenance")
     assert (screen["Targets down"], screen["Members down"]) == ((4, "red"), ("none", "green"))
     assert {row["Target"] for row in show("maintenance", dashboard=TARGETS)["Down now"]} == {"db20", "db21", "db22", "db23"}
-    assert screen["Worst by $label_name"] == [{"Label value": "r0", "Down": 4}]
+    assert screen["Worst by $label"] == [{"Label value": "r0", "Down": 4}]
     row = screen["Members"][0] | next(row for row in screen["Machines"] if row["Member"] == "c")
     assert (row["Member"], row["State"], row["Uptime"]) == ("c", ("■ maintenance", "blue"), (1, "blue"))
     assert (row["Why"], row["Maintenance note"], row["Maintenance ends"]) == ("connection refused", "new disk", 1000 * (screen.end + 3240))
@@ -286,9 +283,9 @@ def test_maintenance_is_not_down(show):
 def test_timelines_have_a_colour_per_state(show):
     assert show("leader dead")["Member states"] == {"a": [UP, DOWN], "b": [UP], "c": [UP]}
     assert show("every state")["Member states"]["c"] == [UP, ("◐ suspect", "orange"), ("▲ degraded", "yellow"), ("? unknown", GREY)]
-    assert show("gap")["Member states"] == dict.fromkeys("abc", [UP, NO_VIEW, None, UP])
+    assert show("gap")["Member states"] == dict.fromkeys("abc", [UP, NO_VERDICT, None, UP])
     assert show("quorum lost")["Role of each node"] == {
-        "a": [("★ leader", "green"), None], "b": [("follower", "blue"), None], "c": [("follower", "blue"), ("pre-candidate", "orange")],
+        "a": [("★ leader", "green"), None], "b": [("follower", "blue"), None], "c": [("follower", "blue"), ("no leader", "orange")],
     }
 
 
@@ -296,16 +293,22 @@ def test_a_dead_member_comes_first_with_its_reason(show):
     screen = show("leader dead")
     assert screen["Members"][0] == {
         "Member": "a", "Role": "voter", "State": DOWN, "Why": "connection refused", "Since": 1000 * (screen.end - 360), "Term": "–",
-        "Lag": (359, "red"), "url": "http://node0:10310",
+        "Lag": (359, "red"), "Responds": NO,
     }
     assert screen["Machines"][0] == {"Member": "a", "Uptime": (approx(0.9, abs=0.001), "red"), "CPU": ("–", GREY)}
     assert screen["Machines"][1]["CPU"] == (0.9, "orange")
     assert screen["Replication lag"] == {"a": 359, "b": None, "c": 0}
-    assert next(iter(screen.legend("Term"))) == "a"
-    assert show("healthy|leader dead").column("Who reaches whom", "Observer", "a") == {
-        "a healthy": ("", "transparent"), "b healthy": ("✓ reached", "green"), "c healthy": ("✓ reached", "green"),
-        "b leader dead": ("✕ lost", "red"), "c leader dead": ("✕ lost", "red"),
-    }
+    assert screen["Term"] == {"a": None, "b": 2, "c": 2}
+    assert screen.column("Who reaches whom", "Observer", "a") == {"b": ("✕ lost", "red"), "c": ("✕ lost", "red")}
+
+
+@pytest.mark.parametrize("cluster", ["leader dead", "two views"])
+@pytest.mark.parametrize("title", ["Term", "Replication lag", "Member states", "Targets that are not up"])
+def test_a_change_of_leader_breaks_no_line(show, cluster, title):
+    screen = show(cluster)
+    lines = screen.series(screen.panels[title]["targets"][0])
+    (values,) = (values for labels, values in lines if labels in [{"member": "c"}, {"state": "down"}])
+    assert None not in values
 
 
 def test_the_matrix_is_ordered_by_name(show):
@@ -313,23 +316,18 @@ def test_the_matrix_is_ordered_by_name(show):
     assert list(rows[0]) == ["Observer", *(row["Observer"] for row in rows)] == ["Observer", "a", "b", "c"]
 
 
-@pytest.mark.parametrize(("cluster", "members", "states"), [
-    ("renamed", "abd", 3 * [UP]), ("renamed at a restart", "abd", 3 * [UP]), ("moved", "acb", 3 * [UP]),
-    ("quorum lost", "abc", [NO_RESPONSE, NO_RESPONSE, NO_VIEW]), ("all nodes gone", "abc", 3 * [NO_RESPONSE]),
-])
-def test_each_member_has_one_row_with_its_latest_link(show, cluster, members, states):
-    assert show(cluster).column("Members", "Member", "url") == {name: f"http://node{at}:10310" for at, name in enumerate(members)}
-    assert show(cluster).column("Members", "Member", "State") == dict(zip(members, states, strict=True))
+@pytest.mark.parametrize(("cluster", "members"), [("renamed", "abd"), ("renamed at a restart", "abd"), ("moved", "acb")])
+def test_each_member_has_one_row(show, cluster, members):
+    assert show(cluster).column("Members", "Member", "State") == dict.fromkeys(members, UP)
+    assert show(cluster).column("Machines", "Member", "Uptime") == dict.fromkeys(members, (1, "blue"))
 
 
 def test_annotations_mark_elections_and_deaths(show):
-    assert show("healthy|leader dead").annotations() == ["New term leader dead", "Down: a leader dead"]
+    assert (show("healthy").annotations(), show("leader dead").annotations()) == ([], ["New term", "Down: a"])
 
 
-@pytest.mark.parametrize(("cluster", "host"), [
-    ("quorum lost", "node2"), ("all nodes gone", "node."), ("long gone", "node."), ("never scraped", "localhost"),
-])
-def test_links_lead_to_a_node_that_runs_and_never_into_grafana(show, cluster, host):
+@pytest.mark.parametrize(("cluster", "host"), [("quorum lost", "node2"), ("all nodes gone", "node."), ("long gone", "node.")])
+def test_links_lead_to_a_node_that_runs_or_else_to_one_that_did(show, cluster, host):
     assert re.fullmatch(f"http://{host}:10310", show(cluster, page="http://bookmarked").variable("page"))
 
 
@@ -339,11 +337,11 @@ def test_no_rules_is_not_the_same_as_no_alerts(show):
 
 @pytest.mark.parametrize(("cluster", "tile", "rows"), [
     ("healthy", (0, "green"), ["none"]),
-    ("never scraped", NO_DATA, ["no data"]),
-    ("rack down", (24, "red"), 24 * ["QuorumServerDown"]),
-    ("all down", (49, "red"), ["QuorumMostServersDown"] + 48 * ["QuorumServerDown"]),
+    ("never scraped", NO_VIEW, []),
+    ("rack down", (24, "red"), 20 * ["QuorumServerDown"]),
+    ("all down", (49, "red"), ["QuorumMostServersDown"] + 20 * ["QuorumServerDown"]),
     ("quorum lost", (1, "red"), ["QuorumNoLeader"]),
-    ("large", (302, "red"), ["QuorumMostServersDown", "QuorumNodeDown"] + 98 * ["QuorumServerDown"]),
+    ("large", (302, "red"), ["QuorumMostServersDown", "QuorumNodeDown"] + 20 * ["QuorumServerDown"]),
 ])
 def test_the_alerts_of_the_bundled_rules_are_shown(show, cluster, tile, rows):
     def shown():
@@ -353,7 +351,7 @@ def test_the_alerts_of_the_bundled_rules_are_shown(show, cluster, tile, rows):
         assert began
         screen.end = min(screen.end, float(began[0]["value"][1]) + 30)
         assert screen["Alerts"] == tile
-        assert sorted(row["Alert"] for row in screen["Firing alerts"]) == rows
+        assert sorted(row["Alert"] for row in screen.rows("Firing alerts")) == rows
 
     eventually(shown, 60)
 
@@ -363,11 +361,12 @@ def test_the_last_samples_of_a_leader_are_no_view(show, history):
     screen = show(history)
     assert screen["Leader"] == {"none": ("no leader", "red")}
     assert screen["Failure tolerance"] == ("quorum lost", "red")
-    assert screen["Members down"] == NO_DATA
+    assert screen["Members down"] == NO_VIEW
+    assert screen.green() == set()
 
 
 def test_the_last_samples_of_an_outage_do_not_outlast_it(show):
     targets = show("federated recovery", dashboard=TARGETS)
-    assert targets["Down"] == (0, "green")
-    assert targets["State over time"]["db0"][-1] == ("● up", "green")
+    assert (targets["Down"], targets["Up"], targets["Down now"][0]["Target"]) == ((0, "green"), (2, "blue"), "none")
+    assert targets["State over time"]["db0 federated recovery"][-1] == ("● up", "green")
     assert not any(row.get("Why") for row in show("federated recovery")["Members"])

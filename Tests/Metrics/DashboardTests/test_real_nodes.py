@@ -24,8 +24,8 @@ def check_processes(screen, cluster):
         assert positive(screen[title]) == set(cluster.running), title
     assert set(present(screen["CPU"])) == set(present(screen["Elections"])) == set(cluster.running)
     assert positive(screen["Term"]) == set(cluster.running)
-    assert present(screen["Refused requests"]) == {"none": 0}
-    assert present(screen["Errors between nodes"]).get("refused: none") == 0
+    assert present(screen["Refused requests"]) == {}
+    assert not any(name.startswith("refused") for name in present(screen["Errors between nodes"]))
     assert screen.column("Members", "Member", "Role") == {name: "leader" if name in screen["Leader"] else "voter" for name in "abc"}
 
 
@@ -37,6 +37,8 @@ def check_view(screen, cluster):
     assert screen["Failure tolerance"] == ((0, "red") if dead else (1, "green"))
     assert screen["Targets down"] == screen["Probers ready"] == ("no targets", GREY)
     assert list(screen["Leader"]) == [leader]
+    assert screen.variable("page") in {f"http://{cluster.web[name]}" for name in alive}
+    assert [row["State"].value for row in screen["Clusters"]] == ["member down" if dead else "healthy"]
     assert screen.column("Members", "Member", "State") == {name: bar[-1] for name, bar in screen["Member states"].items()} == states
     for row in screen["Members"]:
         assert row["Since"] > 0
@@ -44,7 +46,6 @@ def check_view(screen, cluster):
             assert row["Why"] == "connection refused"
             assert row["Lag"].colour != GREY and row["Lag"].value > 0
             continue
-        assert row["url"].rstrip("/") == f"http://{cluster.web[row['Member']]}"
         row |= next(machine for machine in screen["Machines"] if machine["Member"] == row["Member"])
         for column in ["CPU", "Memory used", "Disk used"]:
             assert column in row and row[column].colour != GREY and 0 <= row[column].value <= 1
@@ -58,19 +59,19 @@ def check_view(screen, cluster):
     assert positive(screen["Commit latency, 99th percentile"]) == {leader}
     assert positive(screen["Disk sync latency, 99th percentile"]) == alive
     assert set(present(screen["Replication lag"])) >= alive - {leader}
-    assert set() < set(present(screen["Heartbeats without a response"])) <= dead | {"none"}
-    assert present(screen["Failed leadership checks"]) == {"none": 0}
-    assert dead or present(screen["Errors between nodes"]) == {"dropped: none": 0, "refused: none": 0}
+    assert set(present(screen["Heartbeats without a response"])) == dead
+    assert present(screen["Failed leadership checks"]) == {}
+    assert dead or present(screen["Errors between nodes"]) == {}
     check_processes(screen, cluster)
 
 
 def check_quorum_lost(screen, cluster):
     assert screen["Failure tolerance"] == ("quorum lost", "red")
     assert screen["Leader"] == {"none": ("no leader", "red")}
-    assert screen.column("Members", "Member", "Why") == {
-        name: "responds to Prometheus, has no leader" if name in cluster.running else "no response to Prometheus or peers" for name in "abc"
+    assert {row["Member"]: row["Responds"].value for row in screen["Members"]} == {
+        name: "yes" if name in cluster.running else "✕ no" for name in "abc"
     }
-    assert [bar[-1] for bar in screen["Role of each node"].values() if bar[-1]] == [("pre-candidate", "orange")]
+    assert [bar[-1] for bar in screen["Role of each node"].values() if bar[-1]] == [("no leader", "orange")]
     assert screen.green() == set()
     check_processes(screen, cluster)
 
@@ -80,7 +81,7 @@ def test_the_panels_follow_a_cluster_that_loses_a_member_and_then_its_quorum(sta
     prometheus = Prometheus(stack, tmp_path, cluster.prometheus_configuration(FASTER))
 
     def expect(check):
-        eventually(lambda: check(Screen(prometheus, seconds=60, scrape_interval=1), cluster), pause=1)
+        eventually(lambda: check(Screen(prometheus, seconds=60, scrape_interval=1, hurried=True), cluster), pause=1)
 
     expect(check_view)
     cluster.kill(min(set("abc") - {eventually(cluster.leader)}))
@@ -106,9 +107,9 @@ def test_the_targets_dashboard_filters_by_a_label_that_prometheus_renames(cleanu
         assert screen.options("label") == ["job", "team"]
         assert screen.options("value") == ["db", "web"]
         assert screen.column("Down now", "Target", "Why") == {"db.2": "connection refused"}
-        assert screen.column("Down now", "address", "exported_job") == {groups[1]["targets"][0]: "db"}
-        assert {name: bar[-1] for name, bar in screen["State over time"].items()} == {"db.1": UP, "db.2": ("▼ down", "red")}
+        assert screen.column("Down now", "Address", "exported_job") == {groups[1]["targets"][0]: "db"}
+        assert {name: bar[-1] for name, bar in screen["State over time"].items()} == {"db.1 demo": UP, "db.2 demo": ("▼ down", "red")}
         assert screen.column("Uptime by target", "Target", "Uptime") == {"db.1": (1, "blue"), "db.2": (0, "red")}
-        assert positive(screen["Latency by prober"]) == set("abc")
+        assert positive(screen["Latency by prober"]) == {f"{name} demo" for name in "abc"}
 
     eventually(check, pause=1)

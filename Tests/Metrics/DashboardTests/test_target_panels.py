@@ -8,7 +8,7 @@ from pytest import approx
 from backfill import FLAGS, backfill
 from history import Phase
 from programs import Prometheus
-from screen import GREY, NO_DATA, TARGETS, Screen
+from screen import GREY, NO_VIEW, TARGETS, Screen
 
 BEFORE = Phase(65)
 HISTORIES = {
@@ -25,6 +25,11 @@ HISTORIES = {
     "rack down": [BEFORE, Phase(6, down=range(24))],
     "rack partly back": [BEFORE, Phase(12, down=range(24)), Phase(6, down=range(9))],
     "unnamed": [Phase(1, 1, down=range(1), target_name="db{}:5432")],
+    "imported": [Phase(
+        1, 1, down=range(1), target_name="https://db{}/#http_2xx", address="https://db{}/",
+        target_labels={"https://db0/#http_2xx": {"instance": "https://db0/"}},
+    )],
+    "moved": [BEFORE, Phase(6, down=range(1), target_labels={"db0": {"rack": "r1"}})],
     "unwell": [BEFORE, Phase(6, slow=range(23, 25), unknown=range(5, 6), isolated="c")],
     "no targets": [Phase(65, targets=0)],
 }
@@ -44,27 +49,41 @@ def show(stack, tmp_path_factory):
     ("healthy", {}, (0, "green"), 48, 0, "none"),
     ("healthy", {"value": "r0", "search": "db2"}, (0, "green"), 5, 0, "none"),
     ("healthy", {"label": "team"}, (0, "green"), 48, 0, "none"),
-    ("healthy", {"value": "r9"}, NO_TARGETS, "no targets", "no targets", "none"),
-    ("no targets", {}, NO_TARGETS, "no targets", "no targets", "none"),
+    ("healthy", {"value": "r9"}, NO_TARGETS, 0, 0, "none"),
+    ("no targets", {}, NO_TARGETS, 0, 0, "none"),
     ("leader dead", {"value": "(r0|r1)"}, (1, "red"), 47, 0, "db0"),
     ("leader dead", {"value": "r1"}, (0, "green"), 24, 0, "none"),
     ("two views", {}, (0, "green"), 48, 0, "none"),
-    ("rack unknown", {"value": "r0"}, UNKNOWN, 0, 24, "0 down, 24 unknown"),
-    ("rack unknown", {"value": "r1"}, (0, "green"), 24, 0, "none"),
-    ("never known", {}, UNKNOWN, 0, 48, "0 down, 48 unknown"),
-    ("never known|healthy", {"value": "r0"}, UNKNOWN, 24, 0, "0 down, 48 unknown"),
+    ("rack unknown", {"value": "r0"}, UNKNOWN, 0, 24, "none"),
+    ("rack unknown", {"search": "db4."}, (0, "green"), 8, 0, "none"),
+    ("never known", {}, UNKNOWN, 0, 48, "none"),
+    ("never known|healthy", {"value": "r0"}, UNKNOWN, 24, 48, "none"),
+    ("moved", {"value": "r1"}, (1, "red"), 24, 0, "db0"),
+    ("nodes in a rack", {"value": "r0"}, (24, "red"), 0, 0, "db0"),
     ("nodes in a rack", {"value": "r1"}, (0, "green"), 24, 0, "none"),
-    ("healthy|quorum lost", {}, NO_DATA, "no data", "no data", "no view: see Quorum cluster"),
+    ("healthy|quorum lost", {}, NO_VIEW, 48, 0, "none"),
 ])
 def test_the_present_follows_the_filters(show, cluster, filters, down, up, unknown, listed):
     screen = show(cluster, **filters)
     assert (screen["Down"], screen["Up"].value, screen["Unknown"].value) == (down, up, unknown)
-    assert [row.get("Target", row["Why"]) for row in screen["Down now"]] == [listed]
+    assert screen["Down now"][0]["Target"] == listed
+    assert len(screen["Down now"]) == down[0] or listed == "none"
 
 
 def test_an_address_is_shown_unless_it_is_the_name(show):
-    assert show("leader dead").column("Down now", "Target", "address") == {"db0": "db0:5432"}
-    assert show("unnamed").column("Down now", "Target", "address") == {"db0:5432": None}
+    assert show("leader dead").column("Down now", "Target", "Address") == {"db0": "db0:5432"}
+    assert show("unnamed").column("Down now", "Target", "Address") == {"db0:5432": None}
+
+
+def test_an_imported_url_is_shown_once(show):
+    (row,) = show("imported")["Down now"]
+    assert [title for title, cell in row.items() if "https://db0/" in str(cell)] == ["Target"]
+
+
+def test_a_target_that_has_moved_has_its_history_under_its_new_label(show):
+    screen = show("moved", value="r1")
+    assert screen["Uptime by target"][0] == {"Target": "db0", "Cluster": "moved", "Uptime": (0.9, "red")}
+    assert screen["State over time"]["db0 moved"] == [UP, DOWN]
 
 
 @pytest.mark.parametrize("cluster", ["quorum lost", "all nodes gone", "never known", "no targets", "not scraped"])
@@ -79,7 +98,7 @@ def test_the_choices_are_the_targets_own_values(show, cluster):
 
 
 def test_the_graphs_have_the_target_that_was_down_and_the_slowest(show):
-    assert set(show("leader dead")["State over time"]) == {f"db{number}" for number in [0, *range(29, 48)]}
+    assert set(show("leader dead")["State over time"]) == {f"db{number} leader dead" for number in [0, *range(28, 48)]}
 
 
 @pytest.mark.parametrize("cluster, bar, uptime", [
@@ -89,19 +108,19 @@ def test_the_graphs_have_the_target_that_was_down_and_the_slowest(show):
 ])
 def test_a_target_has_one_bar_and_one_uptime_across_leaders(show, cluster, bar, uptime):
     screen = show(cluster, search="db0")
-    assert screen["State over time"] == {"db0": bar}
+    assert screen["State over time"] == {f"db0 {cluster}": bar}
     assert screen.column("Uptime by target", "Target", "Uptime") == {"db0": uptime}
     assert screen["Uptime"] == uptime
 
 
 def test_latency_is_by_prober_and_ends_with_it(show):
     screen = show("leader dead", search="db9")
-    assert screen["Latency by prober"] == {"a": None, "b": 0.02, "c": 0.03}
-    assert screen["Latency by target"] == {"db9": approx(0.025)}
-    assert screen["Slowest now"] == [{"Target": "db9", "At worst": 0.03, "b": 0.02, "c": 0.03}]
+    assert screen["Latency by prober"] == {"a leader dead": None, "b leader dead": 0.02, "c leader dead": 0.03}
+    assert screen["Latency by target"] == {"db9 leader dead": approx(0.025)}
+    assert screen["Slowest now"] == [{"Target": "db9 leader dead", "At worst": 0.03, "b": 0.02, "c": 0.03}]
 
 
-@pytest.mark.parametrize("cluster", ["fast ones down", "rack down", "rack partly back"])
+@pytest.mark.parametrize("cluster", ["healthy", "fast ones down", "rack down", "rack partly back"])
 def test_a_probers_latency_stays_level_when_fast_targets_die(show, cluster):
     screen = show(cluster)
     _, values = screen.series(screen.panels["Latency by prober"]["targets"][0])[0]
@@ -110,18 +129,20 @@ def test_a_probers_latency_stays_level_when_fast_targets_die(show, cluster):
 
 def test_the_slowest_target_comes_first(show):
     screen = show("healthy")
-    slowest = [f"db{number}" for number in range(47, 27, -1)]
+    slowest = [f"db{number} healthy" for number in range(47, 27, -1)]
     assert list(screen.legend("Latency by target")) == [row["Target"] for row in screen["Slowest now"]] == slowest
 
 
 def test_certificates_that_expire_first_come_first(show):
     days = show("two views").column("Certificates", "Target", "Days left")
-    assert [(name, round(left)) for name, left in days.items()][::20] == [("db0", 0), ("db20", 20), ("db40", 40)]
+    assert [(name, round(left.value)) for name, left in days.items()][::20] == [("db0", 0), ("db20", 20), ("db40", 40)]
 
 
 @pytest.mark.parametrize("cluster, filters, names", [
-    ("unwell", {}, ["prober c", "db5", "db23", "db24"]), ("unwell", {"value": "r1"}, ["prober c", "db24"]),
-    ("healthy", {}, ["none"]), ("quorum lost", {}, ["all targets"]), ("never scraped", {}, ["no data"]),
+    ("unwell", {}, ["c prober is isolated", "db5 unknown", "db23 slow", "db24 slow"]),
+    ("unwell", {"search": "db24"}, ["c prober is isolated", "db24 slow"]),
+    ("unwell", {"value": "r0"}, ["c prober is isolated", "db5 unknown", "db23 slow"]),
+    ("healthy", {}, ["none"]), ("quorum lost", {}, ["no view: see Quorum cluster"]), ("never scraped", {}, []),
 ])
 def test_warnings_are_listed_worst_first(show, cluster, filters, names):
-    assert [row["Name"] for row in show(cluster, **filters)["Warnings"]] == names
+    assert [f"{row.get('Name', '')} {row['Warning']}".strip() for row in show(cluster, **filters).rows("Warnings")] == names

@@ -23,7 +23,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from backfill import FLAGS, backfill
-from programs import HOST, ROOT, WITHOUT_PROXY, Cluster, Prometheus, eventually, fetch, free_addresses
+from programs import HOST, ROOT, WITHOUT_PROXY, Cluster, Prometheus, cpu_seconds, eventually, fetch, free_addresses
 from sites import accept, fork
 
 # What is measured, the former figure, ours, and the highest ratio of the two that passes.
@@ -68,11 +68,6 @@ class Replay:
 
 def directory(stack: ExitStack) -> Path:
     return Path(stack.enter_context(tempfile.TemporaryDirectory()))
-
-
-def cpu_seconds(pid: int) -> float:
-    """By the process's CPU clock, because the ticks of /proc are too coarse for idle rules. The ID is that of clock_getcpuclockid(3)."""
-    return time.clock_gettime(~pid << 3 | 2)
 
 
 def watching(stack: ExitStack, binary: Path, targets: int, down: int = 0) -> Cluster:

@@ -38,7 +38,7 @@ class Night:
         for name in self.stores:
             eventually(functools.partial(self.check_story, name), deadline - time.monotonic())
         for name in self.stores:
-            if name.endswith("essential"):
+            if name.endswith("essential") or name == "direct-full":
                 eventually(functools.partial(self.check_dashboards, name), deadline - time.monotonic(), pause=3)
 
     def check_story(self, store: str) -> None:
@@ -59,16 +59,17 @@ class Night:
             assert screen["Leader"] == {"none": ("no leader", "red")}, store
             assert screen["Failure tolerance"] == ("quorum lost", "red"), store
             assert screen.green() == targets.green() == set(), store
+            assert {row["Member"] for row in screen.rows("Members") if row["Responds"].colour == "red"} == dead, store
             return
         leader = self.cluster.leader()
         down = {name for name, target in self.cluster.targets(leader).items() if target["state"] == "down"}
         assert list(screen["Leader"]) == [leader], store
         assert screen["Members down"] == ((*dead, "red") if dead else ("none", "green")), store
-        assert {row["Member"] for row in screen["Members"] if row.get("Why") == "connection refused"} == dead, store
+        assert {row["Member"] for row in screen.rows("Members") if row.get("Why") == "connection refused"} == dead, store
         assert screen["Probers ready"].value == 3 - len(dead), store
         assert screen["Targets down"] == targets["Down"] == (len(down), "red" if down else "green"), store
-        assert {row.get("Target") for row in targets["Down now"]} == (down or {None}), store
-        assert {name for name, bar in targets["State over time"].items() if bar[-1] != ("● up", "green")} == down, store
+        assert {row["Target"] for row in targets.rows("Down now")} == (down or {"none"}), store
+        assert {name.split()[0] for name, bar in targets["State over time"].items() if bar[-1] != ("● up", "green")} == down, store
 
 
 def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:

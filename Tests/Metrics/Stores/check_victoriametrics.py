@@ -30,7 +30,11 @@ def test_it_shows_twenty_urls_an_unknown_target_and_a_posted_alert(cleanup: Exit
         cluster, targets = Screen(store, end, 300), Screen(store, end, 300, dashboard=TARGETS)
         assert [targets[title].value for title in ["Down", "Unknown", "Up"]] == [1, 1, 18]
         assert [bar[-1].value for _, bar in sorted(targets["State over time"].items())] == ["▼ down", "? unknown", *18 * ["● up"]]
-        assert all(targets[title] for title in targets.panels)
+        assert all(targets[title] and not isinstance(targets[title], str) for title in targets.panels)
+        assert [row["Target"] for row in targets["Down now"]] == [URL.format(0)]
+        assert [row["Cluster"] for row in cluster["Clusters"]] == ["shop"]
+        assert [bar[-1].value for bar in cluster["Member states"].values()] == 3 * ["● up"]
+        assert Screen(store, end, 300, dashboard=TARGETS, value="r1")["Up"].value == 0
         assert cluster["Alerts"] == (1, "red")
         assert cluster["Firing alerts"] == [{"Alert": "QuorumServerDown", "Severity": ("critical", "red"), "Name": URL.format(0)}]
 

@@ -83,6 +83,11 @@ def start(stack, directory, name, *command):
     return process
 
 
+def cpu_seconds(pid: int) -> float:
+    """By the process's CPU clock, because the ticks of /proc are too coarse for short work. The ID is that of clock_getcpuclockid(3)."""
+    return time.clock_gettime(~pid << 3 | 2)
+
+
 def serve(stack, server):
     """Runs a `socketserver` on a thread."""
     server.daemon_threads = True
@@ -117,7 +122,8 @@ class Prometheus:
         eventually(lambda: fetch(f"{self.url}/-/ready"), pause=0.1)
 
     def ask(self, route, **parameters):
-        return json.loads(fetch(f"{self.url}/api/v1/{route}", urllib.parse.urlencode(parameters).encode()))["data"]["result"]
+        data = json.loads(fetch(f"{self.url}/api/v1/{route}", urllib.parse.urlencode(parameters).encode()))["data"]
+        return data if route == "series" else data["result"]
 
 
 class Cluster:
