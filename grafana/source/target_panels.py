@@ -188,15 +188,14 @@ certificates = listing(
 
 slowest = matrix(
     "Slowest now",
-    "The 20 slowest selected targets, with a column for each prober. An empty cell: the probe failed, or the target names other probers.",
+    "The 20 slowest targets under 'In graphs', with a column for each prober. "
+    "An empty cell: the probe failed, or the target names other probers.",
     Column("Target", "row", 400, query="""
         max by(row, prober)(label_join(
           (
-            quorum_target_latency_seconds{@clusters}
-            and on(cluster, job, member) topk(20,
-              max by(cluster, job, member)(quorum_target_latency_seconds{@clusters,@search})
-              @filtered
-            )
+            quorum_target_latency_seconds{@clusters,member=~"$target"}
+            and on(cluster, job, member)
+            topk(20, max by(cluster, job, member)(quorum_target_latency_seconds{@clusters,member=~"$target"}))
           )
           * on(cluster, job, instance) group_left(prober)
           label_replace(topk by(cluster, job, instance)(1, quorum_node_info{@clusters}), "prober", "$1", "member", "(.+)"),
