@@ -139,8 +139,7 @@ class Screen:
         query = self._filled(target["expr"], {"__interval": f"{step}s", "__rate_interval": f"{max(4 * least, step + least)}s"})
         if target.get("instant") and not target.get("range"):
             return [(one["metric"], [float(one["value"][1])]) for one in self._ask("query", query=query, time=self.end)]
-        # Grafana ends at a multiple of the step. So do the histories, and a test of real nodes need not wait for one.
-        times = range(int(self.end) - self.seconds // step * step, int(self.end) + 1, step)
+        times = range(int(self.end - self.seconds) // step * step, int(self.end) + 1, step)
         result = self._ask("query_range", query=query, start=times[0], end=times[-1], step=step)
         return [(one["metric"], list(map({at: float(value) for at, value in one["values"]}.get, times))) for one in result]
 

@@ -207,7 +207,8 @@ def test_the_tables_name_the_targets_that_are_down(show, cluster, racks):
 
 
 def test_downtime_spans_leaders_and_leaves_out_the_time_without_data(show):
-    assert next(iter(show("leader dead", dashboard=TARGETS).column("Uptime by target", "Target", "Uptime").items())) == ("db0", (0.8, "red"))
+    uptimes = show("leader dead", dashboard=TARGETS).column("Uptime by target", "Target", "Uptime")
+    assert next(iter(uptimes.items())) == ("db0", (0.8, "red"))
     assert show("unknown minute", dashboard=TARGETS)["Uptime by target"][0]["Uptime"].value == approx(53 / 59)
 
 
