@@ -64,15 +64,16 @@ class Board(dashboard.Dashboard):
         source.current(model.VariableOption(True, "default", "default")).build().refresh = model.VariableRefresh.ON_DASHBOARD_LOAD
         self.variables([
             source, *choices,
-            # A node that responds, or else one that did.
+            # A node that responds, or else the best guess. An empty URL would make each link lead into Grafana.
             variable("page", "", f"""
                 query_result(group by(url)(
-                  quorum_web_info{{{clause}}} and on(cluster, job, instance) up{{{clause}}} == 1
+                  quorum_web_info{{{clause}}} and on(cluster,job,instance) up{{{clause}}} == 1
                   or on() last_over_time(quorum_web_info{{{clause}}}[7d])
+                  or on() label_replace(vector(1), "url", "http://localhost:10310", "", "")
                 ))""").regex(r'/url="([^"]+?)\/?"/'),
             # A regular expression finds the names, because `label_names` takes no selector in Grafana 9.
             variable("label", "Target label", f"""
-                query_result(group without(cluster, job, instance, replica, prometheus_replica, member, role)(
+                query_result(group without(cluster,job,instance,replica,prometheus_replica,member,role)(
                   last_over_time(quorum_member_up{{{clause}}}[$__range])
                 ))""").regex(r'/[{,] ?(?:exported_)?([a-zA-Z]\w*)="/g').current(model.VariableOption(True, "rack", "rack")),
             # The chosen label as the series have it. It is never empty, which would be a parse error.

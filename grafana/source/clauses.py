@@ -25,27 +25,29 @@ CLAUSES: dict[str, str] = {
     "clusters": 'cluster=~"$cluster",job=~"$job"',
     "search": 'member=~".*($search).*"',
     "leaders": """
-        topk by(cluster, job)(1,
+        topk by(cluster,job)(1,
           quorum_view_index{@clusters} * quorum_raft_is_leader > 0
-          and on(cluster, job, instance) up{@clusters} == 1
+          and on(cluster,job,instance) up{@clusters} == 1
         )""",
+    # Service discovery may have dropped a dead cluster's nodes, with their `up`.
     "clusters_without_view": """
         (
-          last_over_time(quorum_build_info{@clusters}[7d]) and on(cluster, job) up{@clusters}
-          or ALERTS{@clusters,alertname="QuorumAllTargetsGone"}
+          last_over_time(quorum_build_info{@clusters}[7d]) and on(cluster,job) up{@clusters}
+          or last_over_time(quorum_build_info{@clusters}[$__range])
         )
-        unless on(cluster, job) @leaders""",
+        unless on(cluster,job) @leaders""",
     # The filter is negative, because an unknown target has no `quorum_member_up`, and must not be hidden.
-    "filtered": 'unless on(cluster, job, member) (quorum_member_info or quorum_member_up{@clusters,$label_name!~"$value"})',
+    "filtered": 'unless on(cluster,job,member) (quorum_member_info or quorum_member_up{@clusters,$label_name!~"$value"})',
     "filtered_in_range": """
-        unless on(cluster, job, member) (
+        unless on(cluster,job,member) (
           last_over_time(quorum_member_info[$__range])
           or last_over_time(quorum_member_up{@clusters,$label_name!~"$value"}[$__range])
-            unless on(cluster, job, member) quorum_member_up{@clusters,$label_name=~"$value"}
+            unless on(cluster,job,member) quorum_member_up{@clusters,$label_name=~"$value"}
         )""",
     # One series for each selected target. Its former state can still be visible, in another replica or behind federation.
+    # Queries join it with the state that they count, because in VictoriaMetrics `timestamp` also finds series that have ended.
     "states": """
-        topk by(cluster, job, member)(1, timestamp(quorum_member_state{@clusters,@search}))
+        topk by(cluster,job,member)(1, timestamp(quorum_member_state{@clusters,@search}))
         @filtered""",
 }
 

@@ -14,7 +14,7 @@ USAGE = {
     "thresholds": thresholds({0: "blue", 0.8: "orange", 0.95: "red"}).build(),
 }
 
-members_down = paint(tile("Members down", "Members that a majority of the voters has lost. The table 'Members' says why.", {
+members_down = paint(tile("Members down", "Members that a majority of the voters cannot reach. The table 'Members' says why.", {
     "{{member}}": """
         group by(member)(
           quorum_member_state{@cluster,@members,state="down"} == 1
@@ -42,21 +42,21 @@ leader = tile("Leader", "The member that serves the view, and its term. Without 
 
 failure_tolerance = tile(
     "Failure tolerance",
-    "Voters that can fail before the quorum is lost. A voter counts as failed if it lags more than ten election timeouts (10 s by default) "
-    "or a minute. One or two voters always have 0. A broken link between voters can lower it too. "
-    "At 0, ask `members can-stop` before you restart a node.", {
+    "Voters that can fail before the quorum is lost. A voter counts as failed if it lags by more than 10 s (ten election timeouts, "
+    "and at most a minute). With only one or two voters, it is always 0. A broken link between voters can lower it too. "
+    "At 0, run `quorum-exporter members can-stop` before you restart a node.", {
         "tolerance": "min(quorum_raft_failure_tolerance{@cluster} and on(instance) @leader)",
         "quorum lost": "max(quorum_raft_has_leader{@cluster} and on(instance) up{@cluster} == 1) - 1 < 0",
     }, {0: "red", 1: "green"}, {-1: ("quorum lost", "red")})
 
 alert_count = paint(tile(
     "Alerts", "The alerts that fire in Prometheus or that the leader posts itself, with a count for each severity. "
-    "'No rules' means that Prometheus does not evaluate the alert QuorumWatchdog.", {"{{severity}}": """
+    "Orange: not critical. 'No rules' means that Prometheus does not evaluate the alert QuorumWatchdog.", {"{{severity}}": """
         count by(severity)(
-          group by(alertname, severity, member, instance, finding, probers)(
+          group by(alertname,severity,member,instance,finding,probers)(
             ALERTS{@cluster,alertname=~"Quorum.+",alertname!="QuorumWatchdog",alertstate="firing"}
           )
-          or on(alertname, member, finding, probers) group by(alertname, severity, member, finding, probers)(
+          or on(alertname,member,finding,probers) group by(alertname,severity,member,finding,probers)(
             @posted
           )
         )
@@ -64,7 +64,7 @@ alert_count = paint(tile(
         or on() 0 * group(@leader)"""},
     {0: "green", 1: "red"}, {-1: ("no rules", GREY)}), {"(warning|info|none)": "orange"})
 
-targets_down = tile("Targets down", "Targets that a majority of the probers has lost, except those in maintenance. Click for the list.", {
+targets_down = tile("Targets down", "Targets that fail for a majority of the probers, outside maintenance. Click for the list.", {
     "down": """
         max(
           (quorum_targets{@cluster,state="down"} > 0 or ignoring(state) 0 - sgn(quorum_targets{@cluster,state="unknown"}))
@@ -85,10 +85,10 @@ time_without_view = tile(
 
 members = listing(
     "Members",
-    "The state is a majority's verdict, so it needs a view. 'Responds' needs none: it says whether Prometheus or any node hears from the "
-    "member, which a faulty network can also prevent. The leader has no 'Lag'.",
+    "The state is a majority's verdict. 'Responds' also works without a leader: it says whether Prometheus or any node hears from the "
+    "member. 'No' can also mean a network fault. The leader has no 'Lag'.",
     Column("State", "state", 135, filled(STATES), """
-        group by(member, state)(topk by(member)(1,
+        group by(member,state)(topk by(member)(1,
           quorum_member_state{@cluster,@members} == 1
           and on(instance) @leader
         ))"""),
@@ -104,21 +104,21 @@ members = listing(
           or on() last_over_time(quorum_member_info{@cluster}[7d])
         )"""),
     Column("Why", "reason", 160, worded(MEMBER_REASONS), """
-        topk by(member)(1, group by(member, reason)(
+        topk by(member)(1, group by(member,reason)(
           quorum_member_down_info{@cluster}
-          and on(instance, member) quorum_member_state{@cluster,@members,state="up"} == 0
+          and on(instance,member) quorum_member_state{@cluster,@members,state="up"} == 0
           and on(instance) @leader
         ))"""),
     Column("Page waits", "wait", 140, worded(WAITS), """
-        topk by(member)(1, group by(member, wait)(
+        topk by(member)(1, group by(member,wait)(
           label_replace(quorum_page_waiting{@cluster,@members}, "wait", "$1", "reason", "(.+)")
         ))"""),
     Column("Since", "", 145, SINCE, "1000 * max by(member)(quorum_member_state_since_timestamp_seconds{@cluster,@members})"),
     Column("Role", "role", 75, query="""
-        topk by(member)(1, group by(member, role)(
+        topk by(member)(1, group by(member,role)(
           (
             label_replace(quorum_raft_leader_info{@cluster}, "role", "leader", "", "")
-            or on(instance, member) label_replace(quorum_member_info{@cluster}, "role", "$1", "exported_role", "(.+)")
+            or on(instance,member) label_replace(quorum_member_info{@cluster}, "role", "$1", "exported_role", "(.+)")
           )
           and on(instance) topk(1, quorum_raft_applied_index{@cluster})
         ))"""),
@@ -133,24 +133,24 @@ clusters = listing(
     Column("Cluster", "name", style=link("Open this cluster", "/d/quorum-exporter?${datasource:queryparam}&${__url_time_range}"
            "&var-job=${__data.fields.job:percentencode}&var-cluster=${__data.fields.cluster:percentencode}")),
     Column("State", "", 135, filled({
-        0: ("no view", "red"), 1: ("member down", "red"), 2: ("targets down", "red"), 3: ("no tolerance", "orange"),
+        0: ("no view", "red"), 1: ("member lost", "red"), 2: ("targets down", "red"), 3: ("no tolerance", "orange"),
         4: ("targets unknown", "orange"), 5: ("healthy", "transparent"),
     }), """
         label_replace(label_replace(
-          min by(cluster, job)(
+          min by(cluster,job)(
             (
-              quorum_member_state{@members,state="down"} == 1
+              quorum_member_state{@members,state=~"down|unknown"} == 1
               or 2 * sgn(quorum_targets{state="down"} > 0)
               or 3 + (quorum_raft_failure_tolerance == 0)
               or 4 * sgn(quorum_targets{state="unknown"} > 0)
               or 5 * quorum_raft_is_leader
             )
-            and on(cluster, job, instance) topk by(cluster, job)(1,
-              quorum_view_index * quorum_raft_is_leader > 0 and on(cluster, job, instance) up == 1
+            and on(cluster,job,instance) topk by(cluster,job)(1,
+              quorum_view_index * quorum_raft_is_leader > 0 and on(cluster,job,instance) up == 1
             )
           )
-          or 0 * group by(cluster, job)(
-            last_over_time(quorum_build_info[7d]) and on(cluster, job) up or ALERTS{alertname="QuorumAllTargetsGone"}
+          or 0 * group by(cluster,job)(
+            last_over_time(quorum_build_info[7d]) and on(cluster,job) up or last_over_time(quorum_build_info[$__range])
           ),
         "name", "$1", "job", "(.+)"), "name", "$1", "cluster", "(.+)")"""),
     # The link gets a cell's text, so an empty cell must not have a placeholder.
@@ -164,10 +164,10 @@ firing_alerts = listing(
     "If the cluster posts its own alerts, a warning or a lack of data is listed up to two minutes before it is posted.",
     Column("Alert", "alertname", 260, link("Runbook", "${page:raw}/runbooks#${__value.text}"), """
         topk by(alertname)(20,
-          group by(alertname, severity, member, instance)(
+          group by(alertname,severity,member,instance)(
             ALERTS{@cluster,alertname=~"Quorum.+",alertname!="QuorumWatchdog",alertstate="firing"}
           )
-          or on(alertname, member) group by(alertname, severity, member)(
+          or on(alertname,member) group by(alertname,severity,member)(
             @posted
           )
         )
@@ -205,7 +205,7 @@ machines = listing(
         and on(member) quorum_member_info{@cluster}"""),
     Column("Maintenance ends", "", 170, SINCE, "1000 * max by(member)(quorum_member_maintenance_end_timestamp_seconds{@cluster,@members})"),
     Column("Maintenance note", "reason", query="""
-        topk by(member)(1, group by(member, reason)(quorum_member_maintenance_info{@cluster,@members}))"""),
+        topk by(member)(1, group by(member,reason)(quorum_member_maintenance_info{@cluster,@members}))"""),
     Column("CPU", "", 180, USAGE, "max by(member)(quorum_member_cpu_usage_ratio{@cluster})"),
     Column("Memory used", "", 180, USAGE, """
         max by(member)(1 - quorum_member_memory_available_bytes{@cluster} / quorum_member_memory_total_bytes)"""),
@@ -236,7 +236,7 @@ worst_by_label = listing(
     "Worst by $label", "The ten values of a label with the most targets down. 'Target label' at the top chooses the label.",
     Column("Label value", "value"),
     Column("Down", "", 80, worded({"0": "none"}), """
-        topk(10, count by(value)(group by(member, value)(
+        topk(10, count by(value)(group by(member,value)(
           label_replace(
             label_replace(quorum_member_down_info{@cluster}, "value", "(not set)", "", ""),
           "value", "$1", "$label_name", "(.+)")

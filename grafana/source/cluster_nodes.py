@@ -44,7 +44,7 @@ lag = graph(
           or quorum_member_raft_lag_seconds{@cluster}
         )"""}, below="max").axis_soft_max(1)
 
-roles = timeline("Role of each node", "Good: one leader. A node that stays without a leader finds no majority.", {"{{member}}": """
+roles = timeline("Role of each node", "Green: leader. Blue: follower. Lasting orange: the node finds no majority.", {"{{member}}": """
     max by(member)(
       (quorum_raft_is_leader{@cluster} + quorum_raft_has_leader)
       @with_name
@@ -60,16 +60,16 @@ sync_latency = _per_node(
 store_size = _per_node("Store size", "Good: bounded.", "bytes", "quorum_storage_log_size_bytes{@cluster}")
 
 links = matrix(
-    "Who reaches whom", "A lost column is a faulty member, a lost row a faulty observer, a lost cell a faulty link.",
+    "Who reaches whom", "Red column: nobody reaches that member. Red row: that node reaches nobody. One red cell: a broken link.",
     Column("Observer", "from", 320, query="""
-        min by(from, to)(
+        min by(from,to)(
           quorum_cluster_link_up{@cluster}
           and on(to) label_replace(quorum_member_info{@cluster}, "to", "$1", "member", "(.+)")
           and on(instance) @leader
         )"""), "to", {**filled({0: ("✕ lost", "red"), 1: ("✓ reached", "green")}), "custom.align": "center"})
 
 round_trips = graph("Round trip between nodes", "Good: steady, and far below the heartbeat interval.", "s", {"{{member}} → {{peer}}": """
-    max by(member, peer)(
+    max by(member,peer)(
       quorum_link_rtt_seconds{@cluster}
       @with_name
     )"""})
@@ -83,23 +83,23 @@ files = _per_node(
 scrapes = _per_node("Scrape duration", "Good: far below the scrape timeout.", "s", "scrape_duration_seconds{@cluster}")
 
 refused_requests = _faults("Refused requests", "Responses other than 200, per second. Good: none.", {"{{member}} {{code}} {{handler}}": """
-    max by(member, code, handler)(
+    max by(member,code,handler)(
       rate(quorum_http_requests_total{@cluster,code!="200"}[$__rate_interval])
       @with_name
     ) > 0"""})
 failed_checks = _faults("Failed leadership checks", "Per second. Good: none, except as the leader changes.", {"{{member}} {{reason}}": """
-    max by(member, reason)(
+    max by(member,reason)(
       rate(quorum_view_proof_failures_total{@cluster,reason!="not_leader"}[$__rate_interval])
       @with_name
     ) > 0"""})
 transport_errors = _faults("Errors between nodes", "Messages that a full queue dropped, and refused connections, per second. Good: none.", {
     "dropped: {{member}} → {{peer}}": """
-        max by(member, peer)(
+        max by(member,peer)(
           rate(quorum_transport_dropped_messages_total{@cluster}[$__rate_interval])
           @with_name
         ) > 0""",
     "refused: {{member}} {{reason}}": """
-        max by(member, reason)(
+        max by(member,reason)(
           rate(quorum_transport_rejected_connections_total{@cluster}[$__rate_interval])
           @with_name
         ) > 0""",

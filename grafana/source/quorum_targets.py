@@ -19,12 +19,12 @@ TARGET = several(variable("target", "In graphs", """
     query_result(topk by(trouble)(20,
       (
         label_replace(
-          sum by(cluster, job, member)(count_over_time(quorum_member_state{@clusters,@search,state="down"}[$__range]))
-          or 0 * group by(cluster, job, member)(quorum_member_state{@clusters,@search,state=~"unknown|maintenance"}),
+          sum by(cluster,job,member)(count_over_time(quorum_member_state{@clusters,@search,state="down"}[$__range]))
+          or 0 * group by(cluster,job,member)(quorum_member_state{@clusters,@search,state=~"unknown|maintenance"}),
         "trouble", "yes", "", "")
-        or on(cluster, job, member) (
-          max by(cluster, job, member)(quorum_target_latency_seconds{@clusters,@search})
-          or 0 * group by(cluster, job, member)(
+        or on(cluster,job,member) (
+          max by(cluster,job,member)(quorum_target_latency_seconds{@clusters,@search})
+          or 0 * group by(cluster,job,member)(
             quorum_member_state{@clusters,@search} or quorum_member_state{@clusters,@search} offset $__range
           )
         )

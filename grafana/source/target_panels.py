@@ -14,7 +14,7 @@ def count(title: str, state: str, colour: str) -> Panel:
     return tile(title, f"Selected targets that are {title.lower()}, in the clusters that have a view.", {state: f"""
         count(
           @states
-          and on(state) quorum_targets{{state="{state}"}}
+          and on(member,state) quorum_member_state{{state="{state}"}}
         )
         or 0 * group(quorum_view_index{{@clusters}})"""}, {0: GREY, 1: colour})
 
@@ -23,7 +23,7 @@ down = first_tile("Down", "Selected targets that are down, outside maintenance. 
     "down": """
         count(
           @states
-          and on(state) quorum_targets{state="down"}
+          and on(member,state) quorum_member_state{state="down"}
         )""",
     "no view": """
         -group(
@@ -33,7 +33,7 @@ down = first_tile("Down", "Selected targets that are down, outside maintenance. 
     "unknown": """
         -2 * group(
           quorum_member_state{@clusters,@search,state="unknown"}
-          and on(cluster, job, instance) quorum_targets{state="unknown"} > 0
+          and on(cluster,job,instance) quorum_targets{state="unknown"} > 0
           @filtered
         )""",
     "none": """
@@ -59,38 +59,39 @@ time_without_data = tile(
     "How long the average target was unknown or not scraped in the time range, in the worst cluster. Uptime leaves this time out.",
     {"time": """
         15 * max(sum_over_time((
-          max by(cluster, job)(quorum_targets{@clusters,state="unknown"})
-          / (sum by(cluster, job)(max by(cluster, job, state)(quorum_targets{@clusters})) > 0)
-          or group by(cluster, job)(last_over_time(quorum_targets{@clusters}[1h]) > 0)
+          max by(cluster,job)(quorum_targets{@clusters,state="unknown"})
+          / (sum by(cluster,job)(max by(cluster,job,state)(quorum_targets{@clusters})) > 0)
+          or group by(cluster,job)(last_over_time(quorum_build_info{@clusters}[1d])) unless on(cluster,job) quorum_view_index
         )[$__range:15s]))"""}, {0: "blue", 30: "orange"}).unit("s").decimals(0).no_value("no data")
 
 # The last two queries are limited, because Grafana compares each pair of rows when one query is empty.
 down_now = listing(
     "Down now",
     "The last 200 selected targets that went down, with their labels. The name links to the target's page. "
-    "Labels that Prometheus adds to the leader appear too. If both have a label, the target's is under exported_NAME.",
+    "With more than 1,000 down, filter by name to fill the columns 'Page waits' and 'Address'. "
+    "Labels that Prometheus adds to the leader appear too. A target's label of the same name appears as exported_NAME.",
     TARGET._replace(width=340), CLUSTER, Column("Why", "reason", 280, worded(TARGET_REASONS)),
     Column("Since", "", 150, SINCE, """
         topk(200,
-          topk by(cluster, job, member)(1, max without(address)(
+          topk by(cluster,job,member)(1, max without(address)(
             quorum_member_down_info{@clusters,@search}
-            and on(cluster, job, instance, member) quorum_member_up{@clusters,$label_name=~"$value"} == 0
-            and on(cluster, job, instance) @leaders
-            unless on(cluster, job, member) quorum_member_info
+            and on(cluster,job,instance,member) quorum_member_up{@clusters,$label_name=~"$value"} == 0
+            and on(cluster,job,instance) @leaders
+            unless on(cluster,job,member) quorum_member_info
           ))
-          * on(cluster, job, member) group_left()
-          max by(cluster, job, member)(1000 * quorum_member_state_since_timestamp_seconds{@clusters})
+          * on(cluster,job,member) group_left()
+          max by(cluster,job,member)(1000 * quorum_member_state_since_timestamp_seconds{@clusters})
         )
-        or on() label_replace(0 * group by(cluster, job)(@leaders), "member", "none", "", "")"""),
+        or on() label_replace(0 * group by(cluster,job)(@leaders), "member", "none", "", "")"""),
     Column("Page waits", "wait", 150, worded(WAITS), """
-        topk(1000, group by(cluster, job, member, wait)(
+        topk(1000, group by(cluster,job,member,wait)(
           label_replace(quorum_page_waiting{@clusters,@search}, "wait", "$1", "reason", "(.+)")
         ))"""),
     # An imported target's name is ADDRESS#MODULE.
     Column("Address", "address", query="""
-        topk(1000, group by(cluster, job, member, address)(
-          quorum_member_down_info{@clusters,@search}
-          unless on(member, address) label_replace(
+        topk(1000, group by(cluster,job,member,address)(
+          quorum_member_down_info{@clusters,@search,$label_name=~"$value"}
+          unless on(member,address) label_replace(
             group by(member)(quorum_member_down_info), "address", "$1", "member", "([^#]*).*"
           )
         ))"""),
@@ -107,7 +108,7 @@ warnings = listing(
         **WARNINGS, "isolated": "prober is isolated", "overloaded": "prober is overloaded", "not_ready": "prober is not ready",
         "no view": "no view: see Quorum cluster",
     }), """
-        topk by(kind)(50, max by(cluster, job, member, kind)(
+        topk by(kind)(50, max by(cluster,job,member,kind)(
           3 * quorum_prober_warning{@clusters}
           or (
             2 * label_replace(quorum_member_state{@clusters,@search,state="unknown"}, "kind", "unknown", "", "")
@@ -115,7 +116,7 @@ warnings = listing(
           )
           @filtered
         ))
-        or 4 * label_replace(group by(cluster, job)(
+        or 4 * label_replace(group by(cluster,job)(
           @clusters_without_view
         ), "kind", "no view", "", "")
         or on() label_replace(group(quorum_view_index{@clusters}), "kind", "none", "", "")"""),
@@ -127,22 +128,22 @@ uptimes = listing(
     "Uptime by target", "The 200 lowest in the time range, without maintenance and the time without data.", TARGET, CLUSTER,
     Column("Uptime", "", 100, UPTIME, """
         bottomk(200,
-          1 - sum by(cluster, job, member)(
+          1 - sum by(cluster,job,member)(
             count_over_time(quorum_member_state{@clusters,state="down"}[$__range])
             or 0 * (quorum_member_state{@clusters} or quorum_member_state{@clusters} offset $__range)
           )
-          / sum by(cluster, job, member)(count_over_time(quorum_member_state{@clusters,@search,state=~"up|down"}[$__range]))
+          / sum by(cluster,job,member)(count_over_time(quorum_member_state{@clusters,@search,state=~"up|down"}[$__range]))
           @filtered_in_range
         )"""),
     order=["Value", "member"],
 ).no_value("no data")
 
 states = timeline("State over time", f"The worst state in each step. A gap: no data. {ONLY_GRAPHED}", {"{{member}} {{cluster}}": """
-    max by(cluster, job, member)(
+    max by(cluster,job,member)(
       (
         max_over_time(quorum_member_state{@clusters,member=~"$target"}[$__interval])
-        or on(cluster, job, member) quorum_member_state{@clusters,member=~"$target"}
-        and on(cluster, job, instance) @leaders
+        or on(cluster,job,member) quorum_member_state{@clusters,member=~"$target"}
+        and on(cluster,job,instance) @leaders
       )
       * on(state) group_left() (
         label_replace(vector(1), "state", "up", "", "")
@@ -153,9 +154,9 @@ states = timeline("State over time", f"The worst state in each step. A gap: no d
     )"""}, {code: STATES[state] for code, state in enumerate(["up", "maintenance", "unknown", "down"], 1)})
 
 latency_by_target = graph(
-    "Latency by target", f"The median of the probers, each with its slowest successful probe in a step. {ONLY_GRAPHED}", "s",
+    "Latency by target", f"Takes each prober's slowest successful probe in a step, and shows their median. {ONLY_GRAPHED}", "s",
     {"{{member}} {{cluster}}": """
-        quantile by(cluster, job, member)(0.5, max by(cluster, job, member, instance)(
+        quantile by(cluster,job,member)(0.5, max by(cluster,job,member,instance)(
           max_over_time(quorum_target_latency_seconds{@clusters,member=~"$target"}[$__interval])
           or quorum_target_latency_seconds{@clusters,member=~"$target"}
         ))"""})
@@ -163,26 +164,26 @@ latency_by_target = graph(
 # The median would jump when dead targets leave it, so it covers only those that never do.
 latency_by_prober = graph(
     "Latency by prober",
-    "The median duration of each prober's successful probes. It covers those targets under 'In graphs' that were not down in the time "
-    "range, or all of them if there are none.", "s", {"{{member}} {{cluster}}": """
-        max by(cluster, job, member)(
-          quantile by(cluster, job, instance)(0.5, max by(cluster, job, instance, member)(
+    "The median duration of each prober's successful probes of the targets under 'In graphs'. It leaves out targets that were down in the "
+    "time range, unless all were.", "s", {"{{member}} {{cluster}}": """
+        max by(cluster,job,member)(
+          quantile by(cluster,job,instance)(0.5, max by(cluster,job,instance,member)(
             quorum_target_latency_seconds{@clusters,member=~"$target"}
-            unless on(cluster, job, member)
+            unless on(cluster,job,member)
               count_over_time(quorum_member_state{@clusters,member=~"$target",state="down"}[$__range] @ end())
-            or on(cluster, job) quorum_target_latency_seconds{@clusters,member=~"$target"}
+            or on(cluster,job) quorum_target_latency_seconds{@clusters,member=~"$target"}
           ))
-          * on(cluster, job, instance) group_left(member) topk by(cluster, job, instance)(1, quorum_node_info{@clusters})
+          * on(cluster,job,instance) group_left(member) topk by(cluster,job,instance)(1, quorum_node_info{@clusters})
         )"""})
 
 certificates = listing(
     "Certificates", "The 200 selected targets whose TLS chains expire first. 'Warnings' lists those to renew.", TARGET, CLUSTER,
     Column("Days left", "", 90, {"decimals": 1, **coloured({0: "text"}, "red"), **worded({"0": "–"})}, """
         bottomk(200,
-          (min by(cluster, job, member)(quorum_member_certificate_expiry_timestamp_seconds{@clusters,@search}) - time()) / 86400
+          (min by(cluster,job,member)(quorum_member_certificate_expiry_timestamp_seconds{@clusters,@search}) - time()) / 86400
           @filtered
         )
-        or on() label_replace(0 * group by(cluster, job)(quorum_view_index{@clusters}), "member", "none", "", "")"""),
+        or on() label_replace(0 * group by(cluster,job)(quorum_view_index{@clusters}), "member", "none", "", "")"""),
     order=["Value", "member"],
 )
 
@@ -191,14 +192,14 @@ slowest = matrix(
     "The 20 slowest targets under 'In graphs', with a column for each prober. "
     "An empty cell: the probe failed, or the target names other probers.",
     Column("Target", "row", 400, query="""
-        max by(row, prober)(label_join(
+        max by(row,prober)(label_join(
           (
             quorum_target_latency_seconds{@clusters,member=~"$target"}
-            and on(cluster, job, member)
-            topk(20, max by(cluster, job, member)(quorum_target_latency_seconds{@clusters,member=~"$target"}))
+            and on(cluster,job,member)
+            topk(20, max by(cluster,job,member)(quorum_target_latency_seconds{@clusters,member=~"$target"}))
           )
-          * on(cluster, job, instance) group_left(prober)
-          label_replace(topk by(cluster, job, instance)(1, quorum_node_info{@clusters}), "prober", "$1", "member", "(.+)"),
+          * on(cluster,job,instance) group_left(prober)
+          label_replace(topk by(cluster,job,instance)(1, quorum_node_info{@clusters}), "prober", "$1", "member", "(.+)"),
         "row", " ", "member", "cluster"))"""),
     # No member has a space in its name.
     "prober", {"unit": "s"}, "At worst",

@@ -58,7 +58,9 @@ SPECIAL = {
     "warned": [Phase(1, 0, alerts={"QuorumA": "warning", "QuorumB": "warning"})],
     "paged": [Phase(1, 0, alerts={"QuorumA": "info", "QuorumB": "warning", "QuorumC": "critical"})],
     # Service discovery has dropped its nodes.
-    "vanished": [Phase(12, 0), Phase(6, members="", alerts={"QuorumAllTargetsGone": "critical"})],
+    "vanished": [Phase(12, 0), Phase(6, members="")],
+    "long loss": [Phase(100, 1), Phase(95, dead="ab", leader=""), Phase(6, 1)],
+    "emptied": [Phase(12, 1), Phase(6, 0)],
 }
 YES, NO = ("yes", "transparent"), ("✕ no", "red")
 UP, DOWN, NO_VERDICT = ("● up", "green"), ("▼ down", "red"), ("◌ no verdict", "purple")
@@ -93,7 +95,7 @@ TILES = {
     },
     "all nodes gone": WITHOUT_VIEW,
     "long gone": WITHOUT_VIEW | {
-        "Alerts": (1, "red"), "Uptime": NO_DATA, "Time without target data": NO_DATA,
+        "Alerts": (1, "red"), "Uptime": NO_DATA, "Time without target data": (approx(3600, abs=15), "orange"),
         "Time without a view": {"Prometheus": (approx(3600, abs=15), "orange")},
     },
     "no targets": {
@@ -168,10 +170,11 @@ def test_the_first_screen_shows_the_trouble_of_other_clusters_and_leads_there(sh
     states = {name: cell.value for name, cell in screen.column("Clusters", "Cluster", "State").items()}
     assert states.items() >= {
         **dict.fromkeys(["quorum lost", "all nodes gone", "long gone", "vanished", "federated leader lost"], "no view"),
-        "leader dead": "member down", "rack down": "targets down", "behind": "no tolerance", "some unknown": "targets unknown",
+        "leader dead": "member lost", "every state": "member lost",
+        "rack down": "targets down", "behind": "no tolerance", "some unknown": "targets unknown",
         **dict.fromkeys(["healthy", "no targets", "federated recovery"], "healthy"),
     }.items()
-    worst_first = ["no view", "member down", "targets down", "no tolerance", "targets unknown", "healthy"]
+    worst_first = ["no view", "member lost", "targets down", "no tolerance", "targets unknown", "healthy"]
     assert list(states.values()) == sorted(states.values(), key=worst_first.index)
     assert screen.links("Clusters", "Cluster")[0].endswith("&var-job=quorum&var-cluster=all%20nodes%20gone")
 
@@ -214,11 +217,12 @@ def test_downtime_spans_leaders_and_leaves_out_the_time_without_data(show):
 
 @pytest.mark.parametrize(("cluster", "shown"), [
     ("young", (0, "blue")), ("late targets", (0, "blue")), ("young with a gap", (120, "orange")), ("gap at the start", (600, "orange")),
+    ("long loss", (3240, "orange")), ("emptied", (0, "blue")),
 ])
 def test_only_a_gap_after_the_first_scrape_is_a_fault(show, cluster, shown):
     seconds, colour = shown
     # Before Prometheus 3, a range includes the step at its start.
-    expected = (approx(seconds, abs=15 * (cluster == "gap at the start")), colour)
+    expected = (approx(seconds, abs=15 * (cluster in ["gap at the start", "long loss"])), colour)
     assert show(cluster)["Time without a view"]["Prometheus"] == show(cluster, dashboard=TARGETS)["Time without target data"] == expected
 
 
@@ -327,8 +331,10 @@ def test_annotations_mark_elections_and_deaths(show):
     assert (show("healthy").annotations(), show("leader dead").annotations()) == ([], ["New term", "Down: a"])
 
 
-@pytest.mark.parametrize(("cluster", "host"), [("quorum lost", "node2"), ("all nodes gone", "node."), ("long gone", "node.")])
-def test_links_lead_to_a_node_that_runs_or_else_to_one_that_did(show, cluster, host):
+@pytest.mark.parametrize(("cluster", "host"), [
+    ("quorum lost", "node2"), ("all nodes gone", "node."), ("long gone", "node."), ("never scraped", "localhost"),
+])
+def test_links_lead_to_a_node_that_runs_and_never_into_grafana(show, cluster, host):
     assert re.fullmatch(f"http://{host}:10310", show(cluster, page="http://bookmarked").variable("page"))
 
 

@@ -39,3 +39,14 @@ def test_it_shows_twenty_urls_an_unknown_target_and_a_posted_alert(cleanup: Exit
         assert cluster["Firing alerts"] == [{"Alert": "QuorumServerDown", "Severity": ("critical", "red"), "Name": URL.format(0)}]
 
     eventually(check, 30, pause=3)
+
+
+def test_a_removed_target_is_not_counted(cleanup: ExitStack, tmp_path: Path) -> None:
+    store, end = EmptyStore(cleanup, tmp_path), int(time.time()) // 60 * 60 - 120
+    backfill(store, "shop", [Phase(6, 3, down=range(2, 3), members="abcd"), Phase(2, 2)], end)
+
+    def check() -> None:
+        targets = Screen(store, end, 300, dashboard=TARGETS)
+        assert [targets[title].value for title in ["Down", "Unknown", "Up"]] == [0, 0, 2]
+
+    eventually(check, 30, pause=3)

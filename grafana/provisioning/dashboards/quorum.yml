@@ -1,4 +1,4 @@
-# Copy to Grafana's provisioning/dashboards folder, and quorum-cluster.json and quorum-targets.json to the folder named below.
+# Copy this file to Grafana's provisioning/dashboards. Copy quorum-cluster.json and quorum-targets.json to the `path` below.
 apiVersion: 1
 providers:
   - name: quorum-exporter

@@ -9,5 +9,5 @@ datasources:
     jsonData:
       # A query with many selected values is too long for the URL of a GET behind a proxy.
       httpMethod: POST
-      # As scrape_interval in prometheus.yml.
+      # Set this to the scrape_interval of the nodes.
       timeInterval: 5s
