@@ -7,8 +7,6 @@ from alertmanagers import Target, watch
 from programs import Cluster, Prometheus, eventually
 from screen import DASHBOARD, TARGETS, Screen
 
-FASTER: dict[str, str] = {"scrape_interval: 5s": "scrape_interval: 1s", "scrape_timeout: 4s": "scrape_timeout: 1s"}
-
 
 def outline(screen: Screen, title: str) -> object:
     """What two servers agree on, although they scrape at different moments."""
@@ -27,17 +25,17 @@ def test_each_panel_shows_the_same_as_without_those_labels(cleanup: ExitStack, t
     servers = []
     for name, flags in {"plain": [], "labelled": ["--enable-feature=type-and-unit-labels"]}.items():
         (tmp_path / name).mkdir()
-        servers.append(Prometheus(cleanup, tmp_path / name, cluster.prometheus_configuration(FASTER), *flags))
+        servers.append(Prometheus(cleanup, tmp_path / name, cluster.prometheus_configuration({}), *flags))
     cluster.kill(min(set("abc") - {eventually(cluster.leader)}))
     targets["db1"].kill()
 
     def check() -> None:
         assert servers[1].ask("query", query='quorum_raft_term{__type__="gauge"}')
         for dashboard, tile in {DASHBOARD: "Targets down", TARGETS: "Down"}.items():
-            plain, labelled = (Screen(server, None, 60, 1, dashboard, hurried=True) for server in servers)
+            plain, labelled = (Screen(server, None, 60, 5, dashboard, hurried=True) for server in servers)
             assert labelled[tile] == (1, "red")
             assert labelled.options("label") == plain.options("label")
             for title in plain.panels:
                 assert outline(labelled, title) == outline(plain, title), title
 
-    eventually(check, 60, pause=3)
+    eventually(check, pause=5)
