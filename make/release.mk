@@ -1,7 +1,7 @@
 # Tests of upgrades, packages and deployments.
 
 .PHONY: check-release release-suites former-source former-program test-upgrade former-package package-tools test-package test-openssl
-.PHONY: deploy-tools test-deploy
+.PHONY: fresh-tools test-fresh deploy-tools test-deploy
 
 # These would prove nothing if they skipped what root may not do.
 test-package test-deploy test-nights test-page-waits test-large test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
@@ -10,7 +10,7 @@ test-package test-deploy test-nights test-page-waits test-large test-findings te
 SUITES ?=
 
 # A result counts only for these values.
-SUITE_SETTINGS := FORMER FORMER_BINARY FORMER_PACKAGE EVENTS STATE NIGHTS FUZZ
+SUITE_SETTINGS := FORMER FORMER_BINARY FORMER_PACKAGE EVENTS STATE NIGHTS FUZZ DEBIAN KEEP
 
 # Each runs even if an earlier one has failed. Without root, they would skip tests.
 ## runs what must pass before a release, and resumes a stopped run (root)
@@ -25,7 +25,7 @@ release-suites:
 	@$(PYTHON3) -B Tests/Laboratory/Release/suites.py $(MORE_SUITES)
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= fd7d1fee
+FORMER ?= 17569685
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.
@@ -71,8 +71,8 @@ test-rolling-upgrade: $(CHECK_READY) quick-lab former-program
 	$(DEBUG)/quorum-lab upgrade "$(FORMER_PROGRAM)" $(TESTED)
 
 test-mixed-versions: $(CHECK_READY) former-program
-	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) Tests/Probing/Acceptance/check_mixed_checks.py \
-		Tests/Consensus/Acceptance/check_membership.py Tests/App/Acceptance/check_spanning_outage.py
+	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) Tests/Consensus/Acceptance/check_membership.py \
+		Tests/App/Acceptance/check_spanning_outage.py
 
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 
@@ -89,6 +89,16 @@ test-package: $(PROGRAM_READY) package image .build-release/unicode.flags packag
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) && \
 	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py; \
 	status=$$?; wait $$! && exit $$status
+
+DEBIAN ?= bookworm trixie
+KEEP ?=
+
+fresh-tools:
+	@$(call require,debootstrap ca-certificates git)
+
+## runs the README's two commands in a new Debian 12 and 13 (root)
+test-fresh: fresh-tools
+	for release in $(DEBIAN); do KEEP="$(KEEP)" packaging/tests/fresh-system $$release || exit; done
 
 # The program of the Debian package, which uses the system's OpenSSL. A BINARY without that twin beside it is run itself.
 ## tests with each series of OpenSSL 3

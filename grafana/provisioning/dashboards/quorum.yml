@@ -1,4 +1,4 @@
-# Copy to Grafana's provisioning/dashboards folder, and quorum-cluster.json and quorum-targets.json to the folder named below.
+# Copy this file to Grafana's provisioning/dashboards. Copy quorum-cluster.json and quorum-targets.json to the `path` below.
 apiVersion: 1
 providers:
   - name: quorum-exporter
@@ -7,5 +7,6 @@ providers:
     allowUiUpdates: true
     updateIntervalSeconds: 30
     options:
-      path: /var/lib/grafana/dashboards
+      # Not in /var/lib/grafana/dashboards: a provider of that folder would read the files too, and Grafana stops updating duplicates.
+      path: /var/lib/grafana/quorum-exporter
       foldersFromFilesStructure: false
