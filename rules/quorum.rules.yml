@@ -1942,6 +1942,7 @@ groups:
             {{- else if eq $labels.reason "closed" }}connection closed without a response
             {{- else if eq $labels.reason "unreachable" }}host unreachable
             {{- else if eq $labels.reason "name not found" }}its DNS name does not exist
+            {{- else if eq $labels.reason "name blocked" }}its DNS name is blocked
             {{- else if eq $labels.reason "name server silent" }}the DNS lookup failed
             {{- else if eq $labels.reason "certificate" }}its certificate is not valid
             {{- else if eq $labels.reason "no HTTP" }}its response is not HTTP
@@ -1959,6 +1960,8 @@ groups:
             Check the routes and the network, including a shared uplink of the probers.
             {{- else if eq $labels.reason "name not found" }}its DNS name does not exist.
             Check the name in the list, and then DNS.
+            {{- else if eq $labels.reason "name blocked" }}its DNS name is blocked.
+            Allow the name in your DNS filter, or remove it from the nodes' hosts file.
             {{- else if eq $labels.reason "name server silent" }}the DNS lookup failed.
             Check the DNS resolvers of the nodes.
             {{- else if eq $labels.reason "certificate" }}its certificate is not valid.

@@ -22,6 +22,9 @@ public struct CauseRow: Sendable {
             reason: "name not found", phrase: "name not found", clause: "its DNS name does not exist",
             advice: "Check the name in the list, and then DNS."),
         CauseRow(
+            reason: "name blocked", phrase: "name blocked", clause: "its DNS name is blocked",
+            advice: "Allow the name in your DNS filter, or remove it from the nodes' hosts file."),
+        CauseRow(
             reason: "name server silent", phrase: "DNS timed out", clause: "the DNS lookup failed",
             advice: "Check the DNS resolvers of the nodes."),
         CauseRow(

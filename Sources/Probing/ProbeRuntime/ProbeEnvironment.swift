@@ -32,6 +32,8 @@ public final class ProbeEnvironment: Sendable {
     let followsRedirects: Bool
     let allowsCompression: Bool
     let keepsErrorResponses: Bool
+    /// Whether a name for `0.0.0.0` or `::` fails. The node's own servers, such as an Alertmanager, may really be on this machine.
+    let failsBlockedNames: Bool
     let traffic: TrafficMeter
     let tlsClients: TLSClients
     let background = BackgroundWork()
@@ -43,6 +45,7 @@ public final class ProbeEnvironment: Sendable {
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
         keepsErrorResponses = settings.keepsErrorResponses
+        failsBlockedNames = settings.systemScope != .allNames
         (allowsCompression, traffic) = (settings.allowsCompression, settings.traffic)
         tlsClients = TLSClients(systemFile: settings.authorities)
         sockets = SocketBudget(maximum: maximumSockets)

@@ -62,7 +62,7 @@ extension ProbeRun {
         switch resolution {
         case .addresses(let found):
             var addresses: [NetworkAddress] = found.map(\.unmapped)
-            addresses.removeAll(where: \.isUnspecified)
+            if worker.environment.failsBlockedNames { addresses.removeAll(where: \.isUnspecified) }
             guard !addresses.isEmpty else {
                 let detail: String = "\(host) resolves to \(found[0]), so a DNS filter or the hosts file blocks it"
                 return fail(TargetProblem(.nameNotFound, reason: "name blocked"), detail)

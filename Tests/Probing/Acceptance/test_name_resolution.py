@@ -8,6 +8,7 @@ import time
 from collections import Counter
 
 import pytest
+from alertmanagers import Alertmanager, Webhook
 from programs import eventually
 from scripted_dns import AAAA, CNAME, NXDOMAIN, SERVFAIL, A, record, start_name_server
 
@@ -205,3 +206,11 @@ def test_a_blocked_name_is_down_although_the_node_itself_listens(network, zone, 
     for module, target, end in [("port", "ads.test:80", "hosts file blocks it\n"), ("filter", "127.0.0.1", "\nup\n")]:
         command = [*network.launcher, binary, "probe", "--probe.config-file=modules.yml", "--module", module, target]
         assert subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=150).stdout.endswith(end)
+
+
+def test_an_alertmanager_whose_name_gives_this_machine_gets_pages(network, zone, watch, tmp_path, cleanup):
+    zone.update({"pager.test": address("0.0.0.0"), "ads.test": address("0.0.0.0")})
+    webhook = Webhook(cleanup)
+    Alertmanager(cleanup, tmp_path / "alertmanager", webhook, address="127.0.0.1:9093")
+    watch(["ads.test"], "--watch.interval=1s", "--alert.for=0s", "--alert.alertmanager=http://pager.test:9093")
+    webhook.wait_for("firing", "QuorumServerDown", "ads.test:80")
