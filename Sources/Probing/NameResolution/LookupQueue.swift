@@ -144,7 +144,7 @@ final class LookupQueue {
         } completion: { [self] found in
             if !found.addresses.isEmpty {
                 settle(.found, LookupQueue.replies(found.addresses, ttlSeconds: LookupQueue.systemTTLSeconds))
-            } else if keepsAddresses {
+            } else if keepsAddresses || found.lacksResources {
                 conclude(host, askedAt: askedAt, LookupQueue.systemFailure, foundAs: nil)
             } else if found.isMissing || !hasDNSFailed {
                 settle(.missing, LookupQueue.both(.noName))

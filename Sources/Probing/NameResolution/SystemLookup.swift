@@ -6,6 +6,8 @@ public struct SystemLookup: Sendable {
     public private(set) var addresses: [NetworkAddress] = []
     /// Whether a service has said that the name has no address, as opposed to failing.
     let isMissing: Bool
+    /// Whether this process had no descriptor or no memory for the lookup, which says nothing about the name.
+    let lacksResources: Bool
 
     private static let maximumAddresses: Int = 16
     /// EAI_NODATA, which glibc returns and shows only to GNU programs.
@@ -17,6 +19,7 @@ public struct SystemLookup: Sendable {
         unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         var first: UnsafeMutablePointer<addrinfo>?
         let status: Int32 = unsafe getaddrinfo(host, nil, &hints, &first)
+        lacksResources = status == EAI_MEMORY || (status == EAI_SYSTEM && [EMFILE, ENFILE, ENOMEM].contains(errno))
         isMissing = status == EAI_NONAME || status == SystemLookup.noData
         guard status == 0 else { return }
         defer { unsafe freeaddrinfo(first) }
