@@ -9,11 +9,12 @@ import shutil
 import subprocess
 import textwrap
 
-from alertmanagers import Target, Webhook, watch
+from alertmanagers import Target, Webhook
 from programs import ROOT, Prometheus, bundled, free_addresses, start
 
 RELEASE = "kube-prometheus-stack"
 MONITORING = "packaging/kubernetes/monitoring"
+SEVERITIES = {"db": "critical", "cache": "warning", "printer": "info"}
 CHART_ROUTE = {"receiver": "null", "group_by": ["namespace"], "group_wait": "30s", "group_interval": "5m", "repeat_interval": "12h"}
 CHART_INHIBITIONS = [
     {"source_matchers": ["severity=critical"], "target_matchers": ["severity=~warning|info"], "equal": ["namespace", "alertname"]},
@@ -56,7 +57,7 @@ def routes(webhook, confined, unconfined):
     first[0]["matchers"] = [*first[0]["matchers"], 'namespace="quorum"']
     hooks = [{"name": name, "webhook_configs": [{"url": one.url}]} for name, one in [("confined", confined), ("unconfined", unconfined)]]
     return {"route": CHART_ROUTE | {"routes": first + own["route"]["routes"]}, "receivers": own["receivers"] + hooks,
-            "inhibit_rules": CHART_INHIBITIONS}
+            "inhibit_rules": own.get("inhibit_rules", CHART_INHIBITIONS)}
 
 
 def test_the_label_selects_both_objects_and_changes_no_rule_and_no_series(tmp_path):
@@ -69,7 +70,9 @@ def test_the_label_selects_both_objects_and_changes_no_rule_and_no_series(tmp_pa
 
 def test_a_dead_target_a_dead_node_and_a_lost_quorum_reach_the_receiver(cleanup, tmp_path, start_cluster):
     recipe, database = objects(tmp_path / "recipe", {"# release:": "release:"}), Target(cleanup)
-    cluster = start_cluster(watch(tmp_path, {"db": database}), "--cluster.name=production")
+    (tmp_path / "targets.json").write_text(json.dumps([
+        {"targets": [database.address], "labels": {"member": name, "severity": severity}} for name, severity in SEVERITIES.items()]))
+    cluster = start_cluster("--watch.file=tcp=targets.json", "--cluster.name=production")
     webhook, confined, unconfined, (address,) = Webhook(cleanup), Webhook(cleanup), Webhook(cleanup), free_addresses(1)
     (tmp_path / "routes.yml").write_text(json.dumps(routes(webhook, confined, unconfined)))
     start(cleanup, tmp_path, "alertmanager", "prometheus-alertmanager", "--config.file=routes.yml", "--storage.path=alerts",
@@ -79,12 +82,13 @@ def test_a_dead_target_a_dead_node_and_a_lost_quorum_reach_the_receiver(cleanup,
         "global": {"evaluation_interval": "30s", "external_labels": {"prometheus": f"monitoring/{RELEASE}-prometheus"}},
         "rule_files": ["selected.yml"], "scrape_configs": [job(recipe["ServiceMonitor"], cluster)],
         "alerting": {"alertmanagers": [{"static_configs": [{"targets": [address]}]}]}}))
-    cluster.wait_for({"db": "up"})
+    cluster.wait_for(dict.fromkeys(SEVERITIES, "up"))
 
     database.kill()
     cluster.kill("c")
     for one in (webhook, unconfined):
-        one.wait_for("firing", "QuorumServerDown", "db", seconds=300)
+        for name in SEVERITIES:
+            one.wait_for("firing", "QuorumServerDown", name, seconds=300)
         one.wait_for("firing", "QuorumNodeDown", "c", seconds=300)
     cluster.kill("b")
     for one in (webhook, unconfined):
