@@ -377,6 +377,6 @@ def expect_first_screen(night, name, size, theme):
     [row] = [row for row in browser.value(each("#targets > li")) if row.startswith("api")]
     assert row.count(HOST) == row.lower().count("refused") == 1, row
     browser.value("document.querySelector('#findings summary').click()")
-    browser.wait(text("#findings"), re.compile("No failure tolerance left. What to do"))
+    browser.wait(text("#findings"), re.compile(r"No failure tolerance left\.\s+What to do"))
     lines = cluster.run("status").stdout.split("\n\n")[0].splitlines()
     assert lines[0] == browser.value(text("#headline")) and len(lines) > len(rows)
