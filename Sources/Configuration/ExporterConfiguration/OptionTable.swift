@@ -157,8 +157,8 @@ public enum OptionTable {
         parse: ValueParsers.boolean)
     static let watchTimeout = ConfigurationOption(
         "watch.timeout", "DURATION", derived: "5s, or half the interval if that is longer",
-        help: "How long a built-in probe waits for a response once it is connected. A connection or a ping has at most a quarter of the "
-            + "interval, unless the target has the label `__watch_timeout__`.",
+        help: "How long a built-in probe waits for a response. A connection or a ping has at most a quarter of "
+            + "`--watch.interval`, unless the target has the label `__watch_timeout__`.",
         parse: ValueParsers.duration(.milliseconds(10), .seconds(3_600)))
 
     static let prometheus = ConfigurationOption(
