@@ -7,6 +7,7 @@ public struct ProbeSettings: Sendable {
     public var authorities: String?
     /// `address:port` of a name server that replaces the system's.
     public var nameServer: String?
+    public var systemScope: SystemScope = .localNames
     /// Whether the built-in HTTP probe follows redirects, unless a target's labels say otherwise.
     public var followsRedirects: Bool = false
     /// Whether the built-in HTTP probe may ask for gzip.
@@ -31,6 +32,8 @@ public final class ProbeEnvironment: Sendable {
     let followsRedirects: Bool
     let allowsCompression: Bool
     let keepsErrorResponses: Bool
+    /// Whether a name for `0.0.0.0` or `::` fails. The node's own servers, such as an Alertmanager, may really be on this machine.
+    let failsBlockedNames: Bool
     let traffic: TrafficMeter
     let tlsClients: TLSClients
     let background = BackgroundWork()
@@ -38,10 +41,11 @@ public final class ProbeEnvironment: Sendable {
 
     /// - Parameter maximumSockets: beyond them, probes have no result.
     public init(_ settings: ProbeSettings, maximumSockets: Int) {
-        resolver = Resolver(ResolverSettings(server: settings.nameServer))
+        resolver = Resolver(ResolverSettings(server: settings.nameServer, systemScope: settings.systemScope))
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
         keepsErrorResponses = settings.keepsErrorResponses
+        failsBlockedNames = settings.systemScope != .allNames
         (allowsCompression, traffic) = (settings.allowsCompression, settings.traffic)
         tlsClients = TLSClients(systemFile: settings.authorities)
         sockets = SocketBudget(maximum: maximumSockets)

@@ -47,7 +47,7 @@ SUITES: dict[str, Suite] = {
     "test-package": Suite(
         0.5, (*GUIDES, *MACHINES, PACKAGE_TESTS, *python("check_guide check_installer check_first_year check_team check_packages"))),
     "test-stores": Suite(0.17, (STORES, "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
-    "test-fallbacks": Suite(0.15, python("check_fallbacks")),
+    "test-fallbacks": Suite(0.15, python("check_mdns check_fallbacks")),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),
@@ -55,20 +55,24 @@ SUITES: dict[str, Suite] = {
     "test-rule-notifications": Suite(0.2, (MANIFEST, *SWIFT_TESTS)),
     "test-findings": Suite(0.1, python("check_findings")),
     "test-large": Suite(0.8, python("check_large_site")),
-    "test-mixed-versions": Suite(0.3, python("check_mixed_checks check_membership check_spanning_outage test_sites")),
+    "test-mixed-versions": Suite(0.3, python("check_membership check_spanning_outage test_sites")),
     "test-tokens": Suite(0.2, python("check_tokens")),
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
-    "test-deploy": Suite(0.5, ("docs/containers.md", *MACHINES, *python("check_kubernetes check_pod_updates check_compose"))),
+    "test-deploy": Suite(
+        0.5, ("docs/containers.md", "docs/watching.md", *MACHINES,
+              *python("check_kubernetes check_operator check_pod_updates check_compose check_pings"))),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.5, python("check_conditions")),
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),
     "lint-workflows": Suite(0.1, ()),
+    "test-patches": Suite(0.1),
     "simulate": Suite(IDLE, (SIMULATOR,)),
     "test-fuzzers": Suite(IDLE, (FUZZERS,)),
     "test-prometheus3-rules": Suite(IDLE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
     "test-rolling-upgrade": Suite(ALONE, (LAB,)),
     "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
+    "test-fresh": Suite(ALONE, ("README.md", PACKAGE_TESTS, MANIFEST, *SWIFT_TESTS, *python("test_*"))),
     # Last, because a fix for any other suite voids its result.
     "test-all": Suite(),
 }

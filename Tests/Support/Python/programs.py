@@ -83,6 +83,19 @@ def start(stack, directory, name, *command):
     return process
 
 
+def start_nginx(stack, directory, servers):
+    temporary = " ".join(f"{kind}_temp_path {kind};" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
+    (directory / "nginx.conf").write_text(
+        f"daemon off; master_process off; pid nginx.pid; events {{}} http {{ access_log off; {temporary} "
+        + " ".join(f"server {{ {server} }}" for server in servers) + "}")
+    start(stack, directory, "nginx", "nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr")
+
+
+def cpu_seconds(pid: int) -> float:
+    """By the process's CPU clock, because the ticks of /proc are too coarse for short work. The ID is that of clock_getcpuclockid(3)."""
+    return time.clock_gettime(~pid << 3 | 2)
+
+
 def serve(stack, server):
     """Runs a `socketserver` on a thread."""
     server.daemon_threads = True
@@ -117,7 +130,8 @@ class Prometheus:
         eventually(lambda: fetch(f"{self.url}/-/ready"), pause=0.1)
 
     def ask(self, route, **parameters):
-        return json.loads(fetch(f"{self.url}/api/v1/{route}", urllib.parse.urlencode(parameters).encode()))["data"]["result"]
+        data = json.loads(fetch(f"{self.url}/api/v1/{route}", urllib.parse.urlencode(parameters).encode()))["data"]
+        return data if route == "series" else data["result"]
 
 
 class Cluster:
