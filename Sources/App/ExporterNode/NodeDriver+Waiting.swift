@@ -29,8 +29,9 @@ extension NodeDriver {
         let status = snapshot.status
         guard status.leader == nil, let transport else { return [] }
         let links: TransportStatistics = transport.statisticsOnEventLoop()
-        let waiting = WaitingList(
+        var waiting = WaitingList(
             own: node.own, peers: links.peers, loopbackByName: links.loopbackByName, listensOnlyOnIPv4: links.listensOnlyOnIPv4)
+        waiting.keepsStoredAddress = node.keepsStoredAddress
         if let membership = status.membership { return waiting.quorum(of: membership, emptied: node.membersWithoutTheirStore) }
         switch node.waiting {
         case .founding(let bootstrap): return waiting.founding(bootstrap, others: node.firstPeers)

@@ -11,6 +11,8 @@ package struct WaitingList {
     let peers: [TransportStatistics.Peer]
     let loopbackByName: String?
     let listensOnlyOnIPv4: Bool
+    /// As in `Node`.
+    package var keepsStoredAddress: Bool = false
 
     private static let untried = "not reached yet"
     static let founds =
@@ -73,7 +75,7 @@ package struct WaitingList {
     }
 
     private func adviceAfterMove(in membership: Membership) -> String? {
-        guard let stored = membership.member(own.id)?.address, stored != own.address else { return nil }
+        guard let stored = membership.member(own.id)?.address, stored != own.address, !keepsStoredAddress else { return nil }
         return "\(own.name) has moved from \(stored) to \(own.address). If the others have moved too, the members cannot find each other: "
             + "give one of them its old address again, or see docs/membership.md. Otherwise start them."
     }

@@ -9,7 +9,7 @@ from pathlib import Path
 from programs import Cluster, eventually, free_addresses, start
 
 
-def test_a_guess_replaces_only_an_address_that_fails(start_cluster: Callable, cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
+def test_only_a_reached_ip_address_replaces_the_stored(start_cluster: Callable, cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
     for words in [["create-authority"], ["issue", "a"], ["issue", "b"]]:
         subprocess.run([binary, "certificates", *words, "--folder=ca"], cwd=tmp_path, check=True, capture_output=True)
 
@@ -53,9 +53,20 @@ def test_a_guess_replaces_only_an_address_that_fails(start_cluster: Callable, cl
 
     b.kill()
     b.wait()
-    start_b(moved, join=nobody)
-    cluster.succeed("transfer-leadership", "--to", "a")
+    b = start_b(moved, join=nobody)
 
     def has_moved() -> None:
+        cluster.run("transfer-leadership", "--to", "a")
         assert stored() == moved
     eventually(has_moved, pause=0.2)
+
+    # The leader reaches this name, but another member might not.
+    b.kill()
+    b.wait()
+    start_b(f"localhost:{port}", join=nobody)
+
+    def leads() -> None:
+        assert cluster.run("transfer-leadership", "--to", "a").returncode == 0
+    eventually(leads, pause=0.2)
+    outlast_a_check()
+    assert stored() == moved
