@@ -125,8 +125,16 @@ import WireFormat
     @Test(arguments: [true, false]) func aHandoverToTheLeaderNeedsItsReply(responds: Bool) throws {
         var follower = try Follower()
         let request: OperatorRequest = try follower.forward(.transferLeadership(NodeID(2)))
-        if responds { #expect(follower.reply(to: request, refusal: "b is not a voter in contact with the leader") == [.done(nil)]) }
+        let stays = "b is not a voter in contact with the leader: see 'quorum-exporter members list'"
+        if responds { #expect(follower.reply(to: request, refusal: stays) == [.done(nil)]) }
         #expect(follower.pass(.seconds(3)).map { $0 == .done(nil) } == (responds ? [] : [false]))
+    }
+
+    @Test func aHandoverToALeaderThatIsHandingOverIsRefused() throws {
+        var follower = try Follower()
+        let request: OperatorRequest = try follower.forward(.transferLeadership(NodeID(2)))
+        let words = "leadership is being handed over already"
+        #expect(follower.reply(to: request, refusal: words) == [.refused(words)])
     }
 
     @Test(arguments: [true, false]) func aHandoverWaitsForTheVotersThatKeptUpAsLongAsItMay(follows: Bool) throws {

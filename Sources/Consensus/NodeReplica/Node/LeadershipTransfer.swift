@@ -1,5 +1,6 @@
 import ClusterHealth
 import RaftCore
+import WireFormat
 
 /// An operator's transfer of leadership, on the node that was asked. It alone decides what the operator is told.
 ///
@@ -45,11 +46,12 @@ struct LeadershipTransfer: Equatable, Sendable {
             guard winner == elected else { return .unknown("\(words.name(of: winner)) took over, but leads no more. \(Self.advice)") }
             return isLate || votersFollow(in: state) ? .done(nil) : nil
         }
+        // Every version refuses in these words to hand over to itself. So they show that the leader responds, and is not handing over.
+        let stays: OperatorOutcome = words.outcome(.transferRefused(.noSuchVoter), of: .transferLeadership(formerLeader))
         switch reply {
         case nil:
             return isLate ? .unknown(OperatorWords.timeIsUp) : nil
-        // Only a leader refuses, and in every version it refuses to hand over to itself. So this shows that it still responds and leads.
-        case .refused where target == formerLeader:
+        case .refused where target == formerLeader && reply == stays:
             return .done(nil)
         case .refused, .unavailable:
             return reply
