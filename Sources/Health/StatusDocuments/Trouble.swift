@@ -102,7 +102,8 @@ enum Trouble: Int, CaseIterable {
     private static func explanation(ofDown member: MemberStateDocument) -> String {
         switch member.downReason {
         case _ where member.respondsAgain == true:
-            Words.sentence(CauseRow.ofReturn(isFlapping: member.isFlapping)) + " It counts as up once that has lasted."
+            Words.sentence(CauseRow.ofReturn(isFlapping: member.isFlapping))
+                + " It counts as up once it has responded for long enough."
         case "refused": "Its machine responds, the process does not."
         case "closed": "Its connections closed, and it has not come back."
         case "stopped": "It was stopped on purpose."
