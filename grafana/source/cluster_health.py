@@ -133,13 +133,13 @@ clusters = listing(
     Column("Cluster", "name", style=link("Open this cluster", "/d/quorum-exporter?${datasource:queryparam}&${__url_time_range}"
            "&var-job=${__data.fields.job:percentencode}&var-cluster=${__data.fields.cluster:percentencode}")),
     Column("State", "", 135, filled({
-        0: ("no view", "red"), 1: ("member lost", "red"), 2: ("targets down", "red"), 3: ("no tolerance", "orange"),
+        0: ("no view", "red"), 1: ("member not up", "red"), 2: ("targets down", "red"), 3: ("no tolerance", "orange"),
         4: ("targets unknown", "orange"), 5: ("healthy", "transparent"),
     }), """
         label_replace(label_replace(
           min by(cluster,job)(
             (
-              quorum_member_state{@members,state=~"down|unknown"} == 1
+              quorum_member_state{@members,state!~"up|maintenance"} == 1
               or 2 * sgn(quorum_targets{state="down"} > 0)
               or 3 + (quorum_raft_failure_tolerance == 0)
               or 4 * sgn(quorum_targets{state="unknown"} > 0)

@@ -170,11 +170,11 @@ def test_the_first_screen_shows_the_trouble_of_other_clusters_and_leads_there(sh
     states = {name: cell.value for name, cell in screen.column("Clusters", "Cluster", "State").items()}
     assert states.items() >= {
         **dict.fromkeys(["quorum lost", "all nodes gone", "long gone", "vanished", "federated leader lost"], "no view"),
-        "leader dead": "member lost", "every state": "member lost",
+        "leader dead": "member not up", "every state": "member not up",
         "rack down": "targets down", "behind": "no tolerance", "some unknown": "targets unknown",
         **dict.fromkeys(["healthy", "no targets", "federated recovery"], "healthy"),
     }.items()
-    worst_first = ["no view", "member lost", "targets down", "no tolerance", "targets unknown", "healthy"]
+    worst_first = ["no view", "member not up", "targets down", "no tolerance", "targets unknown", "healthy"]
     assert list(states.values()) == sorted(states.values(), key=worst_first.index)
     assert screen.links("Clusters", "Cluster")[0].endswith("&var-job=quorum&var-cluster=all%20nodes%20gone")
 

@@ -38,7 +38,7 @@ def check_view(screen, cluster):
     assert screen["Targets down"] == screen["Probers ready"] == ("no targets", GREY)
     assert list(screen["Leader"]) == [leader]
     assert screen.variable("page") in {f"http://{cluster.web[name]}" for name in alive}
-    assert [row["State"].value for row in screen["Clusters"]] == ["member lost" if dead else "healthy"]
+    assert [row["State"].value for row in screen["Clusters"]] == ["member not up" if dead else "healthy"]
     assert screen.column("Members", "Member", "State") == {name: bar[-1] for name, bar in screen["Member states"].items()} == states
     for row in screen["Members"]:
         assert row["Since"] > 0
