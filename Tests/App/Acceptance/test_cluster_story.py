@@ -17,6 +17,8 @@ from programs import Cluster, eventually
 TIMING = ["--raft.election-timeout=2s", "--health.down-after=5s"]
 # With these flags, a shorter time without a view counts as a change of leader.
 LEAST_GAP_SECONDS = 7
+# The gap begins with the leader's last round, which it can propose one interval after the death. The length is also rounded.
+GAP_SHORTFALL_SECONDS = 2
 
 
 def ask(cluster: Cluster, route: str, name: str) -> Any:
@@ -74,14 +76,14 @@ def test_all_outlets_tell_a_lost_quorum_as_it_was(start_cluster: Callable, clean
     died[second] = time.time()
     told(cluster, survivor, rf"(?s)no leader is known\n.*{first} and {second}: not reached by {survivor}, which has no majority")
     told(cluster, survivor, f"not reached by {survivor}", "--target", second)
-    time.sleep(max(0, died[second] + LEAST_GAP_SECONDS + 1 - time.time()))
+    time.sleep(max(0, died[second] + LEAST_GAP_SECONDS + GAP_SHORTFALL_SECONDS - time.time()))
     away = time.time() - died[second]
     cluster.start(second)
 
     length = told(cluster, survivor, f"{second}: reached by {survivor} again, after (.*)")[1]
     assert away - 2 <= seconds(length) <= time.time() - died[second] + 1
     gap = told(cluster, survivor, "monitoring resumed, after (.*) without a quorum")[1]
-    assert away - 1 <= seconds(gap) <= time.time() - died[second] + 3
+    assert away - GAP_SHORTFALL_SECONDS <= seconds(gap) <= time.time() - died[second] + 3
     told(cluster, survivor, "is the leader of term .*elected because the cluster had lost its quorum")
 
     def all_name_the_cause() -> None:
