@@ -11,6 +11,8 @@ global:
   scrape_interval: 5s
   scrape_timeout: 4s
 
+# The full rules, so that the demo shows every alert. "Which alerts to use" in rules/README.md helps you choose for your own cluster.
+# QuorumWatchdog always fires, so give it a route before you name an Alertmanager below.
 rule_files:
   - rules/*.rules.yml
 
