@@ -1,4 +1,4 @@
-"""The README's plain exporter with real parts and default times: three nodes, Prometheus, Alertmanager and a receiver."""
+"""The README's scrape job and the essential rules, with default times: three real nodes, Prometheus, Alertmanager and a receiver."""
 
 import gzip
 import json
@@ -20,10 +20,10 @@ def agreed_leader(cluster):
 def test_the_death_of_the_leader_reaches_a_receiver(cleanup, tmp_path, start_cluster):
     cluster, webhook = start_cluster(), Webhook(cleanup)
     alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook, changes={})
-    readme = bundled("README.md", {f"{name}.example:10310": address for name, address in cluster.web.items()})
-    job = re.search(r"```yaml\n(rule_files:.*?)```", readme, re.DOTALL)[1]
+    readme = bundled("README.md", {f"127.0.0.1:103{number}0": address for number, address in enumerate(cluster.web.values(), 1)})
+    job = re.search(r"```yaml\n(scrape_configs:.*?)```", readme, re.DOTALL)[1]
     alerting = {"alertmanagers": [{"static_configs": [{"targets": [alertmanager.address]}]}]}
-    prometheus = Prometheus(cleanup, tmp_path, f"{job}alerting: {json.dumps(alerting)}\n")
+    prometheus = Prometheus(cleanup, tmp_path, f"rule_files: [rules/essential.yml]\n{job}alerting: {json.dumps(alerting)}\n")
 
     request = urllib.request.Request(f"http://{cluster.web[eventually(lambda: agreed_leader(cluster))]}/metrics")
     request.add_header("Accept-Encoding", "gzip")
@@ -41,4 +41,4 @@ def test_the_death_of_the_leader_reaches_a_receiver(cleanup, tmp_path, start_clu
     eventually(scraped_leader)
     webhook.wait_for("firing", "QuorumNodeDown", leader)
     pages = [alert["labels"] for one in webhook.notifications if one["receiver"] == "pager" for alert in one["alerts"]]
-    assert [(one["alertname"], one["cluster"], one["member"]) for one in pages] == [("QuorumNodeDown", "production", leader)]
+    assert [(one["alertname"], one["cluster"], one["member"]) for one in pages] == [("QuorumNodeDown", "demo", leader)]

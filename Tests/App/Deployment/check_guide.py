@@ -1,4 +1,4 @@
-"""The guide and the README on machines with systemd. For `make test-package`; `-s` prints the commands and their output."""
+"""The guide on machines with systemd. For `make test-package`; `-s` prints the commands and their output."""
 
 import json
 import shlex
@@ -84,11 +84,3 @@ def test_one_machine(start_site):
     assert "targets:" in listed and site.machines["a"].sh(f"rm {TARGETS}; ~/setup/a/install >&2; cat {TARGETS}") == listed
     site.machines["a"].sh("cd; quorum-exporter init a.example --output other")
     expect_refusal(site.machines["a"], "other/a/install", "already has a store.*Fetch the former ca.*delete that directory")
-
-
-def test_the_readme(start_site):
-    site = start_site("a")
-    site.follow("README.md", "Monitoring with init")
-    wait_for_targets(site.hosts["a"].address, {"https://shop.example/": "up", "db1.example:5432": "down"})
-    (alert,) = site.webhook.notifications[0]["alerts"]
-    assert alert["annotations"]["summary"] in (ROOT / "README.md").read_text()

@@ -34,7 +34,7 @@ EMBEDDED: str = "docs/runbooks.md"
 # A suite that does not name the manifest depends on it without its test targets.
 MANIFEST: str = "Package.swift"
 # The pages whose commands run on real machines.
-GUIDES: tuple[str, ...] = ("README.md", "docs/changing.md", "docs/getting-started.md", "docs/git.md")
+GUIDES: tuple[str, ...] = ("docs/changing.md", "docs/getting-started.md", "docs/git.md")
 
 
 def python(names: str) -> tuple[str, ...]:
