@@ -78,3 +78,7 @@ def test_released_alerts_keep_their_runbooks() -> None:
 def test_the_runbooks_have_no_markdown_links() -> None:
     """A node serves the runbooks without the other pages, and would show such a link as its source text."""
     assert links(RUNBOOKS) == []
+
+
+def test_the_link_of_a_dead_node_lands_on_its_steps() -> None:
+    assert RUNBOOKS.read_text().split("\n## QuorumNodeDown\n")[1].split("\n#")[0].strip()
