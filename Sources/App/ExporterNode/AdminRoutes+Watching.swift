@@ -30,7 +30,7 @@ extension AdminRoutes {
             Route(.post, "/api/v1/targets", handler: watch),
             Route(.delete, "/api/v1/targets/sources", handler: dropSource),
             Route(.get, "/api/v1/targets/settings") { _ in
-                try json(ListSettingsDocument(modules: modules.current.definedNames, files: ownList?.paths))
+                try json(ListSettingsDocument(modules: modules.current.definedNames, files: ownList.paths))
             },
         ]
     }

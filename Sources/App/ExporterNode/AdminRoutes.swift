@@ -14,19 +14,19 @@ import WireFormat
 /// when nobody can decide, and nothing has changed; 504 when it is not known what came of it.
 struct AdminRoutes: Sendable {
     let driver: NodeDriver
-    var clusterName = ""
+    let clusterName: String
     /// Whether other nodes can connect to this one.
-    var listensForMembers = true
+    let listensForMembers: Bool
     /// Whether certificates prove the names of all nodes. Then a node that joins gets its vote without an operator.
-    var provesNames = false
-    var thresholds: ThresholdCheck = ThresholdCheck()
-    var modules = ActiveModules()
+    let provesNames: Bool
+    let thresholds: ThresholdCheck
+    let modules: ActiveModules
     /// The values of `--watch.prometheus`.
-    var polledSources: [String] = []
-    var alerts: AlertService?
-    var silences: SilenceService?
-    var servesPublicPage: Bool = false
-    var ownList: OwnListFiles?
+    let polledSources: [String]
+    let alerts: AlertService?
+    let silences: SilenceService?
+    let servesPublicPage: Bool
+    let ownList: OwnListFiles
 
     /// The most a request waits, whatever its client would.
     static let maximumBudget = Duration.seconds(60)

@@ -241,7 +241,7 @@ public enum Exporter {
         let telemetry = NodeTelemetry()
         let ownList = OwnListFiles(
             patterns: configuration.watch.files, isProtected: configuration.watch.protectsList, storagePath: configuration.storagePath)
-        let windows: ActiveWindows = ActiveWindows(path: configuration.maintenanceFile, logger: logger)
+        let windows: ActiveWindows = ActiveWindows(path: configuration.maintenanceFile, logger: logger) { _ in }
         try windows.reload()
         let board = ProbeBoard()
         let findings: FindingBoard = FindingBoard(member: own.name, hold: configuration.alerts.hold, logger: logger, events: driver.events)

@@ -44,7 +44,7 @@ actor NodeDriver {
     private let ended: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
 
     /// - Parameter recorder: keeps the inputs of the replica and their effects; nil without `--debug.record`.
-    init(executor: LoopExecutor, node: Node, store: LogStore, recorder: FlightRecorder? = nil, events: EventInbox? = nil, logger: Logger) {
+    init(executor: LoopExecutor, node: Node, store: LogStore, recorder: FlightRecorder?, events: EventInbox?, logger: Logger) {
         self.events = events
         self.executor = executor
         self.node = node

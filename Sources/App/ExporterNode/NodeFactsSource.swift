@@ -34,14 +34,14 @@ struct NodeFactsSource: Sendable {
     /// When an earlier process stopped because its replica differed.
     let divergedAt: WallTime?
     let startTime: WallTime? = ProcessMetrics.measure().startTime
-    var modules = ActiveModules()
-    var windows: ActiveWindows = ActiveWindows()
-    var servesProbeRoute: Bool = false
-    var deliveries: DeliveryBoard?
+    let modules: ActiveModules
+    let windows: ActiveWindows
+    let servesProbeRoute: Bool
+    let deliveries: DeliveryBoard?
     /// `--alert.warnings`; nil without an Alertmanager.
-    var sendsWarnings: Bool?
-    var setup: SetupWatch?
-    var findings: FindingBoard = FindingBoard()
+    let sendsWarnings: Bool?
+    let setup: SetupWatch
+    let findings: FindingBoard
 
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }

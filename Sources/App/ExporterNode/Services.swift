@@ -64,12 +64,12 @@ struct SamplingService: Service {
     let interval: Duration
     /// Off where another exporter measures the machine: the sample then says only that the member lives.
     let measuresResources: Bool
-    var modules = ActiveModules()
-    var windows: ActiveWindows = ActiveWindows()
-    var deliveries: DeliveryBoard?
-    var setup: SetupWatch?
-    var inspection: NodeInspection?
-    var limits: ResourceLimits = ResourceLimits()
+    let modules: ActiveModules
+    let windows: ActiveWindows
+    let deliveries: DeliveryBoard?
+    let setup: SetupWatch
+    let inspection: NodeInspection
+    let limits: ResourceLimits
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
@@ -90,15 +90,15 @@ struct SamplingService: Service {
         sample.modulesDigest = modules.current.digest
         sample.windowsDigest = windows.content?.sharedDigest
         deliveries?.describe(in: &sample)
-        if let setup { sample.setup = await setup.report() }
+        sample.setup = await setup.report()
         var shortages: [Finding] = []
         if measuresResources {
             let round = await runner.measure()
             board.post(round)
             sample.resources = round.resources
-            shortages = limits.findings(in: round.resources, round.headroom, of: inspection?.member ?? "")
+            shortages = limits.findings(in: round.resources, round.headroom, of: inspection.member)
         }
-        await inspection?.describe(in: &sample, shortages: shortages)
+        await inspection.describe(in: &sample, shortages: shortages)
         return sample
     }
 }

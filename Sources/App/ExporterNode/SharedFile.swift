@@ -42,7 +42,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
     private let stamps: Mutex<(read: [FileStamp], polled: [FileStamp])> = Mutex(([], []))
 
     /// - Parameter changed: gets the content of each good reading, in order.
-    init(path: String? = nil, logger: Logger = .silent, changed: @escaping @Sendable (Content) -> Void = { _ in }) {
+    init(path: String?, logger: Logger, changed: @escaping @Sendable (Content) -> Void) {
         (self.path, self.logger, self.changed) = (path, logger, changed)
     }
 

@@ -25,11 +25,11 @@ struct WebRoutes: Sendable {
     let telemetryPath: String
     /// How long a scrape waits for a proof when its own timeout allows more.
     let proofBudget: Duration
-    var exportsLatency = true
+    let exportsLatency: Bool
     /// The values of `--watch.prometheus`.
-    var polledSources: [String] = []
-    var silences: SilenceBoard?
-    var holds: PageHolds = PageHolds()
+    let polledSources: [String]
+    let silences: SilenceBoard?
+    let holds: PageHolds
     let latencyNames: LatencyNames = LatencyNames()
 
     var inspection: NodeInspection {
@@ -190,7 +190,7 @@ struct WebRoutes: Sendable {
         if !sources.isEmpty { document.targetSources = sources }
         if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors.map(\.description) }
         document.targetListHeld = await driver.heldDocument(of: facts.ownList)
-        document.setup = facts.setup?.document(snapshot, deliveries: facts.deliveries)
+        document.setup = facts.setup.document(snapshot, deliveries: facts.deliveries)
         facts.modules.describe(in: &document, view: snapshot.view)
         facts.windows.describe(in: &document, view: snapshot.view)
         document.alerting = facts.deliveries?.document

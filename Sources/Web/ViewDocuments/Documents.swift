@@ -13,8 +13,7 @@ package struct Documents: Sendable {
     let explainer: (any OwnResults)?
     private let version: String
 
-    package init(own: Membership.Member, clusterName: String, version: String, freshness: ViewFreshness, explainer: (any OwnResults)? = nil)
-    {
+    package init(own: Membership.Member, clusterName: String, version: String, freshness: ViewFreshness, explainer: (any OwnResults)?) {
         (self.own, self.clusterName, self.version, self.freshness, self.explainer) = (own, clusterName, version, freshness, explainer)
     }
 

@@ -43,7 +43,8 @@ func withDriver(
     let settings = NodeSettings(
         own: testedNode, hello: testedHello, start: .member, firstPeers: [], newClusterID: ClusterID(high: 1, low: 1), provesNames: false)
     let driver = NodeDriver(
-        executor: try sharedLoop.get(), node: Node(settings: settings, replica: replica), store: store, logger: logger)
+        executor: try sharedLoop.get(), node: Node(settings: settings, replica: replica), store: store, recorder: nil, events: nil,
+        logger: logger)
     try await body(driver, store)
     await driver.shutDown()
     try store.close()

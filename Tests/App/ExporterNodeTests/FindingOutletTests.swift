@@ -105,8 +105,8 @@ import WireFormat
     private func walk(_ finding: Finding, _ pages: LonePages) async throws {
         let (detectorLog, log) = (LogLines(), LogLines())
         let detector = FindingBoard(member: "b", logger: detectorLog.informed)
-        var (source, snapshot) = (pages.facts, pages.driver.snapshot)
-        source.findings = FindingBoard(member: testedNode.name, logger: log.informed)
+        let source = pages.facts.replacing(findings: FindingBoard(member: testedNode.name, logger: log.informed))
+        var snapshot = pages.driver.snapshot
         var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a")
         sender.sendsWarnings = true
         var rules = AlertRules(sender)

@@ -60,16 +60,21 @@ func withLonePages(
             configuration: try TransportConfiguration(listenAddress: "127.0.0.1:0", security: .plaintext(beyondLoopback: false)),
             hello: testedHello, executor: driver.executor, logger: logger, onEvent: { _ in })
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: testedNode.id), logger: logger) { _ in }
+        let ownList = OwnListFiles(patterns: [])
+        let findings = FindingBoard(logger: logger)
+        let setup = SetupWatch(configuration, driver: driver, ownList: ownList, transport: transport, security: nil, findings: findings)
         let facts = NodeFactsSource(
             clusterName: "test", webURL: testedNode.webURL, store: store, transport: transport, security: nil, telemetry: telemetry,
             probes: ProbeBoard(), log: log.output,
             reloader: Reloader(
                 running: configuration, read: { () throws(ConfigurationMistakes) in configuration }, log: log,
                 startedAt: SystemClock.wall()), member: testedNode.name, isStopping: isStopping, watcher: watcher,
-            ownList: OwnListFiles(patterns: []), divergedAt: nil)
+            ownList: ownList, divergedAt: nil, modules: .withoutFile, windows: .withoutFile, servesProbeRoute: false, deliveries: nil,
+            sendsWarnings: nil, setup: setup, findings: findings)
         let documents = Documents(
             own: testedNode, clusterName: "test", version: BuildInfo.version,
-            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(3_600)))
+            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(3_600)),
+            explainer: nil)
         let pages = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: "/metrics", proofBudget: LonePages.proofBudget)

@@ -18,7 +18,7 @@ func withNewNode(
             own: testedNode, hello: testedHello, start: start, firstPeers: endpoints, newClusterID: ClusterID(high: 1, low: 1),
             provesNames: false)
         let node = Node(settings: settings, replica: await member.node.replica)
-        let driver = NodeDriver(executor: member.executor, node: node, store: store, logger: logger)
+        let driver = NodeDriver(executor: member.executor, node: node, store: store, recorder: nil, events: nil, logger: logger)
         let transport = try ClusterTransport(
             configuration: try TransportConfiguration(listenAddress: "127.0.0.1:0", security: .plaintext(beyondLoopback: false)),
             hello: testedHello, executor: driver.executor, logger: logger, onEvent: { _ in })

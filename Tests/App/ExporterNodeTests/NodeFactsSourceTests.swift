@@ -77,10 +77,8 @@ import WireFormat
                         .init(name: "cpu", success: true, duration: .milliseconds(1)),
                         .init(name: "load", success: false, duration: .seconds(2), error: "none"),
                     ]))
-            let other = NodeFactsSource(
-                clusterName: "prod", webURL: "http://z.example:1", store: source.store, transport: source.transport, security: nil,
-                telemetry: source.telemetry, probes: source.probes, log: lost, reloader: source.reloader, member: "z",
-                isStopping: source.isStopping, watcher: source.watcher, ownList: source.ownList, divergedAt: WallTime(milliseconds: 7))
+            let other = source.replacing(
+                clusterName: "prod", webURL: "http://z.example:1", log: lost, member: "z", divergedAt: WallTime(milliseconds: 7))
             // The wait for the first view may have counted some.
             let staleBefore = try #require(source.telemetry.proofFailures.first { $0.label == "stale" }).count
             source.telemetry.proofFailed(.stale)

@@ -39,7 +39,7 @@ import WatchList
         let files = OwnListFiles(patterns: [path])
         try await withDriver { driver, _ in
             let service = OwnListService(
-                driver: driver, files: files, findings: FindingBoard(logger: lines.informed), logger: lines.informed,
+                driver: driver, files: files, modules: .withoutFile, findings: FindingBoard(logger: lines.informed), logger: lines.informed,
                 interval: .milliseconds(10), patience: .milliseconds(1))
             let task = Task { try await service.run() }
             while !lines.all.contains("info read a list of 5000 targets") { try await Task.sleep(for: .milliseconds(10)) }

@@ -1,4 +1,5 @@
 import ClusterHealth
+import Findings
 import Foundation
 import HealthProbes
 import Lifecycle
@@ -36,10 +37,12 @@ import Testing
             let isInPlace = Mutex(false)
             let storage = StorageWatch(file: "f", logger: LogLines().logger) { isInPlace.withLock { $0 } }
             let board = pages.facts.probes
+            let inspection = NodeInspection(
+                driver: pages.driver, facts: pages.facts, startedAt: SystemClock.moment().monotonic, polledSources: [])
             let service = SamplingService(
                 driver: pages.driver, runner: ProbeRunner(folder: "/", timeout: .seconds(120)), board: board, storage: storage,
-                interval: .milliseconds(50),
-                measuresResources: measuresResources)
+                interval: .milliseconds(50), measuresResources: measuresResources, modules: .withoutFile, windows: .withoutFile,
+                deliveries: nil, setup: pages.facts.setup, inspection: inspection, limits: ResourceLimits())
             func sample(reasons: [String]) async throws -> HealthSample {
                 func newest() -> HealthSample? { pages.driver.snapshot.view.rows[testedNode.id]?.sample }
                 try await eventually("a sample with the problems \(reasons)") { newest()?.degradedReasons == reasons }

@@ -19,13 +19,11 @@ import Testing
     /// The pages of a running node, with some of its facts from elsewhere.
     private func routes(_ pages: LonePages, watcher: TargetWatcher? = nil, divergedAt: WallTime? = nil) -> [Route] {
         let facts = pages.facts
-        let source = NodeFactsSource(
-            clusterName: facts.clusterName, webURL: facts.webURL, store: facts.store, transport: facts.transport, security: nil,
-            telemetry: facts.telemetry, probes: facts.probes, log: facts.log, reloader: facts.reloader, member: facts.member,
-            isStopping: facts.isStopping, watcher: watcher ?? facts.watcher, ownList: facts.ownList, divergedAt: divergedAt)
+        let source = facts.replacing(watcher: watcher, divergedAt: divergedAt)
         let documents = Documents(
             own: testedNode, clusterName: "test", version: BuildInfo.version,
-            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(10)))
+            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(10)), explainer: nil
+        )
         return WebRoutes(
             driver: pages.driver, facts: source, renderer: ScrapeRenderer(), documents: documents, telemetry: facts.telemetry,
             telemetryPath: "/numbers", proofBudget: .seconds(10)

@@ -77,7 +77,8 @@ import ViewDocuments
         var tracker: FindingTracker = FindingTracker(hold: .seconds(30))
         for time in [0, seconds] { tracker.update(view, own: (NodeID(1), detected), atMilliseconds: time * 1_000) }
         let freshness: ViewFreshness = ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10))
-        let documents: Documents = Documents(own: members[0], clusterName: "test", version: testedVersion, freshness: freshness)
+        let documents: Documents = Documents(
+            own: members[0], clusterName: "test", version: testedVersion, freshness: freshness, explainer: nil)
         var status: StatusDocument = documents.status(snapshot, versions: [:], isReady: true, isServing: true)
         status.conclude(tracker, view: documents.view(snapshot), isStarting: false)
         let first: [String] = status.headline.map { $0.level == "ok" ? [] : [$0.title] } ?? []

@@ -17,7 +17,7 @@ final class AlertChannel: Sendable {
 
     private static let tick: Duration = .milliseconds(200)
 
-    init(_ settings: NodeConfiguration.Alerts, board: DeliveryBoard, inbox: EventInbox? = nil, logger: Logger) {
+    init(_ settings: NodeConfiguration.Alerts, board: DeliveryBoard, inbox: EventInbox?, logger: Logger) {
         (reloadsOnReturn, self.logger) = (settings.reloadsOnReturn, logger)
         self.inbox = inbox
         self.board = board

@@ -22,7 +22,7 @@ final class FindingBoard: Sendable {
     }
 
     /// - Parameter hold: the value of `--alert.for`.
-    init(member: String = "", hold: Duration = .seconds(30), logger: Logger = .silent, events: EventInbox? = nil) {
+    init(member: String, hold: Duration, logger: Logger, events: EventInbox?) {
         self.events = events
         (self.member, self.logger) = (member, logger)
         state = Mutex(State(tracker: FindingTracker(hold: hold)))

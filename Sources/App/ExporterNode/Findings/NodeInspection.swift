@@ -25,7 +25,7 @@ struct NodeInspection: Sendable {
     func run() async {
         let (list, sources): (Finding?, [TargetSourceDocument]) = (await ownList(), await driver.sources(polled: polledSources))
         let snapshot: ReplicaSnapshot = driver.snapshot
-        var found: [Finding?] = [list] + consensus(snapshot) + alerting(snapshot.view) + (facts.setup?.findings ?? [])
+        var found: [Finding?] = [list] + consensus(snapshot) + alerting(snapshot.view) + facts.setup.findings
         found += facts.modules.findings(in: snapshot.view, own: member) + facts.windows.findings(in: snapshot.view, own: member)
         if snapshot.caughtUp { found += sources.flatMap(findings) + strangeProbers(snapshot.view) }
         if !facts.reloader.state.successful { found.append(Finding(.reloadFailed, of: member)) }

@@ -15,7 +15,7 @@ import WatchList
 struct OwnListService: Service {
     let driver: NodeDriver
     let files: OwnListFiles
-    var modules: ActiveModules = ActiveModules()
+    let modules: ActiveModules
     let findings: FindingBoard
     let logger: Logger
     /// Between two looks at the files. A change is taken at the second look.
@@ -104,7 +104,7 @@ final class OwnListFiles: Sendable {
     }
 
     /// - Parameter patterns: paths of files, in which `*` stands for any part of a name.
-    init(patterns: [String], isProtected: Bool = false, storagePath: String? = nil) {
+    init(patterns: [String], isProtected: Bool, storagePath: String?) {
         self.storagePath = storagePath
         known = Mutex(storagePath.map(KnownContents.init(storagePath:)) ?? KnownContents())
         self.patterns = patterns
