@@ -2,10 +2,31 @@ import ClusterHealth
 import ClusterTransport
 import ExporterConfiguration
 import NodeReplica
+import ProbeRuntime
 import RaftCore
+import TargetProbes
+import WatchList
+import WireFormat
 
-// The options, as the replica and the transport take them.
+// The options, as the replica, the transport and the probes take them.
 extension Exporter {
+    static func ownMember(_ configuration: NodeConfiguration, id: NodeID) -> Membership.Member {
+        let cluster = configuration.cluster
+        return Membership.Member(
+            id: id, name: cluster.member, role: .voter, address: cluster.advertiseAddress.description,
+            webURL: configuration.web.externalURL)
+    }
+
+    static func hello(_ configuration: NodeConfiguration, own: Membership.Member, clusterID: ClusterID?, boot: BootID) -> Hello {
+        var hello = Hello(
+            protocolVersion: Hello.protocolVersions.upperBound, clusterName: configuration.cluster.name,
+            clusterID: clusterID, memberName: own.name, incarnation: own.id, boot: boot, programVersion: BuildInfo.version,
+            listenAddress: own.address, webURL: own.webURL, kind: .node, bootstrapped: clusterID != nil)
+        hello.telemetryPath = configuration.web.telemetryPath
+        hello.isAddressGuessed = configuration.cluster.isAddressGuessed
+        return hello
+    }
+
     static func replicaConfiguration(_ configuration: NodeConfiguration) throws -> ReplicaConfiguration {
         let raft = configuration.raft
         let health = configuration.health
@@ -41,5 +62,21 @@ extension Exporter {
         return try TransportConfiguration(
             listenAddress: listen.host.isEmpty ? "0.0.0.0:\(listen.port)" : listen.description, advertiseAddress: own.address,
             security: security, timing: timing)
+    }
+
+    static func probeSettings(_ configuration: NodeConfiguration, own: Membership.Member, events: EventInbox?) throws -> ProbeLoop.Settings
+    {
+        var probing: ProbeLoop.Settings = ProbeLoop.Settings(
+            observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
+            userAgent: "quorum-exporter/\(BuildInfo.release)")
+        probing.timing.urlInterval = configuration.watch.urlInterval
+        probing.probes.followsRedirects = configuration.watch.followsRedirects
+        probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
+        probing.probes.keepsErrorResponses = configuration.events.isOn && configuration.events.keepsResponses
+        if let events {
+            probing.causeChanged = { events.add($1, of: $0.name) }
+            probing.wayChanged = { events.add($2, of: $0.name, by: $1) }
+        }
+        return probing
     }
 }

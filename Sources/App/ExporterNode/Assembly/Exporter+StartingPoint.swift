@@ -1,0 +1,75 @@
+import ExporterConfiguration
+import LogStorage
+import Logging
+import NodeReplica
+import RaftCore
+
+// Whether a node bootstraps a cluster, joins one, or returns to its own.
+extension Exporter {
+    /// A node that founded a cluster of its own does not become part of another by a flag: its log and theirs would contradict.
+    ///
+    /// A cluster that has shrunk to this one member may start with its old flags. The log tells the two apart, while it is whole. Later the
+    /// node starts, and warns.
+    static func refuseToOutgrow(_ cluster: NodeConfiguration.Cluster, _ recovered: RecoveredStore) throws {
+        guard let last = recovered.membership, last.members.count == 1, cluster.initialMembers.count > 1 else { return }
+        let wasAlwaysAlone = recovered.entries.allSatisfy { entry in
+            if case .membership(let membership) = entry.content { membership.members.count == 1 } else { true }
+        }
+        guard recovered.entries.first?.index.rawValue == 1, wasAlwaysAlone else { return }
+        throw ConfigurationMistakes(lines: [
+            """
+            --cluster.initial-members: \(cluster.member) has been a cluster of its own since its first start, and cannot become a member \
+            of another one with its old data. Delete everything in the storage path, or choose another --storage.path. If the other \
+            members run already, also use --cluster.join
+            """
+        ])
+    }
+
+    /// Says whether the store or the flags tell who the members are.
+    static func startingPoint(
+        _ recovered: RecoveredStore, _ cluster: NodeConfiguration.Cluster, own: Membership.Member, logger: Logger
+    ) -> StartingPoint {
+        guard let clusterID = recovered.clusterID else { return cluster.initialMembers.isEmpty ? .joining : .founding }
+        let names = recovered.membership?.members.map(\.name).sorted().joined(separator: ", ") ?? "unknown members"
+        logger.info("returns to the cluster of \(names)", metadata: ["cluster_id": "\(clusterID)"])
+        if recovered.membership?.members.count == 1, cluster.initialMembers.count > 1 {
+            logger.warning(
+                """
+                this node is the only member of its cluster, and --cluster.initial-members is ignored. To make it a member of another \
+                cluster, empty its storage path first
+                """)
+        }
+        let start = NodeSettings.Start.returning(own.id, to: recovered.membership, mayJoin: !cluster.joinAddresses.isEmpty)
+        if start == .joining { return .joining }
+        if recovered.membership?.member(own.id)?.role == .learner {
+            logger.info("this node is a learner and has no vote. To give it one: quorum-exporter members promote \(own.name)")
+        }
+        return .member
+    }
+
+    enum StartingPoint {
+        case founding, joining, member
+
+        func start(_ cluster: NodeConfiguration.Cluster) -> NodeSettings.Start {
+            switch self {
+            case .founding: .founding(initialNames: initialNames(cluster), mayJoin: !cluster.joinAddresses.isEmpty)
+            case .joining: .joining
+            case .member: .member
+            }
+        }
+
+        /// The endpoints to dial before a membership is known.
+        func peers(_ cluster: NodeConfiguration.Cluster) -> [PeerEndpoint] {
+            guard self != .member else { return [] }
+            let founders = cluster.initialMembers.filter { $0.name != cluster.member }
+            // Both lists may name the same nodes.
+            let others = cluster.joinAddresses.filter { address in !cluster.initialMembers.contains { $0.address == address } }
+            return founders.map { PeerEndpoint(name: $0.name, address: $0.address.description) }
+                + others.map { PeerEndpoint(name: nil, address: $0.description) }
+        }
+    }
+
+    private static func initialNames(_ cluster: NodeConfiguration.Cluster) -> [String] {
+        cluster.initialMembers.isEmpty ? [cluster.member] : cluster.initialMembers.map(\.name)
+    }
+}

@@ -1,0 +1,83 @@
+import ClusterHealth
+import ClusterTransport
+import EventLoops
+import EventRecord
+import ExporterConfiguration
+import LogStorage
+import Logging
+import NodeReplica
+import ProbeEndpoint
+import ProbeRuntime
+import RaftCore
+import TargetProbes
+import WireFormat
+
+/// What makes a node a member and a prober: its store, the driver of its replica, its connections and its probes.
+struct NodeCore {
+    let own: Membership.Member
+    let startedAt: Moment
+    let store: LogStore
+    let recorder: FlightRecorder?
+    let driver: NodeDriver
+    let transport: ClusterTransport
+    let watcher: TargetWatcher
+    let modules: ActiveModules
+    /// The targets in the store at the start; nil without `/probe`.
+    let storedTargets: StoredRoster?
+    let listensForMembers: Bool
+
+    /// Opens the store, and reads the module file. Nothing is sent or probed before `start`.
+    init(_ configuration: NodeConfiguration, executor: LoopExecutor, logger: Logger) throws {
+        var random = SystemRandomNumberGenerator()
+        let cluster = configuration.cluster
+        let (store, recovered) = try LogStore.open(
+            path: configuration.storagePath, cluster: cluster.name, member: cluster.member, incarnation: NodeID(random.next()))
+        self.store = store
+        try Exporter.refuseToOutgrow(cluster, recovered)
+        own = Exporter.ownMember(configuration, id: recovered.incarnation)
+        listensForMembers = cluster.listensForMembers || (recovered.membership?.members.count ?? 1) > 1
+        let startingPoint = Exporter.startingPoint(recovered, cluster, own: own, logger: logger)
+
+        startedAt = SystemClock.moment()
+        let head = RecordingHead(
+            programVersion: BuildInfo.version, id: recovered.incarnation, configuration: try Exporter.replicaConfiguration(configuration),
+            recovered: recovered.state, seed: random.next(), moment: startedAt)
+        let replica = try head.replica()
+        recorder = try configuration.recordingPath.map { try FlightRecorder(path: $0, head: head, logger: logger) }
+        let hello = Exporter.hello(configuration, own: own, clusterID: recovered.clusterID, boot: BootID(random.next()))
+        var settings: NodeSettings = NodeSettings(
+            own: own, hello: hello, start: startingPoint.start(cluster), firstPeers: startingPoint.peers(cluster),
+            newClusterID: ClusterID(high: random.next(), low: random.next()), provesNames: cluster.tls != nil)
+        settings.protectsList = configuration.watch.protectsList
+        let node: Node = Node(settings: settings, replica: replica)
+        let events: EventInbox? = configuration.events.isOn ? EventInbox(startingFrom: node.published) : nil
+        events?.add([RecordedEvent(.node, "started, with version \(BuildInfo.release)", at: SystemClock.wall().milliseconds)])
+
+        // The driver comes first, because it handles the events of the transport and the reports of the probes.
+        let driver = NodeDriver(executor: executor, node: node, store: store, recorder: recorder, events: events, logger: logger)
+        self.driver = driver
+        transport = try ClusterTransport(
+            configuration: try Exporter.transportConfiguration(configuration, own: own), hello: hello, executor: executor, logger: logger,
+            onEvent: { driver.handle($0) })
+        watcher = TargetWatcher(try Exporter.probeSettings(configuration, own: own, events: events), logger: logger) { report in
+            executor.execute { driver.received(report) }
+        }
+        modules = ActiveModules(path: configuration.moduleFile, logger: logger) { [watcher] in watcher.use($0) }
+        try modules.reload()
+        storedTargets = configuration.web.allowsProbe ? StoredRoster(recovered.state) : nil
+    }
+
+    func start() async throws {
+        await driver.start(transport: transport, watcher: watcher)
+        if listensForMembers { _ = try await transport.start() }
+    }
+
+    /// Stops the core of a node whose services will never run. Otherwise the services stop it.
+    func abandon() async throws {
+        await driver.shutDown()
+        await onOwnThread(watcher.stop)
+        recorder?.finish()
+        await transport.shutdown()
+        try store.close()
+    }
+}

@@ -1,0 +1,61 @@
+import ExporterConfiguration
+import HealthProbes
+import Lifecycle
+import MetricsServer
+
+extension NodeParts {
+    /// All that a node runs, in the order of the start. Services stop in reverse order, and nil stands for one that is not configured.
+    func services(ports: NodePorts, files: NodeFiles, reload: ReloadService) throws -> [any Service] {
+        let driver = core.driver
+        var all: [(any Service)?] = [
+            DriverService(driver: driver, store: core.store, recorder: core.recorder),
+            // Only the driver stops later, so the record has the last events of all others.
+            record,
+            TransportService(transport: core.transport),
+            WatcherService(watcher: core.watcher),
+            WaitingService(driver: driver, logger: logger),
+            sampling(),
+            try ports.webServer(),
+            try ports.adminServer(),
+            reload,
+            setup,
+            timeline,
+            files.targets,
+            files.modules,
+            files.maintenance,
+            WindowService(file: windows, driver: driver, findings: findings),
+            AuditService(
+                driver: driver, modules: core.modules, windows: windows, watcher: core.watcher, thresholds: thresholds, findings: findings),
+        ]
+        all += try imports()
+        all += [
+            files.memberCertificates,
+            files.webSecurity,
+            ports.probeRoute,
+            try ports.publicServer(),
+            alerts,
+            silences,
+            // It stops first, so leadership moves while everything else still responds.
+            HandoverService(driver: driver, isStopping: facts.isStopping, logger: logger),
+        ]
+        return all.compactMap { $0 }
+    }
+
+    private func sampling() -> SamplingService {
+        SamplingService(
+            driver: core.driver, runner: ProbeRunner(folder: configuration.storagePath), board: facts.probes,
+            storage: StorageWatch(core.store, logger: logger), interval: configuration.health.interval,
+            measuresResources: configuration.health.reportsResources, modules: core.modules, windows: windows, deliveries: alerts?.board,
+            setup: setup, inspection: webRoutes.inspection, limits: configuration.health.limits)
+    }
+
+    /// One service for each value of `--watch.prometheus`.
+    private func imports() throws -> [any Service] {
+        let pools = PoolBoard()
+        return try configuration.prometheus.servers.map {
+            try PrometheusService(
+                server: $0, options: configuration.prometheus, driver: core.driver, modules: core.modules, findings: findings, pools: pools,
+                logger: logger)
+        }
+    }
+}

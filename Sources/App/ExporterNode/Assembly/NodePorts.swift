@@ -1,0 +1,84 @@
+import ExporterConfiguration
+import Logging
+import MetricsServer
+import NodeReplica
+import RaftCore
+
+/// Decides which routes each HTTP server of a node has. The node is ready once all of them listen.
+struct NodePorts {
+    /// Nil unless the web port serves `/probe`.
+    let probeRoute: ProbeRoute?
+    private let parts: NodeParts
+    private let operations: AdminRoutes
+    private let commands: CommandEvents
+    private let timeline: TimelineRoute
+    private let count: PortCount
+
+    init(_ parts: NodeParts) {
+        let configuration = parts.configuration
+        let core = parts.core
+        self.parts = parts
+        operations = AdminRoutes(
+            driver: core.driver, clusterName: configuration.cluster.name, listensForMembers: core.listensForMembers,
+            provesNames: configuration.cluster.tls != nil, thresholds: parts.thresholds, modules: core.modules,
+            polledSources: configuration.prometheus.servers, alerts: parts.alerts, silences: parts.silences,
+            servesPublicPage: configuration.web.publicAddress != nil, ownList: parts.ownList)
+        commands = CommandEvents(admin: operations, member: core.own.name)
+        timeline = TimelineRoute(web: parts.webRoutes, exchange: parts.timeline, keepsResponses: configuration.events.keepsResponses)
+        if configuration.web.allowsProbe {
+            probeRoute = ProbeRoute(
+                driver: core.driver, documents: parts.documents, watcher: core.watcher, modules: core.modules, stored: core.storedTargets)
+        } else {
+            probeRoute = nil
+        }
+        count = PortCount(configuration.web.publicAddress == nil ? 2 : 3) { [driver = core.driver, logger = parts.logger] in
+            ServiceManager.reportReady(logger: logger)
+            Task { await driver.perform(.portsOpened) }
+        }
+    }
+
+    func webServer() throws -> MetricsServer {
+        let web = parts.configuration.web
+        let reload: Route = commands.recording(parts.reloader.route(isAllowed: web.allowsReload), isTrusted: false)
+        var routes: [Route] = parts.webRoutes.routes + [reload, timeline.route]
+        var limits = WebLimits()
+        limits.requests = web.maximumRequests
+        if let probeRoute {
+            routes.append(probeRoute.route)
+            limits.slowRequests = ProbeRoute.maximumProbes
+        } else if web.telemetryPath != "/probe" {
+            routes.append(ProbeRoute.disabled)
+        }
+        return try MetricsServer(
+            listenAddresses: web.listenAddresses.map(\.description), routes: routes, limits: limits, security: parts.security,
+            logger: parts.logger,
+            onListening: { [count, logger = parts.logger] addresses in
+                logger.info(
+                    "serves metrics and pages at \(web.externalURL(boundPort: addresses.first?.port ?? 0))",
+                    metadata: ["listen": "\(addresses.map(\.description).joined(separator: ","))"])
+                count.opened()
+            },
+            onRequest: { [telemetry = parts.facts.telemetry] in telemetry.requestAnswered($0) })
+    }
+
+    func adminServer() throws -> MetricsServer {
+        let path: String = parts.configuration.adminSocketPath
+        let recorded: [Route] = (operations.routes + [parts.reloader.route(isAllowed: true)]).map { commands.recording($0) }
+        let probe = ListedProbeRoute(admin: operations, settings: parts.core.watcher.settings)
+        return try MetricsServer(
+            socketPath: path, routes: parts.webRoutes.routes + recorded + [timeline.adminRoute, probe.route, timeline.route],
+            limits: AdminRoutes.limits, logger: parts.logger,
+            onListening: { [count, logger = parts.logger] in
+                logger.debug("takes the commands of operators at \(path)")
+                count.opened()
+            })
+    }
+
+    /// Nil without a public page.
+    func publicServer() throws -> MetricsServer? {
+        let web = parts.configuration.web
+        guard let address = web.publicAddress else { return nil }
+        let site = PublicSite(driver: parts.core.driver, documents: parts.documents, look: web.publicLook, logger: parts.logger)
+        return try site.server(at: "\(address)") { [count] in count.opened() }
+    }
+}
