@@ -44,7 +44,7 @@ public struct MetricsServer: Service {
     /// - Throws: `MetricsServerError.invalidListenAddress`, `.noListenAddress`, `.repeatedRoute`, `.invalidPath`.
     public init(
         listenAddresses: [String], routes: [Route], limits: WebLimits = WebLimits(), hasOwnThread: Bool = false,
-        security: WebSecurity? = nil, logger: Logger,
+        security: WebSecurity?, logger: Logger,
         onListening: @escaping @Sendable ([ListenAddress]) -> Void = { _ in },
         onRequest: @escaping @Sendable (WebRequestReport) -> Void = { _ in }
     ) throws(MetricsServerError) {

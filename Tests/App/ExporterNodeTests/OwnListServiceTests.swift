@@ -18,15 +18,15 @@ import WatchList
         let files = OwnListFiles(patterns: [path])
         #expect(files.differ(from: nil) == nil, "not read yet")
         try write("- targets: [a]")
-        files.poll()
+        files.poll(modules: .builtIn)
         let digest = try #require(try files.takeNewest()?.get().list.digest)
         #expect(files.differ(from: digest) == false)
         #expect(files.differ(from: nil) == true)
         for (text, differs) in [("- targets: [a", true), ("- targets: [a]", false)] {
             try write(text)
             // The second look sees that the file has come to rest.
-            files.poll()
-            files.poll()
+            files.poll(modules: .builtIn)
+            files.poll(modules: .builtIn)
             #expect(files.differ(from: digest) == differs, "\(text)")
         }
     }

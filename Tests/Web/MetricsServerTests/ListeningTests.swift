@@ -22,14 +22,14 @@ import Testing
         try await withServer([]) { first in
             let taken = "127.0.0.1:\(first.port)"
             let second = try MetricsServer(
-                listenAddresses: ["127.0.0.1:0", taken], routes: [], logger: .silent)
+                listenAddresses: ["127.0.0.1:0", taken], routes: [], security: nil, logger: .silent)
             await #expect(throws: MetricsServerError.cannotListen(taken, reason: "the address is in use")) { try await second.run() }
         }
     }
 
     @Test func `an address of another machine is named`() async throws {
         let server = try MetricsServer(
-            listenAddresses: ["192.0.2.1:0"], routes: [], logger: .silent)
+            listenAddresses: ["192.0.2.1:0"], routes: [], security: nil, logger: .silent)
         let expected = MetricsServerError.cannotListen("192.0.2.1:0", reason: "the address is not this machine's")
         await #expect(throws: expected) { try await server.run() }
     }
@@ -51,13 +51,15 @@ import Testing
     @Test func `routes that clash, odd paths and no address are refused`() {
         let logger = Logger.silent
         #expect(throws: MetricsServerError.repeatedRoute("GET /a")) {
-            try MetricsServer(listenAddresses: [":0"], routes: [textRoute("/a"), textRoute("/a")], logger: logger)
+            try MetricsServer(listenAddresses: [":0"], routes: [textRoute("/a"), textRoute("/a")], security: nil, logger: logger)
         }
         for path in ["", "a", "/a?b", "/a b", "/#"] {
             #expect(throws: MetricsServerError.invalidPath(path)) {
-                try MetricsServer(listenAddresses: [":0"], routes: [textRoute(path)], logger: logger)
+                try MetricsServer(listenAddresses: [":0"], routes: [textRoute(path)], security: nil, logger: logger)
             }
         }
-        #expect(throws: MetricsServerError.noListenAddress) { try MetricsServer(listenAddresses: [], routes: [], logger: logger) }
+        #expect(throws: MetricsServerError.noListenAddress) {
+            try MetricsServer(listenAddresses: [], routes: [], security: nil, logger: logger)
+        }
     }
 }

@@ -47,7 +47,7 @@ func withServer(
     let (bound, binding) = AsyncStream.makeStream(of: [ListenAddress].self)
     let logger = Logger(threshold: .debug) { log.add("\($0.level) \($0.message) \($0.metadata["reason"] ?? "")") }
     let server = try MetricsServer(
-        listenAddresses: listening, routes: routes, limits: limits, logger: logger,
+        listenAddresses: listening, routes: routes, limits: limits, security: nil, logger: logger,
         onListening: { binding.yield($0) }, onRequest: { reports.add($0) })
     let group = ServiceGroup(services: [server])
     try await withThrowingTaskGroup(of: Void.self) { tasks in

@@ -44,7 +44,7 @@ actor PublicSite {
         var portLogger: Logger = logger
         portLogger.metadata["port"] = "public"
         return try MetricsServer(
-            listenAddresses: [address], routes: routes, limits: limits, hasOwnThread: true, logger: portLogger,
+            listenAddresses: [address], routes: routes, limits: limits, hasOwnThread: true, security: nil, logger: portLogger,
             onListening: { [logger] addresses in
                 logger.info("serves the public status page", metadata: ["listen": "\(addresses.map(\.description).joined())"])
                 onListening()

@@ -138,7 +138,7 @@ final class OwnListFiles: Sendable {
     }
 
     /// Reads the files when they have changed. Waits for the disk.
-    func poll(modules: ListModules = .builtIn) {
+    func poll(modules: ListModules) {
         guard let result = files.withLock({ $0.poll(modules: modules) }) else { return }
         let paths: [String] = WatchFiles(patterns: patterns).paths().map { URL(filePath: $0).standardizedFileURL.path }
         state.withLock { state in
