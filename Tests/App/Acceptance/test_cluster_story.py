@@ -118,6 +118,27 @@ def test_all_outlets_tell_a_lost_quorum_as_it_was(start_cluster: Callable, clean
     assert browser.errors == []
 
 
+def test_the_timeline_has_the_whole_absence_of_a_voter_that_returns_after_the_quorum(start_cluster: Callable) -> None:
+    cluster = start_cluster(*TIMING)
+    survivor = eventually(cluster.leader, pause=0.1)
+    first, second = sorted(set("abc") - {survivor})
+    wait_for(cluster, survivor, a="up", b="up", c="up")
+    cluster.kill(first)
+    wait_for(cluster, survivor, **{first: "down"})
+    cluster.kill(second)
+    died = time.time()
+    told(cluster, survivor, f"{first} and {second}: not reached by {survivor}")
+    cluster.start(first)
+    wait_for(cluster, survivor, **{second: "down"})
+    away = time.time() - died
+    cluster.start(second)
+
+    detail = told(cluster, survivor, f"{second}: reached by {survivor} again(.*)")[1]
+    assert away - 2 <= seconds(detail) <= time.time() - died + 1
+    assert "its outage counts from the verdict" in detail
+    assert told(cluster, survivor, f"{first}: reached by {survivor} again(.*)")[1] == ""
+
+
 def test_the_timeline_names_a_voter_that_hangs(start_cluster: Callable) -> None:
     cluster = start_cluster(names="ab")
     wait_for(cluster, "a", a="up", b="up")

@@ -18,6 +18,14 @@ struct MissingVoters {
         /// Nil for a voter that this process has never reached.
         let since: Int64?
         var isTold: Bool = false
+        /// The voter was not yet down when the majority was lost, so an outage can cover only the end of its absence.
+        var precedesVerdict: Bool = false
+
+        /// Empty if an outage covers the whole absence, because the outage's own event tells the length.
+        func length(until now: Int64, isDown: Bool) -> String {
+            guard let since, !isDown || precedesVerdict else { return "" }
+            return ", after \(Words.span(seconds: Double(now - since) / 1_000))" + (isDown ? " (its outage counts from the verdict)" : "")
+        }
     }
 
     /// A node that starts, or wakes from a pause, needs a moment for its connections.
@@ -36,9 +44,7 @@ struct MissingVoters {
             if isSilent || snapshot.peers[voter.id]?.isUp != true {
                 absences[voter.id] = former[voter.id] ?? Absence(name: voter.name, since: snapshot.peers[voter.id].map { _ in now })
             } else if let absence = former[voter.id], absence.isTold {
-                // An outage has one length, which its own event tells.
-                let since: Int64? = snapshot.view.rows[voter.id]?.isUp == false ? nil : absence.since
-                let length: String = since.map { ", after \(Words.span(seconds: Double(now - $0) / 1_000))" } ?? ""
+                let length: String = absence.length(until: now, isDown: snapshot.view.rows[voter.id]?.isUp == false)
                 events.append(RecordedEvent(.node, of: [voter.name], "reached by \(own.name) again", detail: length, at: now))
             }
         }
@@ -46,6 +52,11 @@ struct MissingVoters {
         let isAlone: Bool = status.leader == nil && voters - absences.values.count < Quorum.majority(of: voters)
         // A voter that is still away at the next loss of the quorum is a cause of that one too.
         if isAlone, aloneSince == nil { absences.updateEach { _, absence in absence.isTold = false } }
+        if isAlone {
+            absences.updateEach { id, absence in
+                if snapshot.view.rows[id]?.isUp != false { absence.precedesVerdict = true }
+            }
+        }
         aloneSince = isAlone ? aloneSince ?? now : nil
         ownName = own.name
         return events
