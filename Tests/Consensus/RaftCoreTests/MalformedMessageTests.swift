@@ -51,9 +51,10 @@ import Testing
         expectIgnored(follower(), .snapshotChunk(chunk(at: position, of: term)), term: 3, from: 2)
     }
 
-    @Test func aSnapshotOfWhatIsCommittedIsAcknowledged() {
+    @Test(arguments: [(1, 1), (2, 2)] as [(UInt64, UInt64)])
+    func aSnapshotOfWhatIsCommittedIsAcknowledged(position: UInt64, term: UInt64) {
         var bench = follower()
-        bench.receive(.snapshotChunk(chunk(at: 2, of: 2)), term: 3, from: 2)
+        bench.receive(.snapshotChunk(chunk(at: position, of: term)), term: 3, from: 2)
         #expect(bench.sent.map(\.message.body) == [.appendReply(.accepted(match: index(2)))], "\(bench.sent)")
     }
 
