@@ -5,7 +5,7 @@ import Testing
 
 @testable import ClusterSimulator
 
-/// Checkers that no planted bug of `Tests/Laboratory/Mutants` meets: each objects to what was made for it, and to nothing that comes close.
+/// Checkers that the planted bugs seldom or never meet: each objects to what was made for it, and to nothing that comes close.
 @Suite struct CheckerTests {
     private let second = RunPlan.second
 
@@ -31,6 +31,74 @@ import Testing
         // Another term, or an entry that a snapshot has replaced.
         #expect(try step(from: before, lastTerm: 1, to: Forged.leading(3, last: 1)) == nil)
         #expect(try step(from: before, lastTerm: 1, to: Forged.leading(2, first: 3, last: 3)) == nil)
+    }
+
+    @Test func aLeaderWithoutACommittedEntryIsFound() throws {
+        let committed = [Forged.entry(1, 1), Forged.entry(2, 3)]
+        var ledger = Ledger(founding: Forged.membership([Forged.a, Forged.b, Forged.c]))
+        for entry in committed { try ledger.commit(entry, in: entry.term) }
+        func lead(_ term: UInt64, with log: [LogEntry]) throws -> String? {
+            try objection { try LeaderCompleteness().becameLeader(Forged.a, term: Term(term), try ForgedReplica(log), ledger) }
+        }
+        #expect(try lead(4, with: committed) == nil)
+        #expect(try lead(4, with: [committed[0]]) == "leader-completeness")
+        #expect(try lead(4, with: [committed[0], Forged.entry(2, 2), Forged.entry(3, 2)]) == "leader-completeness", "longer, but older")
+        #expect(try lead(2, with: [committed[0]]) == nil, "the entry was committed in a later term")
+        #expect(try lead(4, with: [Forged.entry(3, 3)]) == nil, "a snapshot has replaced the entry")
+    }
+
+    @Test func aLeaderWithoutAMajorityOfVotesIsFound() throws {
+        var checker = SingleVote()
+        try checker.sent(Message(term: Term(3), body: .voteReply(VoteReply())), by: Forged.b, to: Forged.a)
+        func lead(_ term: UInt64, among voters: [NodeID]) throws -> String? {
+            try objection { try checker.becameLeader(Forged.a, term: Term(term), voters: voters) }
+        }
+        #expect(try lead(3, among: [Forged.a, Forged.b, Forged.c]) == nil)
+        #expect(try lead(4, among: [Forged.a, Forged.b, Forged.c]) == "election-majority", "the vote is of another term")
+        #expect(try lead(3, among: [Forged.a, Forged.c]) == "election-majority", "the vote is not a voter's")
+    }
+
+    @Test func anotherCommittedEntryAtOneIndexIsFound() throws {
+        var ledger = Ledger(founding: Forged.membership([Forged.a, Forged.b, Forged.c]))
+        try ledger.commit(Forged.entry(1, 2), in: Term(2))
+        func commit(_ entry: LogEntry) throws -> String? {
+            let (after, replica) = (Forged.leading(3, last: 1, commit: 1), try ForgedReplica([entry]))
+            return try objection { try CommitDurability().advanced(Forged.a, from: .zero, to: after, replica, &ledger) }
+        }
+        #expect(try commit(Forged.entry(1, 2)) == nil)
+        #expect(try commit(Forged.entry(1, 1)) == "commit-agreement")
+    }
+
+    @Test func anAcknowledgementOfAnEarlierTermThatCountsIsFound() throws {
+        let ledger = Ledger(founding: Forged.membership([Forged.a, Forged.b, Forged.c]))
+        let (standing, replica) = (Forged.leading(3, last: 2), try ForgedReplica())
+        let reply = Message(term: Term(2), body: .appendReply(.accepted(match: LogIndex(2))))
+        let input = ReplicaInput.received(reply, health: nil, from: Forged.b)
+        replica.matches[Forged.b] = LogIndex(1)
+        let stale = PeerMatch().handedIn(input, standing, replica)
+        #expect(try objection { try PeerMatch().stepped(Forged.a, input, stale, standing, replica, ledger) } == nil)
+        replica.matches[Forged.b] = LogIndex(2)
+        #expect(try objection { try PeerMatch().stepped(Forged.a, input, stale, standing, replica, ledger) } == "peer-match")
+    }
+
+    @Test func aWipedMemberThatNoOperatorHasAdmittedIsFound() throws {
+        func membership(learner: NodeID) -> Membership {
+            let voters = Forged.membership([Forged.a])
+            let member = Membership.Member(id: learner, name: "m1", role: .learner, address: "m1:1", webURL: "")
+            return Membership(clusterID: voters.clusterID, members: voters.members + [member])
+        }
+        func replace(isAdmitted: Bool) throws -> String? {
+            var ledger = Ledger(founding: membership(learner: Forged.b))
+            if isAdmitted { ledger.configurations.mayReplace(Forged.b, with: Forged.c) }
+            return try objection {
+                for (index, learner) in [(LogIndex(1), Forged.b), (LogIndex(2), Forged.c)] {
+                    let entry = LogEntry(index: index, term: Term(1), content: .membership(membership(learner: learner)))
+                    try ledger.commit(entry, in: Term(1))
+                }
+            }
+        }
+        #expect(try replace(isAdmitted: true) == nil)
+        #expect(try replace(isAdmitted: false) == "wiped-member")
     }
 
     @Test func logsThatDoNotMatchAreFound() throws {

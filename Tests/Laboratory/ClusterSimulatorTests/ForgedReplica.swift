@@ -10,6 +10,7 @@ final class ForgedReplica: SimulatedNode {
     /// From its first index on.
     var log: [LogEntry]
     var configuration: Membership?
+    var matches: [NodeID: LogIndex] = [:]
     var said: RaftNode.Inspection
 
     init(_ log: [LogEntry] = [], _ configuration: Membership? = nil) throws {
@@ -34,6 +35,8 @@ final class ForgedReplica: SimulatedNode {
     override var membership: Membership? { configuration }
 
     override var inspection: RaftNode.Inspection { said }
+
+    override func inspectedMatch(of peer: NodeID) -> LogIndex? { matches[peer] }
 
     override func inspectedTerm(at index: LogIndex) -> Term? { inspectedEntry(at: index)?.term }
 

@@ -96,6 +96,33 @@ import Testing
         }
     }
 
+    @Test func aTargetThatGoesDownWithTheUplinksIsFound() throws {
+        var simulator = try settled()
+        simulator.phase = .calm(isSettled: false)
+        let (row, name) = (simulator.targets.shown.rows[0], simulator.targets.shown.targets[0].name)
+        func show(isUp: Bool) throws -> String? {
+            try objection { try simulator.checkUndisturbed(row, named: name, wasKnown: true, isUp: isUp) }
+        }
+        #expect(try show(isUp: false) == nil, "no uplink is lost yet")
+        simulator.targets.uplinkTrialEnds = simulator.now + RunPlan.second
+        #expect(try show(isUp: true) == nil)
+        #expect(try show(isUp: false) == "false-down")
+    }
+
+    @Test func aDeadTargetThatIsNotShownDownInTimeIsFound() throws {
+        var simulator = try settled()
+        simulator.phase = .calm(isSettled: true)
+        let (shown, deadline) = (simulator.targets.shown, simulator.now + RunPlan.second)
+        simulator.targets.trial = TargetTrial(
+            victims: [TargetWorld.server(named: shown.targets[0].name)], since: simulator.now, deadline: deadline, targets: shown.targets,
+            ids: shown.rows.map(\.id))
+        #expect(try objection { _ = try simulator.servesTrial() } == nil, "there is time left")
+        simulator.now = deadline
+        #expect(try objection { _ = try simulator.servesTrial() } == "target-detection")
+        simulator.targets.shown = try roster(of: simulator, firstIsUp: false)
+        #expect(try objection { _ = try simulator.servesTrial() } == nil)
+    }
+
     @Test func aStateThatChangesWithoutACauseIsFound() throws {
         var simulator = try settled()
         simulator.phase = .calm(isSettled: true)
