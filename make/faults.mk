@@ -29,7 +29,7 @@ MUTANTS ?=
 mutant-tools:
 	@$(call require,patch)
 
-# Half an hour and more: each bug is built and run. MUTANTS="01 07" for some.
+# It is slow, because each bug is built and run. MUTANTS="01 07" for some.
 ## plants bugs, and shows which checker finds each
 mutants: servers mutant-tools
 	@$(call require,$(BUILD_PACKAGES))
