@@ -17,6 +17,14 @@ CLAUSES: dict[str, str] = {
           quorum_view_index{@cluster} * quorum_raft_is_leader > 0
           and on(instance) up{@cluster} == 1
         )""",
+    # Good news needs a recent scrape, because `up` stays 1 for five minutes when the scraper dies with the node. Behind federation, a
+    # sample can be as old as two scrape intervals. `last_over_time` alone would also find a series that has ended.
+    "scraped": "up{@cluster} * last_over_time(up{@cluster}[135s]) == 1",
+    "live_leader": """
+        topk(1,
+          quorum_view_index{@cluster} * quorum_raft_is_leader > 0
+          and on(instance) @scraped
+        )""",
     # With honor_labels, an alert can have its target's `job`.
     "posted": 'quorum_alert_due{cluster="$cluster",quorum_posted="true"} and on(instance) up{@cluster}',
     "with_name": "* on(instance) group_left(member) topk by(instance)(1, quorum_node_info{@cluster})",
@@ -29,13 +37,19 @@ CLAUSES: dict[str, str] = {
           quorum_view_index{@clusters} * quorum_raft_is_leader > 0
           and on(cluster,job,instance) up{@clusters} == 1
         )""",
+    "all_scraped": "up{@clusters} * last_over_time(up{@clusters}[135s]) == 1",
+    "live_leaders": """
+        topk by(cluster,job)(1,
+          quorum_view_index{@clusters} * quorum_raft_is_leader > 0
+          and on(cluster,job,instance) @all_scraped
+        )""",
     # Service discovery may have dropped a dead cluster's nodes, with their `up`.
     "clusters_without_view": """
         (
           last_over_time(quorum_build_info{@clusters}[7d]) and on(cluster,job) up{@clusters}
           or last_over_time(quorum_build_info{@clusters}[$__range])
         )
-        unless on(cluster,job) @leaders""",
+        unless on(cluster,job) @live_leaders""",
     # The filter is negative, because an unknown target has no `quorum_member_up`, and must not be hidden.
     "filtered": 'unless on(cluster,job,member) (quorum_member_info or quorum_member_up{@clusters,$label_name!~"$value"})',
     "filtered_in_range": """

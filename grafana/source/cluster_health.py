@@ -23,10 +23,10 @@ members_down = paint(tile("Members down", "Members that a majority of the voters
     "none": """
         max(
           quorum_member_state{@cluster,@members,state=~"down|unknown"}
-          and on(instance) @leader
+          and on(instance) @live_leader
         ) == 0""",
     "some unknown": 'max(quorum_member_state{@cluster,@members,state="unknown"}) == 1',
-    "no view": "absent(@leader)",
+    "no view": "absent(@live_leader)",
 }, {0: "green", 1: "red"}, text=NAMES), {"some unknown": "orange", "no view": GREY})
 
 leader = tile("Leader", "The member that serves the view, and its term. Without one, check that enough voters run and reach each other.", {
@@ -34,9 +34,13 @@ leader = tile("Leader", "The member that serves the view, and its term. Without 
         max by(member)(
           quorum_view_term{@cluster}
           @with_name
-          and on(instance) @leader
+          and on(instance) @live_leader
         )""",
-    "none": "max(quorum_raft_has_leader{@cluster} and on(instance) up{@cluster} == 1) == 0",
+    "none": """
+        max(
+          quorum_raft_has_leader{@cluster}
+          and on(instance) @scraped
+        ) == 0""",
 }, {1: "blue"}, {0: ("no leader", "red")}, NAMES_AND_VALUES,
 ).unit("prefix:term ").text(VizTextDisplayOptions().title_size(18).value_size(14))
 
@@ -45,8 +49,12 @@ failure_tolerance = tile(
     "Voters that can fail before the quorum is lost. A voter counts as failed if it lags by more than 10 s (ten election timeouts, "
     "and at most a minute). With only one or two voters, it is always 0. A broken link between voters can lower it too. "
     "At 0, run `quorum-exporter members can-stop` before you restart a node.", {
-        "tolerance": "min(quorum_raft_failure_tolerance{@cluster} and on(instance) @leader)",
-        "quorum lost": "max(quorum_raft_has_leader{@cluster} and on(instance) up{@cluster} == 1) - 1 < 0",
+        "tolerance": "min(quorum_raft_failure_tolerance{@cluster} and on(instance) @live_leader)",
+        "quorum lost": """
+            max(
+              quorum_raft_has_leader{@cluster}
+              and on(instance) @scraped
+            ) - 1 < 0""",
     }, {0: "red", 1: "green"}, {-1: ("quorum lost", "red")})
 
 alert_count = paint(tile(
@@ -61,13 +69,17 @@ alert_count = paint(tile(
           )
         )
         or on() -absent(ALERTS{alertname="QuorumWatchdog"})
-        or on() 0 * group(@leader)"""},
+        or on() 0 * group(@live_leader)"""},
     {0: "green", 1: "red"}, {-1: ("no rules", GREY)}), {"(warning|info|none)": "orange"})
 
 targets_down = tile("Targets down", "Targets that fail for a majority of the probers, outside maintenance. Click for the list.", {
     "down": """
         max(
-          (quorum_targets{@cluster,state="down"} > 0 or ignoring(state) 0 - sgn(quorum_targets{@cluster,state="unknown"}))
+          (
+            quorum_targets{@cluster,state="down"} > 0
+            or ignoring(state) 0 - sgn(quorum_targets{@cluster,state="unknown"})
+              and on(instance) @scraped
+          )
           and on(instance) @leader
         )
         or -2 * group(quorum_view_index{@cluster} unless on() quorum_targets{@cluster})""",
@@ -91,12 +103,20 @@ members = listing(
         group by(member,state)(topk by(member)(1,
           quorum_member_state{@cluster,@members} == 1
           and on(instance) @leader
+          unless (
+            quorum_member_state{@cluster,@members,state="up"}
+            unless on(instance) @scraped
+          )
         ))"""),
     Column("Member", "member", style=ITS_PAGE),
     Column("Responds", "", 115, filled({0: ("✕ no", "red"), 1: ("only to peers", "orange"), 2: ("yes", "transparent")}), """
-        2 * group by(member)(quorum_node_info{@cluster} and on(instance) up{@cluster} == 1)
+        2 * group by(member)(
+          quorum_node_info{@cluster}
+          and on(instance) @scraped
+        )
         or group by(member)(label_replace(
-          irate(quorum_transport_received_bytes_total{@cluster}[3m]) > 0 and on(instance) up{@cluster} == 1,
+          irate(quorum_transport_received_bytes_total{@cluster}[3m]) > 0
+          and on(instance) @scraped,
           "member", "$1", "peer", "(.+)"
         ))
         or 0 * group by(member)(
@@ -146,7 +166,7 @@ clusters = listing(
               or 5 * quorum_raft_is_leader
             )
             and on(cluster,job,instance) topk by(cluster,job)(1,
-              quorum_view_index * quorum_raft_is_leader > 0 and on(cluster,job,instance) up == 1
+              quorum_view_index * quorum_raft_is_leader > 0 and on(cluster,job,instance) up * last_over_time(up[135s]) == 1
             )
           )
           or 0 * group by(cluster,job)(
@@ -172,7 +192,7 @@ firing_alerts = listing(
           )
         )
         or on() label_replace(absent(ALERTS{alertname="QuorumWatchdog"}), "alertname", "no rules", "", "")
-        or on() label_replace(group(quorum_view_index{@cluster}), "alertname", "none", "", "")"""),
+        or on() label_replace(group(@live_leader), "alertname", "none", "", "")"""),
     Column("Severity", "severity", 100, filled({"critical": ("critical", "red"), "warning": ("warning", "orange")})),
     Column("Name", "member"), Column("Address", "instance", 320), order=["severity", "alertname", "member"],
 )
@@ -183,7 +203,7 @@ member_states = timeline(
         max by(member)(
           (
             max_over_time(quorum_member_state{@cluster,@members}[$__interval])
-            or on(member) quorum_member_state{@cluster,@members} and on(instance) @leader
+            or on(member) quorum_member_state{@cluster,@members} and on(instance) @live_leader
           )
           * on(state) group_left() (
             label_replace(vector(1), "state", "up", "", "")
@@ -219,10 +239,16 @@ probers_ready = paint(first_tile(
     "Nodes that probe on time and reach enough targets. Good: all voters. With 0 and most targets down, check their shared uplink.", {
         "no targets": "-group(quorum_view_index{@cluster}) unless on() quorum_targets{@cluster}",
         "some": """
-            sum(min by(instance)(quorum_place_fit{@cluster} and on(instance) up{@cluster} == 1))
+            sum(min by(instance)(
+              quorum_place_fit{@cluster}
+              and on(instance) @scraped
+            ))
             < count(group by(member)(quorum_member_info{@cluster,role!="learner",exported_role!="learner"}))""",
         "all": """
-            sum(min by(instance)(quorum_place_fit{@cluster} and on(instance) up{@cluster} == 1))
+            sum(min by(instance)(
+              quorum_place_fit{@cluster}
+              and on(instance) @scraped
+            ))
             and on() @leader""",
     }, {0: "red", 2: "orange"}, {-1: ("no targets", GREY)}), {"all": "green"})
 
@@ -242,6 +268,6 @@ worst_by_label = listing(
           "value", "$1", "$label_name", "(.+)")
           unless on(member) (quorum_member_info{@cluster} or quorum_member_maintenance_info{@cluster})
         )))
-        or on() 0 * group(quorum_view_index{@cluster})"""),
+        or on() 0 * group(@live_leader)"""),
     order=["-Value", "value"],
 )

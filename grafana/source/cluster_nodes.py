@@ -48,7 +48,7 @@ roles = timeline("Role of each node", "Green: leader. Blue: follower. Lasting or
     max by(member)(
       (quorum_raft_is_leader{@cluster} + quorum_raft_has_leader)
       @with_name
-      and on(instance) up{@cluster} == 1
+      and on(instance) @scraped
     )"""}, {0: ("no leader", "orange"), 1: ("follower", "blue"), 2: ("★ leader", "green")})
 
 commit_latency = _per_node(
@@ -65,7 +65,7 @@ links = matrix(
         min by(from,to)(
           quorum_cluster_link_up{@cluster}
           and on(to) label_replace(quorum_member_info{@cluster}, "to", "$1", "member", "(.+)")
-          and on(instance) @leader
+          and on(instance) @live_leader
         )"""), "to", {**filled({0: ("✕ lost", "red"), 1: ("✓ reached", "green")}), "custom.align": "center"})
 
 round_trips = graph("Round trip between nodes", "Good: steady, and far below the heartbeat interval.", "s", {"{{member}} → {{peer}}": """

@@ -11,10 +11,12 @@ ONLY_GRAPHED = "It covers the targets under 'In graphs'."
 
 
 def count(title: str, state: str, colour: str) -> Panel:
+    # Only good news needs a recent scrape.
+    recent = "\n          and on(cluster,job,instance) @all_scraped" if state == "up" else ""
     return tile(title, f"Selected targets that are {title.lower()}, in the clusters that have a view.", {state: f"""
         count(
           @states
-          and on(member,state) quorum_member_state{{state="{state}"}}
+          and on(member,state) quorum_member_state{{state="{state}"}}{recent}
         )
         or 0 * group(quorum_view_index{{@clusters}})"""}, {0: GREY, 1: colour})
 
@@ -82,7 +84,7 @@ down_now = listing(
           * on(cluster,job,member) group_left()
           max by(cluster,job,member)(1000 * quorum_member_state_since_timestamp_seconds{@clusters})
         )
-        or on() label_replace(0 * group by(cluster,job)(@leaders), "member", "none", "", "")"""),
+        or on() label_replace(0 * group by(cluster,job)(@live_leaders), "member", "none", "", "")"""),
     Column("Page waits", "wait", 150, worded(WAITS), """
         topk(1000, group by(cluster,job,member,wait)(
           label_replace(quorum_page_waiting{@clusters,@search}, "wait", "$1", "reason", "(.+)")
@@ -143,7 +145,7 @@ states = timeline("State over time", f"The worst state in each step. A gap: no d
       (
         max_over_time(quorum_member_state{@clusters,member=~"$target"}[$__interval])
         or on(cluster,job,member) quorum_member_state{@clusters,member=~"$target"}
-        and on(cluster,job,instance) @leaders
+        and on(cluster,job,instance) @live_leaders
       )
       * on(state) group_left() (
         label_replace(vector(1), "state", "up", "", "")

@@ -36,6 +36,7 @@ class Phase:
     behind: Sequence[str] = ""
     lag: int = 265  # Of those behind, in seconds.
     unscraped: Sequence[str] = ""  # They run, but do not respond to Prometheus.
+    own_agents: bool = False  # Each node's machine scrapes it, so a dead node has no `up`.
     leader: str = "a"
     term: int = 1
     states: dict = field(default_factory=dict)
@@ -52,6 +53,8 @@ class Phase:
         """Values by label set. A value is a number, or a function of the time."""
         samples = {}
         for number, member in enumerate(self.members):
+            if self.own_agents and member in self.dead:
+                continue
             attached = {"cluster": cluster, "job": "quorum", "instance": f"node{number}:10310", **self.node_labels}
             attached = {name: value for name, value in attached.items() if value}
             for name, labels, value in [("up", {}, 0)] if member in [*self.dead, *self.unscraped] else self._scrape(number, member, since):
