@@ -116,6 +116,7 @@ members = listing(
         )
         or group by(member)(label_replace(
           irate(quorum_transport_received_bytes_total{@cluster}[3m]) > 0
+          and on(instance,peer) quorum_link_up{@cluster} == 1
           and on(instance) @scraped,
           "member", "$1", "peer", "(.+)"
         ))

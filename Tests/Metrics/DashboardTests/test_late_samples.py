@@ -24,6 +24,8 @@ HISTORIES: dict[str, list[Phase]] = {
     "majority lost": [HEALTHY, replace(WITH_AGENTS, dead="ab", leader="")],
     "followers lost": [HEALTHY, replace(WITH_AGENTS, dead="bc", leader="")],
     "site lost": [HEALTHY, replace(WITH_AGENTS, dead="abc", leader="")],
+    "just killed": [HEALTHY, replace(HEALTHY, minutes=1, dead="c")],
+    "just unscraped": [HEALTHY, replace(HEALTHY, minutes=1, unscraped="c")],
     "dropped": [HEALTHY, replace(HEALTHY, minutes=1, dead="ab", leader="", own_agents=True)],
 }
 
@@ -84,6 +86,11 @@ def test_what_is_down_stays_shown_when_samples_are_too_old(show: Show) -> None:
     assert screen["Targets down"] == targets["Down"] == (1, "red")
     assert screen.column("Members", "Member", "State")["c"] == ("▼ down", "red")
     assert targets.column("Down now", "Target", "Why") == {"db0": "timed out"}
+
+
+@pytest.mark.parametrize("cluster, response", [("just killed", "✕ no"), ("just unscraped", "only to peers")])
+def test_the_first_scrape_tells_a_killed_node_from_an_unscraped_one(show: Show, cluster: str, response: str) -> None:
+    assert responses(show(cluster)) == ["yes", "yes", response]
 
 
 def test_nodes_that_service_discovery_drops_are_gone_at_once(show: Show) -> None:
