@@ -67,7 +67,7 @@ class Board(dashboard.Dashboard):
             # A node that responds, or else the best guess. An empty URL would make each link lead into Grafana.
             variable("page", "", f"""
                 query_result(group by(url)(
-                  quorum_web_info{{{clause}}} and on(cluster,job,instance) up{{{clause}}} * last_over_time(up{{{clause}}}[135s]) == 1
+                  quorum_web_info{{{clause}}} and on(cluster,job,instance) up{{{clause}}} * last_over_time(up[135s]) == 1
                   or on() last_over_time(quorum_web_info{{{clause}}}[7d])
                   or on() label_replace(vector(1), "url", "http://localhost:10310", "", "")
                 ))""").regex(r'/url="([^"]+?)\/?"/'),

@@ -1,7 +1,5 @@
 """The panels of "Quorum cluster" that say what is up: members, alerts, targets and the other clusters."""
 
-from grafana_foundation_sdk.builders.common import VizTextDisplayOptions
-
 from panels import (
     ITS_PAGE, NAMES, NAMES_AND_VALUES, SINCE, UPTIME, Column, coloured, filled, first_tile, graph, link, listing, paint,
     properties, thresholds, tile, timeline, worded,
@@ -29,20 +27,19 @@ members_down = paint(tile("Members down", "Members that a majority of the voters
     "no view": "absent(@live_leader)",
 }, {0: "green", 1: "red"}, text=NAMES), {"some unknown": "orange", "no view": GREY})
 
-leader = tile("Leader", "The member that serves the view, and its term. Without one, check that enough voters run and reach each other.", {
+# A tile of names ignores its text for a missing value, so the query names that case too.
+leader = tile("Leader", "The member that serves the view. Without one, check that enough voters run and reach each other.", {
     "{{member}}": """
-        max by(member)(
-          quorum_view_term{@cluster}
-          @with_name
+        topk(1,
+          quorum_node_info{@cluster}
           and on(instance) @live_leader
-        )""",
-    "none": """
-        max(
+        )
+        or on() label_replace(max(
           quorum_raft_has_leader{@cluster}
           and on(instance) @scraped
-        ) == 0""",
-}, {1: "blue"}, {0: ("no leader", "red")}, NAMES_AND_VALUES,
-).unit("prefix:term ").text(VizTextDisplayOptions().title_size(18).value_size(14))
+        ) == 0, "member", "no leader", "", "")
+        or on() label_replace(vector(-1), "member", "no view", "", "")""",
+}, {0: "red", 1: "blue"}, text=NAMES)
 
 failure_tolerance = tile(
     "Failure tolerance",

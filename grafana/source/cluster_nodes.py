@@ -63,10 +63,14 @@ links = matrix(
     "Who reaches whom", "Red column: nobody reaches that member. Red row: that node reaches nobody. One red cell: a broken link.",
     Column("Observer", "from", 320, query="""
         min by(from,to)(
-          quorum_cluster_link_up{@cluster}
-          and on(to) label_replace(quorum_member_info{@cluster}, "to", "$1", "member", "(.+)")
+          (
+            quorum_cluster_link_up{@cluster}
+            and on(to) label_replace(quorum_member_info{@cluster}, "to", "$1", "member", "(.+)")
+            or on(instance) label_replace(label_replace(-up{@cluster}, "from", "none", "", ""), "to", "Member", "", "")
+          )
           and on(instance) @live_leader
-        )"""), "to", {**filled({0: ("✕ lost", "red"), 1: ("✓ reached", "green")}), "custom.align": "center"})
+        )"""),
+    "to", {**filled({-1: ("no links to show", "transparent"), 0: ("✕ lost", "red"), 1: ("✓ reached", "green")}), "custom.align": "center"})
 
 round_trips = graph("Round trip between nodes", "Good: steady, and far below the heartbeat interval.", "s", {"{{member}} → {{peer}}": """
     max by(member,peer)(

@@ -51,6 +51,7 @@ def test_nothing_looks_healthy_three_minutes_after_machines_died_with_their_agen
     assert screen.column("Clusters", "Cluster", "State")[cluster] == ("no view", "red")
     assert screen["Members down"] == screen["Targets down"] == targets["Down"] == NO_VIEW
     assert screen["Failure tolerance"] == (NO_VIEW if cluster == "site lost" else ("quorum lost", "red"))
+    assert screen["Leader"] == (NO_VIEW if cluster == "site lost" else ("no leader", "red"))
     assert targets["Down now"] == "no view"
     assert responses(screen) == ["✕ no" if name in HISTORIES[cluster][-1].dead else "yes" for name in "abc"]
 

@@ -3,6 +3,7 @@
 import functools
 import re
 import time
+from collections.abc import Callable
 
 import pytest
 from pytest import approx
@@ -44,6 +45,8 @@ SPECIAL = {
     "new instance": [
         Phase(6, 2, members="a", down=range(1)), Phase(1, 2, members="a", node_labels={"instance": "renamed:10310"}, after_restart=True),
     ],
+    "alone": [Phase(6, 1, members="a")],
+    "alone and dead": [Phase(6, 1, members="a"), Phase(1, members="a", dead="a", leader="", after_restart=True)],
     "young": [Phase(6, 1)],
     "young with a gap": [Phase(12, 1), Phase(8, dead="abc", leader=""), Phase(6, 1)],
     "gap at the start": [Phase(75, 1), Phase(70, dead="abc", leader=""), Phase(50, 1)],
@@ -75,14 +78,14 @@ def blue(**values):
 OF_TARGETS = ["Up", "Uptime", "Time without target data"]
 HEALTHY = {
     "Targets down": (0, "green"), "Up": (48, "blue"), "Members down": ("none", "green"),
-    "Failure tolerance": (1, "green"), "Alerts": ("no rules", GREY), "Uptime": (1, "blue"), "Leader": blue(a=1),
+    "Failure tolerance": (1, "green"), "Alerts": ("no rules", GREY), "Uptime": (1, "blue"), "Leader": ("a", "blue"),
     "Time without target data": (0, "blue"), "Probers ready": (3, "green"), "Time without a view": blue(cluster=0, Prometheus=0),
     "Last election": ("start", "blue"),
 }
 RACK_DOWN = {"Targets down": (24, "red"), "Up": (24, "blue"), "Uptime": (0.95, "red")}
 WITHOUT_VIEW = {
     "Targets down": NO_VIEW, "Up": NO_VIEW, "Members down": NO_VIEW, "Last election": NO_DATA,
-    "Failure tolerance": NO_VIEW, "Time without target data": (360, "orange"), "Probers ready": NO_VIEW, "Leader": {"": NO_VIEW},
+    "Failure tolerance": NO_VIEW, "Time without target data": (360, "orange"), "Probers ready": NO_VIEW, "Leader": NO_VIEW,
     "Time without a view": {"Prometheus": (360, "orange")},
 }
 # How the tiles differ from those of a healthy cluster.
@@ -91,7 +94,7 @@ TILES = {
     "rack down": RACK_DOWN, "nodes in a rack": RACK_DOWN,
     "all down": {"Targets down": (48, "red"), "Up": (0, GREY), "Uptime": (0.9, "red"), "Probers ready": (0, "red")},
     "quorum lost": WITHOUT_VIEW | {
-        "Failure tolerance": ("quorum lost", "red"), "Leader": {"none": ("no leader", "red")}, "Probers ready": (1, "red"),
+        "Failure tolerance": ("quorum lost", "red"), "Leader": ("no leader", "red"), "Probers ready": (1, "red"),
     },
     "all nodes gone": WITHOUT_VIEW,
     "long gone": WITHOUT_VIEW | {
@@ -108,7 +111,7 @@ TILES = {
     "some unknown": {"Targets down": ("some unknown", "orange"), "Up": (36, "blue"), "Time without target data": (90, "orange")},
     "leader dead": {
         "Targets down": (1, "red"), "Up": (47, "blue"), "Uptime": (approx(1 - 0.2 / 48), "orange"),
-        "Members down": ("a", "red"), "Failure tolerance": (0, "red"), "Probers ready": (2, "orange"), "Leader": blue(b=2),
+        "Members down": ("a", "red"), "Failure tolerance": (0, "red"), "Probers ready": (2, "orange"), "Leader": ("b", "blue"),
         "Last election": ("leader exited", "purple"),
     },
     "unknown minute": RACK_DOWN | {"Uptime": (approx(56 / 59), "red"), "Time without target data": (60, "orange")},
@@ -266,7 +269,7 @@ def test_critical_alerts_come_first_and_alone_are_red(show):
 def test_only_the_newest_view_counts(show):
     screen = show("two views")
     assert (screen["Targets down"], show("two views", dashboard=TARGETS)["Up"]) == ((1, "red"), (47, "blue"))
-    assert screen["Leader"] == blue(b=2)
+    assert screen["Leader"] == ("b", "blue")
     assert screen["Term"] == dict.fromkeys("abc", 2)
     assert screen.legend("Elections")["b"] > screen.legend("Elections")["c"] == 0
 
@@ -314,6 +317,13 @@ def test_a_change_of_leader_breaks_no_line(show, cluster, title):
     lines = screen.series(screen.panels[title]["targets"][0])
     (values,) = (values for labels, values in lines if labels in [{"member": "c"}, {"state": "down"}])
     assert None not in values
+
+
+def test_a_single_node_has_a_view_but_no_links(show: Callable[[str], Screen]) -> None:
+    screen = show("alone")
+    assert [title for title in screen.panels if "no view" in str(screen[title]) and title != "Clusters"] == []
+    assert screen["Who reaches whom"] == [{"Observer": "none", "Member": ("no links to show", "transparent")}]
+    assert show("alone and dead")["Who reaches whom"] == "no view"
 
 
 def test_the_matrix_is_ordered_by_name(show):
@@ -366,7 +376,7 @@ def test_the_alerts_of_the_bundled_rules_are_shown(show, cluster, tile, rows):
 @pytest.mark.parametrize("history", ["federated leader lost", "federated followers lost"])
 def test_the_last_samples_of_a_leader_are_no_view(show, history):
     screen = show(history)
-    assert screen["Leader"] == {"none": ("no leader", "red")}
+    assert screen["Leader"] == ("no leader", "red")
     assert screen["Failure tolerance"] == ("quorum lost", "red")
     assert screen["Members down"] == NO_VIEW
     assert screen.green() == set()

@@ -26,7 +26,8 @@ def check_processes(screen, cluster):
     assert positive(screen["Term"]) == set(cluster.running)
     assert present(screen["Refused requests"]) == {}
     assert not any(name.startswith("refused") for name in present(screen["Errors between nodes"]))
-    assert screen.column("Members", "Member", "Role") == {name: "leader" if name in screen["Leader"] else "voter" for name in "abc"}
+    leader = screen["Leader"].value
+    assert screen.column("Members", "Member", "Role") == {name: "leader" if name == leader else "voter" for name in "abc"}
 
 
 def check_view(screen, cluster):
@@ -36,7 +37,7 @@ def check_view(screen, cluster):
     assert screen["Members down"] == ((*dead, "red") if dead else ("none", "green"))
     assert screen["Failure tolerance"] == ((0, "red") if dead else (1, "green"))
     assert screen["Targets down"] == screen["Probers ready"] == ("no targets", GREY)
-    assert list(screen["Leader"]) == [leader]
+    assert screen["Leader"] == (leader, "blue")
     assert screen.variable("page") in {f"http://{cluster.web[name]}" for name in alive}
     assert [row["State"].value for row in screen["Clusters"]] == ["member not up" if dead else "healthy"]
     assert screen.column("Members", "Member", "State") == {name: bar[-1] for name, bar in screen["Member states"].items()} == states
@@ -67,7 +68,7 @@ def check_view(screen, cluster):
 
 def check_quorum_lost(screen, cluster):
     assert screen["Failure tolerance"] == ("quorum lost", "red")
-    assert screen["Leader"] == {"none": ("no leader", "red")}
+    assert screen["Leader"] == ("no leader", "red")
     assert {row["Member"]: row["Responds"].value for row in screen["Members"]} == {
         name: "yes" if name in cluster.running else "✕ no" for name in "abc"
     }

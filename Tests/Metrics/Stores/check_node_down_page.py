@@ -50,7 +50,8 @@ def test_the_page_leads_to_the_alert(cleanup: ExitStack, tmp_path: Path, binary:
         assert screen["Members down"].value == down
         assert set(re.findall(r"^\| ([A-Z][\w ]+) \|", page, re.MULTILINE)) < screen.panels.keys()
         assert {one["metric"]["alertname"] for one in prometheus.ask("query", query='ALERTS{alertstate="firing"}')} == alerts
-        return min(screen["Leader"])
+        assert screen["Leader"].colour == "blue"
+        return screen["Leader"].value
 
     leader = eventually(lambda: check("none", {"QuorumWatchdog"}), pause=2)
     subprocess.run(shell(stop), cwd=tmp_path / leader, check=True)

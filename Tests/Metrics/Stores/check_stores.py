@@ -56,14 +56,14 @@ class Night:
         targets = Screen(self.stores[store], seconds=300, scrape_interval=INTERVAL, dashboard=TARGETS)
         dead = set("abc") - set(self.cluster.running)
         if len(dead) > 1:
-            assert screen["Leader"] == {"none": ("no leader", "red")}, store
+            assert screen["Leader"] == ("no leader", "red"), store
             assert screen["Failure tolerance"] == ("quorum lost", "red"), store
             assert screen.green() == targets.green() == set(), store
             assert {row["Member"] for row in screen.rows("Members") if row["Responds"].colour == "red"} == dead, store
             return
         leader = self.cluster.leader()
         down = {name for name, target in self.cluster.targets(leader).items() if target["state"] == "down"}
-        assert list(screen["Leader"]) == [leader], store
+        assert screen["Leader"] == (leader, "blue"), store
         assert screen["Members down"] == ((*dead, "red") if dead else ("none", "green")), store
         assert {row["Member"] for row in screen.rows("Members") if row.get("Why") == "connection refused"} == dead, store
         assert screen["Probers ready"].value == 3 - len(dead), store
