@@ -8,17 +8,16 @@ import re
 import shutil
 import subprocess
 import textwrap
+from contextlib import ExitStack
+from pathlib import Path
 
 from alertmanagers import Target, Webhook
-from programs import ROOT, Prometheus, bundled, free_addresses, start
+from programs import ROOT, Prometheus, bundled, eventually, fetch, free_addresses, start
 
 RELEASE = "kube-prometheus-stack"
 MONITORING = "packaging/kubernetes/monitoring"
 SEVERITIES = {"db": "critical", "cache": "warning", "printer": "info"}
 CHART_ROUTE = {"receiver": "null", "group_by": ["namespace"], "group_wait": "30s", "group_interval": "5m", "repeat_interval": "12h"}
-CHART_INHIBITIONS = [
-    {"source_matchers": ["severity=critical"], "target_matchers": ["severity=~warning|info"], "equal": ["namespace", "alertname"]},
-    {"source_matchers": ["severity=warning"], "target_matchers": ["severity=info"], "equal": ["namespace", "alertname"]}]
 
 
 def parsed(document):
@@ -57,7 +56,7 @@ def routes(webhook, confined, unconfined):
     first[0]["matchers"] = [*first[0]["matchers"], 'namespace="quorum"']
     hooks = [{"name": name, "webhook_configs": [{"url": one.url}]} for name, one in [("confined", confined), ("unconfined", unconfined)]]
     return {"route": CHART_ROUTE | {"routes": first + own["route"]["routes"]}, "receivers": own["receivers"] + hooks,
-            "inhibit_rules": own.get("inhibit_rules", CHART_INHIBITIONS)}
+            "inhibit_rules": own["inhibit_rules"]}
 
 
 def test_the_label_selects_both_objects_and_changes_no_rule_and_no_series(tmp_path):
@@ -66,6 +65,35 @@ def test_the_label_selects_both_objects_and_changes_no_rule_and_no_series(tmp_pa
         "ServiceMonitor": RELEASE, "PrometheusRule": RELEASE}
     for kind, one in selected.items():
         assert (one["metadata"]["name"], one["spec"]) == (former[kind]["metadata"]["name"], former[kind]["spec"])
+
+
+def test_the_charts_own_alerts_are_routed_and_muted_as_by_its_defaults(cleanup: ExitStack, tmp_path: Path) -> None:
+    webhook, (address,) = Webhook(cleanup), free_addresses(1)
+    configuration = routes(webhook, webhook, webhook)
+    # The user has a default receiver.
+    configuration["route"]["receiver"] = "quorum"
+    (tmp_path / "routes.yml").write_text(json.dumps(configuration))
+    start(cleanup, tmp_path, "alertmanager", "prometheus-alertmanager", "--config.file=routes.yml", "--storage.path=alerts",
+          f"--web.listen-address={address}", "--cluster.listen-address=")
+    # The chart fires InfoInhibitor for each namespace that has only info alerts, also for the empty one.
+    notifies = {
+        ("Watchdog", "none", ""): False,
+        ("Disk", "critical", "shop"): True, ("Disk", "warning", "shop"): False,
+        ("Quota", "warning", "shop"): True, ("Quota", "info", "shop"): False, ("Throttled", "info", "shop"): True,
+        ("InfoInhibitor", "none", "blog"): False, ("Throttled", "info", "blog"): False,
+        ("InfoInhibitor", "none", ""): False, ("Throttled", "info", ""): False, ("QuorumServerDown", "info", ""): True,
+    }
+    names, url = ["alertname", "severity", "namespace"], f"http://{address}/api/v2/alerts"
+    posted = json.dumps([{"labels": dict(zip(names, alert, strict=True))} for alert in notifies]).encode()
+    eventually(lambda: fetch(url, posted, {"Content-Type": "application/json"}))
+
+    def check() -> None:
+        assert notifies == {
+            tuple(alert["labels"].get(name, "") for name in names):
+                alert["status"]["state"] == "active" and {"name": "quorum"} in alert["receivers"]
+            for alert in json.loads(fetch(url))}
+
+    eventually(check, 30)
 
 
 def test_a_dead_target_a_dead_node_and_a_lost_quorum_reach_the_receiver(cleanup, tmp_path, start_cluster):
