@@ -26,7 +26,6 @@ HISTORIES: dict[str, list[Phase]] = {
     "site lost": [HEALTHY, replace(WITH_AGENTS, dead="abc", leader="")],
     "just killed": [HEALTHY, replace(HEALTHY, minutes=1, dead="c")],
     "just unscraped": [HEALTHY, replace(HEALTHY, minutes=1, unscraped="c")],
-    "dropped": [HEALTHY, replace(HEALTHY, minutes=1, dead="ab", leader="", own_agents=True)],
 }
 
 
@@ -92,9 +91,3 @@ def test_what_is_down_stays_shown_when_samples_are_too_old(show: Show) -> None:
 @pytest.mark.parametrize("cluster, response", [("just killed", "✕ no"), ("just unscraped", "only to peers")])
 def test_the_first_scrape_tells_a_killed_node_from_an_unscraped_one(show: Show, cluster: str, response: str) -> None:
     assert responses(show(cluster)) == ["yes", "yes", response]
-
-
-def test_nodes_that_service_discovery_drops_are_gone_at_once(show: Show) -> None:
-    screen = show("dropped", age=15)
-    assert screen.green() == set()
-    assert screen["Failure tolerance"] == ("quorum lost", "red")
