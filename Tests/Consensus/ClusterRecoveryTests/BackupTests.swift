@@ -103,6 +103,14 @@ import WireFormat
         #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
     }
 
+    /// Release 1.1.0 made it.
+    @Test func aReleasedBackupOpensWithABlockedName() throws {
+        let state = try BackupFile.decode(try Self.fixture("backup-abd95316.txt"))
+        let view: ClusterHealthView = state.view
+        #expect(state.position.index == LogIndex(126))
+        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name }.sorted() == ["blocked", "dead"])
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

@@ -218,6 +218,14 @@ import Zlib
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
+    /// With a backup likewise. Release 1.1.0 was killed after a lost quorum, while a name was blocked.
+    @Test func aStoreOpensWithTheOutagesThatSpanALostQuorum() throws {
+        let view: ClusterHealthView = try lastView(in: "store-abd95316.gz.txt")
+        #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
+        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name }.sorted() == ["blocked", "dead"])
+        #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

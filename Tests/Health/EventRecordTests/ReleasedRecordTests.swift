@@ -62,6 +62,14 @@ struct ReleasedRecordTests {
         #expect(events.count { $0.summary.contains("leadership transferred") } == 2)
     }
 
+    /// Release 1.1.0 wrote it.
+    @Test func `a released record opens with a lost quorum and its missing voters`() throws {
+        let events: [RecordedEvent] = try events(of: "abd95316", at: 1_798_882_600_000)
+        #expect(events.filter { $0.kind == .down }.flatMap(\.subjects).sorted() == ["blocked", "c", "dead", "returned"])
+        #expect(events.filter { $0.kind == .up }.map(\.detail) == [", after 1 min 48 s (plus 14 s without a quorum)"])
+        #expect(events.filter { $0.summary.contains("not reached by a") }.flatMap(\.subjects).sorted() == ["b", "c"])
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
