@@ -73,9 +73,16 @@ struct CachedName {
         }
     }
 
-    /// Expires the addresses. Soon after a lookup, the next one is left to the next probe.
+    /// After a failed probe. The working address may be in the other family or an earlier search domain, so a whole search is due.
     /// - Returns: whether the caller must start a lookup.
     mutating func doubt(at now: Int64) -> Bool {
+        searchedAt = CachedName.never
+        return refresh(at: now)
+    }
+
+    /// Expires the addresses. Soon after a lookup, the next one is left to the next probe.
+    /// - Returns: whether the caller must start a lookup.
+    mutating func refresh(at now: Int64) -> Bool {
         for family in AddressChoice.Family.allCases where !self[family].addresses.isEmpty {
             self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife)
         }

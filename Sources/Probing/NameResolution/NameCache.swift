@@ -44,7 +44,7 @@ struct NameCache {
         }
         counted.failedLookups += 1
         failing.insert(host)
-        if let control, control != host, let isDue = names[control]?.doubt(at: now) { return isDue ? control : nil }
+        if let control, control != host, let isDue = names[control]?.refresh(at: now) { return isDue ? control : nil }
         counted.isFailing = true
         return nil
     }

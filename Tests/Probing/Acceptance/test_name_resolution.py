@@ -191,6 +191,20 @@ def test_a_ttl_of_0_repeats_only_the_query_that_has_an_answer(network, zone, wat
     assert ever_down(node) == set()
 
 
+def test_a_record_that_returns_is_found_by_the_next_probes(zone, watch, cleanup):
+    """The service has only IPv4, so it is down while its name has only an AAAA record."""
+    asked = []
+    zone["dual.test"] = address("::1", ttl=0)
+    listen(cleanup, LIVE)
+    node = watch(["dual.test"], "--watch.interval=1s")
+    node.wait_for({"dual.test:80": "down"})
+    repaired = by_family(address(LIVE, ttl=0), address("::1", ttl=0))
+    zone["dual.test"] = lambda query: asked.append(query.kind) or repaired(query)
+    node.wait_for({"dual.test:80": "up"})
+    # A lookup can be in flight, and a slow response is asked for again.
+    assert asked.index(A) < 5
+
+
 def test_a_blocked_name_is_down_although_the_node_itself_listens(network, zone, watch, binary, tmp_path, cleanup):
     zone.update({"ads.test": by_family(address("0.0.0.0"), address("::")), "ads6.test": address("::"),
                  "mapped.test": address("::ffff:0.0.0.0"), "half.test": by_family(address(LIVE), address("::"))})

@@ -28,6 +28,17 @@ struct NameCacheTests {
         #expect(seen == [nil, found("127.0.0.2"), found("127.0.0.3")])
     }
 
+    @Test(arguments: [true, false]) func onlyItsOwnFailedProbeCostsANameAWholeSearch(hasProbeFailed: Bool) {
+        var cache: NameCache = NameCache()
+        cache.names["db"] = CachedName(v4: .noData, v6: records("::1"))
+        _ = cache.names["db"]?.shortcut()
+        _ = cache.count("db", foundAs: "db.test", hasFailed: false, at: 0)
+        if hasProbeFailed { _ = cache.names["db"]?.doubt(at: second) }
+        _ = cache.count("broken", foundAs: nil, hasFailed: true, at: second)
+        let shortcut: [AddressChoice.Family]? = cache.names["db"]?.shortcut()
+        #expect(shortcut == (hasProbeFailed ? nil : [.v6]))
+    }
+
     @Test func eachChoiceGetsTheUsableOrLastGoodAddresses() {
         let (v4, v6, failed) = (records("127.0.0.3", "127.0.0.2"), records("::1"), Reply.failed("SERVFAIL"))
         let cases: [(Reply?, Reply?, AddressChoice, Resolution?)] = [
