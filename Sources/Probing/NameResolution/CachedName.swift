@@ -8,6 +8,7 @@ struct CachedName {
     var usedAt: Int64 = 0
     /// The name with the search domain under which it was last found.
     var qualifiedName: String?
+    var wildcardChecks: [LocalNameQueries.Question: LocalNameQueries.WildcardCheck] = [:]
     /// When the latest lookup was requested, which also identifies it.
     private(set) var askedAt = CachedName.never
     /// What the C library has said last, unless DNS or the hosts file has had the name since.

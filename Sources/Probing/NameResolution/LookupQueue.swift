@@ -107,24 +107,27 @@ final class LookupQueue {
             let candidates = files.configuration.candidates(for: host)
             let (shortcut, name) = resolver.cache.withLock { ($0.names[host]?.shortcut(), $0.names[host] ?? CachedName()) }
             let expected = name.qualifiedName ?? (candidates.first == host ? host : nil)
+            let local: LocalNameQueries? = LocalNameQueries(for: host, files: files, servers: servers, resolver: resolver)
             NameLookup(
                 candidates: candidates, expected: expected, wasFound: name.qualifiedName != nil, families: name.families, servers: servers,
-                ended: { self.ended(host, askedAt: askedAt, $0, foundAs: $1) }, late: { self.record($0, of: host, askedAt: askedAt) }
+                local: local, ended: { self.ended(host, askedAt: askedAt, $0, foundAs: $1, hasMetWildcard: local?.hasMetWildcard == true) },
+                late: { self.record($0, of: host, askedAt: askedAt) }
             ).start(shortcut: shortcut)
         }
     }
 
-    private func ended(_ host: String, askedAt: Int64, _ replies: NameLookup.Replies, foundAs name: String?) {
+    private func ended(_ host: String, askedAt: Int64, _ replies: NameLookup.Replies, foundAs name: String?, hasMetWildcard: Bool) {
         inFlight -= 1
         defer { startLookups() }
         if name == nil, useHostsFile(for: host, askedAt: askedAt) { return }
-        if name == nil, askSystem(for: host, askedAt: askedAt, after: replies) { return }
+        // The C library goes on to DNS when Avahi has stopped. The final dot keeps it from the same wildcard.
+        if name == nil, askSystem(for: host, as: hasMetWildcard ? host + "." : host, askedAt: askedAt, after: replies) { return }
         conclude(host, askedAt: askedAt, replies, foundAs: name)
     }
 
     /// - Parameter dns: has no address.
     /// - Returns: whether the C library is asked.
-    private func askSystem(for host: String, askedAt: Int64, after dns: NameLookup.Replies) -> Bool {
+    private func askSystem(for host: String, as spelling: String, askedAt: Int64, after dns: NameLookup.Replies) -> Bool {
         guard resolver.settings.systemScope.covers(host, services: files.services) else { return false }
         let name: CachedName = cached(host)
         let hasDNSFailed: Bool = dns.values.contains { $0.error != nil }
@@ -137,7 +140,7 @@ final class LookupQueue {
             resolver.cache.withLock { $0.settledWithoutDNS(host, askedAt: askedAt, systemResult: result) }
             record(replies, of: host, askedAt: askedAt)
         }
-        system.start(host, wasMissing: wasMissing) { [self] in
+        system.start(spelling, wasMissing: wasMissing) { [self] in
             // A host that is off stays down, however long the queue of such names is.
             if wasMissing { return settle(.missing, LookupQueue.both(.noName)) }
             conclude(host, askedAt: askedAt, hasDNSFailed ? dns : LookupQueue.systemFailure, foundAs: nil)

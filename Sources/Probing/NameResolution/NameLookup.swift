@@ -9,6 +9,7 @@ final class NameLookup {
     private let wasFound: Bool
     private let families: [AddressChoice.Family]
     private let servers: NameServers
+    private let local: LocalNameQueries?
     private let ended: (Replies, _ foundAs: String?) -> Void
     private let late: (Replies) -> Void
     /// Counts the names that were queried, so that a late reply is not taken for one about the next.
@@ -25,17 +26,19 @@ final class NameLookup {
     ///   - expected: the candidate that the user means, if known. When it does not exist, failures of the others do not hide that.
     ///   - wasFound: whether `expected` has resolved before. When it fails, the search stops, because the rest name other hosts.
     ///   - families: those in which it has addresses.
+    ///   - local: sends the queries of a `.local` name.
     ///   - ended: runs once, as soon as one family has addresses or the search is over.
     ///   - late: gets the other family's reply if `ended` did not.
     init(
         candidates: [String], expected: String?, wasFound: Bool, families: [AddressChoice.Family], servers: NameServers,
-        ended: @escaping (Replies, String?) -> Void,
+        local: LocalNameQueries?, ended: @escaping (Replies, String?) -> Void,
         late: @escaping (Replies) -> Void
     ) {
         self.candidates = candidates[...]
         self.expected = expected
         (self.wasFound, self.families) = (wasFound, families)
         self.servers = servers
+        self.local = local
         self.ended = ended
         self.late = late
     }
@@ -59,7 +62,12 @@ final class NameLookup {
         for family in AddressChoice.Family.allCases where !asked.contains(family) { replies[family] = .noData }
         for family in asked {
             let known: NameServers.Known = !wasFound || name != expected ? .nothing : families.contains(family) ? .thisFamily : .otherFamily
-            servers.query(name, family, known: known) { [round] in self.received($0, for: family, of: name, in: round) }
+            let completion: (Reply) -> Void = { [round] in self.received($0, for: family, of: name, in: round) }
+            if let local {
+                local.query(name, family, known: known, completion: completion)
+            } else {
+                servers.query(name, family, known: known, completion: completion)
+            }
         }
     }
 

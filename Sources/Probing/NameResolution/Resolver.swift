@@ -105,7 +105,7 @@ public enum SystemScope: Sendable {
         case .localNames:
             // `resolve` is systemd-resolved.
             let hasMulticast: Bool = services.contains { $0.hasPrefix("mdns") || $0 == "resolve" }
-            return hasMulticast && [".local", ".local."].contains(where: host.lowercased().hasSuffix)
+            return hasMulticast && LocalNameQueries.isLocal(host)
         }
     }
 }

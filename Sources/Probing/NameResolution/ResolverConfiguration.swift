@@ -3,7 +3,7 @@ struct ResolverConfiguration: Equatable {
     /// Never empty.
     private(set) var servers: [String] = []
     private(set) var usesTCP = false
-    private var domains: [String]
+    private(set) var domains: [String]
     private var ndots = 1
 
     private static let maximumServers = 6
@@ -24,6 +24,9 @@ struct ResolverConfiguration: Equatable {
         }
         servers = servers.isEmpty ? ["127.0.0.1"] : Array(servers.prefix(ResolverConfiguration.maximumServers))
     }
+
+    /// Whether the first server is the stub of systemd-resolved, which can pass `.local` names on to mDNS.
+    var asksResolved: Bool { servers.first == "127.0.0.53" }
 
     /// The distinct names to query, in order.
     func candidates(for host: String) -> [String] {

@@ -25,7 +25,8 @@ final class SystemLookupPool {
 
     /// For each lane. A call that hangs keeps its thread and its socket.
     private static let maximumThreads: Int = 32
-    private static let timeout: Int64 = 7 * MonotonicClock.second
+    /// systemd-resolved takes nearly 8 s to give up on a host that is off.
+    private static let timeout: Int64 = 10 * MonotonicClock.second
 
     init(_ resolver: Resolver, on loop: IOLoop) {
         self.resolver = resolver

@@ -1,0 +1,99 @@
+import EventLoops
+import Synchronization
+
+/// Sends the queries of one lookup of a `.local` name, and corrects the two replies that mislead where mDNS is in use.
+///
+/// A wildcard in a search domain has an address for every host, so mDNS would never be asked. And systemd-resolved does not respond about
+/// a host that is off, as if it were dead itself. A control query, for a name that nobody has, tells each from the real thing.
+final class LocalNameQueries {
+    /// Whether a wildcard's address was discarded.
+    private(set) var hasMetWildcard: Bool = false
+    private let host: String
+    private let configuration: ResolverConfiguration
+    private let servers: NameServers
+    private let resolver: Resolver
+    private var usesMulticast: Bool
+
+    struct Question: Hashable {
+        let name: String
+        let family: AddressChoice.Family
+    }
+
+    /// Whether these addresses below a search domain are a wildcard's. Keeping that saves a healthy name any further control query.
+    struct WildcardCheck {
+        let addresses: Set<NetworkAddress>
+        let isWildcard: Bool
+        let expiresAt: Int64
+    }
+
+    private static let recheckSeconds: UInt32 = 60
+    private static let silence: Reply = .failed(NameServers.noResponse)
+
+    /// - Returns: nil for a name outside `.local`.
+    init?(for host: String, files: ResolverFiles, servers: NameServers, resolver: Resolver) {
+        guard LocalNameQueries.isLocal(host) else { return nil }
+        self.host = host
+        self.servers = servers
+        self.resolver = resolver
+        configuration = files.configuration
+        usesMulticast = SystemScope.localNames.covers(host, services: files.services)
+    }
+
+    static func isLocal(_ name: String) -> Bool { [".local", ".local."].contains(where: name.lowercased().hasSuffix) }
+
+    /// - Parameter name: the host, alone or with a search domain.
+    func query(_ name: String, _ family: AddressChoice.Family, known: NameServers.Known, completion: @escaping (Reply) -> Void) {
+        servers.query(name, family, known: known) { [self] reply in
+            guard name == host else { return discardWildcard(in: reply, to: Question(name: name, family: family), completion) }
+            // Longer names, such as Kubernetes', belong to a name server, which can be dead while others respond.
+            let mayBeMulticast: Bool = configuration.asksResolved && host.split(separator: ".").count == 2
+            guard mayBeMulticast, reply == LocalNameQueries.silence else { return completion(reply) }
+            // Without mDNS, systemd-resolved refuses at once.
+            usesMulticast = true
+            // A name that has addresses keeps them, and its probes tell whether the host is off.
+            let hasAddresses: Bool = resolver.cache.withLock { $0.names[host]?.families.isEmpty == false }
+            if family == .v4, !hasAddresses { explainSilence(completion) } else { completion(reply) }
+        }
+    }
+
+    /// A record of its own, such as `db.local.corp.example`, counts beside a wildcard if it has other addresses.
+    private func discardWildcard(in reply: Reply, to question: Question, _ completion: @escaping (Reply) -> Void) {
+        let former: WildcardCheck? = resolver.cache.withLock { $0.names[host]?.wildcardChecks[question] }
+        guard usesMulticast || former != nil, case .found(let found, let ttl) = reply else { return completion(reply) }
+        let addresses: Set<NetworkAddress> = Set(found)
+        func finish(_ check: WildcardCheck) {
+            resolver.cache.withLock { $0.names[host]?.wildcardChecks[question] = check }
+            hasMetWildcard = hasMetWildcard || check.isWildcard
+            let seconds: UInt32 = check.expiresAt == .max ? ttl : min(ttl, LocalNameQueries.recheckSeconds)
+            completion(check.isWildcard ? .noData : .found(found, ttlSeconds: seconds))
+        }
+        if let former, former.addresses == addresses, servers.loop.now < former.expiresAt { return finish(former) }
+        askControl(below: "local" + question.name.dropFirst(host.count), question.family) { [self] control in
+            // A failure alone proves no wildcard: a router without its uplink fails for all names but its own.
+            let isWildcard: Bool =
+                switch control {
+                case .found(let others, _): !addresses.isDisjoint(with: others)
+                case .noName, .noData: false
+                case .failed: former?.isWildcard ?? false
+                }
+            let isProvenOwn: Bool = !isWildcard && control.error == nil
+            let recheckAt: Int64 = servers.loop.now + Int64(LocalNameQueries.recheckSeconds) * MonotonicClock.second
+            finish(WildcardCheck(addresses: addresses, isWildcard: isWildcard, expiresAt: isProvenOwn ? .max : recheckAt))
+        }
+    }
+
+    /// The host is off if systemd-resolved and its upstream server respond about another name.
+    private func explainSilence(_ completion: @escaping (Reply) -> Void) {
+        let domain: String? = configuration.domains.first { $0 != "." && !LocalNameQueries.isLocal("." + $0) }
+        askControl(below: domain ?? "test", .v4) { [self] control in
+            guard control.error == nil else { return completion(LocalNameQueries.silence) }
+            // Either may have returned only just now.
+            servers.query(host, .v4, known: .nothing) { completion($0 == LocalNameQueries.silence ? .noName : $0) }
+        }
+    }
+
+    /// The name is random, so that no cache responds for a dead server.
+    private func askControl(below domain: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
+        servers.query("quorum-\(UInt32.random(in: 0 ... .max)).\(domain)", family, known: .nothing, completion: completion)
+    }
+}
