@@ -86,7 +86,9 @@ final class NameLookup {
         }
         if v4 != .noName, let failure = [v4, v6].first(where: { $0.error != nil }) {
             if wasFound, name == expected { return ended(replies, nil) }
-            firstFailure = firstFailure ?? failure
+            // systemd-resolved refuses a single label instead of asking DNS, so the search domains before it decide.
+            let isLeftToSearch: Bool = servers.asksResolved && round > 1 && !name.contains(".")
+            if !isLeftToSearch { firstFailure = firstFailure ?? failure }
         } else if name == expected {
             isExpectedAbsent = true
         }

@@ -7,6 +7,7 @@ import EventLoops
 /// as gone.
 struct NameServers {
     let loop: IOLoop
+    let asksResolved: Bool
     private let servers: [NameServer]
 
     static let noResponse = "the DNS resolver does not respond"
@@ -47,6 +48,7 @@ struct NameServers {
 
     init(_ configuration: ResolverConfiguration, on loop: IOLoop) {
         self.loop = loop
+        asksResolved = configuration.asksResolved
         servers = configuration.servers.map { NameServer($0, usesTCP: configuration.usesTCP, on: loop) }
     }
 
