@@ -68,7 +68,7 @@ test-large: $(CHECK_READY)
 
 # Twenty minutes, because an address is visited once a minute.
 ## fails single addresses of names, and mDNS (root)
-test-fallbacks: $(CHECK_READY) $(AVAHI)
+test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED)
 	$(CHECK) Tests/Probing/Acceptance/check_{mdns,fallbacks}.py
 
 ## compares JSON conditions with blackbox_exporter's

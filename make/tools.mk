@@ -65,6 +65,12 @@ $(AVAHI):
 	Tests/Support/unpack-debian-packages.sh .build-avahi bookworm avahi-daemon libnss-mdns libavahi-core7 libavahi-common3 libdaemon0 \
 		libdbus-1-3 libcap2 libexpat1
 
+RESOLVED := .build-resolved/lib/systemd/systemd-resolved
+
+$(RESOLVED):
+	Tests/Support/unpack-debian-packages.sh .build-resolved bookworm systemd-resolved libnss-resolve libsystemd-shared libapparmor1 \
+		libip4tc2 libkmod2 libgcrypt20 libgpg-error0 libseccomp2
+
 BLACKBOX_WITH_CEL := .build-blackbox/usr/bin/prometheus-blackbox-exporter
 
 $(BLACKBOX_WITH_CEL):

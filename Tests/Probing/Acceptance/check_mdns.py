@@ -1,11 +1,14 @@
-"""Machines with `.local` names, as Raspberry Pis have: Debian's Avahi and libnss-mdns on a bridge in namespaces. It needs root."""
+"""Machines with `.local` names, as Raspberry Pis have: Debian's Avahi or systemd-resolved on a bridge in namespaces. It needs root."""
 
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
+import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -16,8 +19,12 @@ from programs import ROOT, Cluster, eventually, start
 from scripted_dns import NXDOMAIN, SERVFAIL, A, Query, record, start_name_server
 
 AVAHI: Path = ROOT / ".build-avahi"
+RESOLVED: Path = ROOT / ".build-resolved"
 MOUNTS: str = 'for file in nsswitch.conf passwd group; do mount --bind "$0/$file" /etc/$file; done; mount --bind "$0/run" /run; exec "$@"'
 ROUTER: str = "10.8.0.1"
+NAS: str = "10.8.0.3"
+PROXY: str = "10.8.0.100"
+WILDCARD: str = f"--address=/home.example/{PROXY}"
 
 
 class Machine:
@@ -28,13 +35,15 @@ class Machine:
         self.directory: Path = lan.directory / f"machine-{name}"
         (self.directory / "run").mkdir(parents=True)
         for file, text in {
-            "nsswitch.conf": "passwd: files\ngroup: files\nhosts: files mdns4_minimal [NOTFOUND=return] dns\n",
-            "passwd": "root:x:0:0::/:/bin/sh\navahi:x:0:0::/:/bin/false\n", "group": "root:x:0:\navahi:x:0:\n",
+            "passwd": "root:x:0:0::/:/bin/sh\navahi:x:0:0::/:/bin/false\nsystemd-resolve:x:0:0::/:/bin/false\n",
+            "group": "root:x:0:\navahi:x:0:\n",
             "avahi.conf": f"[server]\nhost-name={name}\nenable-dbus=no\nuse-ipv6=no\nallow-interfaces={'uplink' if host else 'lan'}\n",
         }.items():
             (self.directory / file).write_text(text)
-        libraries = ":".join(map(str, [*AVAHI.glob("lib/*-linux-gnu"), *AVAHI.glob("usr/lib/*-linux-gnu")]))
+        patterns = ["lib/*-linux-gnu", "usr/lib/*-linux-gnu", "usr/lib/*-linux-gnu/systemd"]
+        libraries = ":".join(str(path) for root in [AVAHI, RESOLVED] for pattern in patterns for path in root.glob(pattern))
         self.launcher = [*(host or lan.network).launcher, "sh", "-ec", MOUNTS, self.directory, "env", f"LD_LIBRARY_PATH={libraries}"]
+        self.use_services("mdns4_minimal [NOTFOUND=return] dns")
         self.start()
 
     def start(self) -> None:
@@ -51,17 +60,51 @@ class Machine:
         self.avahi.terminate()
         self.avahi.wait()
 
+    def use_services(self, services: str) -> None:
+        (self.directory / "nsswitch.conf").write_text(f"passwd: files\ngroup: files\nhosts: files {services}\n")
+
+    def look_up(self, *command: str | Path) -> str:
+        """The first address that `getent` or `probe` prints. Otherwise `down` for a missing name, `no result`, or the whole output."""
+        output = subprocess.run([*self.launcher, *command], capture_output=True, text=True, timeout=150).stdout
+        found = re.search(r"10\.8\.0\.\d+|^down(?=: name not found)|^no result", output, re.MULTILINE)
+        return found[0] if found else output
+
+    def use_resolved(self, domains: str, multicast: str = "yes") -> None:
+        """Replaces Avahi by systemd-resolved, whose upstream server is the router."""
+        self.stop()
+        self.use_services("resolve [!UNAVAIL=return] dns")
+        link = subprocess.check_output([*self.launcher, "ip", "-o", "link", "show", "uplink"], text=True).split(":")[0]
+        for file, text in {
+            "run/systemd/resolved.conf.d/test.conf": "[Resolve]\nMulticastDNS=yes\nLLMNR=no\nDNSSEC=no\nFallbackDNS=\n",
+            # As systemd-networkd writes it.
+            f"run/systemd/netif/links/{link}":
+                f"ADMIN_STATE=configured\nOPER_STATE=routable\nDNS={ROUTER}\nDOMAINS={domains}\nMDNS={multicast}\n",
+        }.items():
+            (self.directory / file).parent.mkdir(parents=True, exist_ok=True)
+            (self.directory / file).write_text(text)
+        (self.lan.directory / "resolv.conf").write_text(f"nameserver 127.0.0.53\nsearch {domains}\n")
+        self.resolved = start(self.lan.stack, self.directory, "resolved", *self.launcher, "SYSTEMD_LOG_TARGET=console",
+                              RESOLVED / "lib/systemd/systemd-resolved")
+        eventually((self.directory / "run/systemd/resolve/stub-resolv.conf").stat, 30, pause=0.1)
+
 
 class LAN:
-    """Its name server gives each query to `respond`. The router is pager.local."""
+    """The router is pager.local, and the name server."""
 
     def __init__(self, stack: ExitStack, directory: Path) -> None:
         self.stack, self.directory, self.network = stack, directory, Network(stack, directory)
         self.respond: Callable[[Query], list[bytes]] = lambda query: [query.response(code=NXDOMAIN)]
-        ip("link add lan type bridge mcast_snooping 0", f"address add {ROUTER}/24 dev lan", "link set lan up")
-        (directory / "resolv.conf").write_text(f"nameserver {ROUTER}\n")
-        start_name_server(stack, lambda query: self.respond(query), ROUTER)
+        ip("link add lan type bridge mcast_snooping 0", f"address add {ROUTER}/24 dev lan", f"address add {PROXY}/32 dev lo",
+           "link set lan up")
+        (directory / "resolv.conf").write_text(f"nameserver {ROUTER}\nsearch home.example\n")
         self.machines: dict[str, Machine] = {}
+
+    def start_dnsmasq(self, *flags: str) -> subprocess.Popen:
+        """Its records have a TTL of 0, and it denies all other names."""
+        dnsmasq = start(self.stack, self.directory, "dnsmasq", "dnsmasq", "--no-daemon", f"--conf-file={os.devnull}", "--no-resolv",
+                        "--no-hosts", "--local=/#/", "--log-queries", *flags)
+        eventually(lambda: socket.create_connection((ROUTER, 53)).close(), 30, pause=0.1)
+        return dnsmasq
 
     def add(self, *names: str) -> None:
         for name in names:
@@ -99,7 +142,10 @@ def knowing_only(name: str, otherwise: int) -> Callable[[Query], list[bytes]]:
 
 @pytest.fixture
 def lan(cleanup: ExitStack, tmp_path: Path) -> LAN:
-    return LAN(cleanup, tmp_path)
+    """Its name server gives each query to `respond`."""
+    lan = LAN(cleanup, tmp_path)
+    start_name_server(cleanup, lambda query: lan.respond(query), ROUTER)
+    return lan
 
 
 def test_a_cluster_with_local_names_probes_and_pages(lan: LAN, binary: Path, cleanup: ExitStack) -> None:
@@ -179,3 +225,110 @@ def test_a_failing_name_server_neither_hides_mdns_nor_takes_its_own_local_names_
         assert asked.count(("db.local", A)) >= 5
     eventually(has_failed_often)
     assert {name: target["state"] for name, target in cluster.targets().items()} == states
+
+
+# For each machine and name: what `getent ahosts` finds, and what a probe finds. `*` is the wildcard's address, or nothing without one.
+# DNS has dns.local and web.ns.svc.cluster.local as they are, and db.local only below the search domain.
+NAMES: list[str] = ["nas.local", "off.local", "dns.local", "db.local", "web.ns.svc.cluster.local", "app"]
+TABLE: dict[str, list[tuple[str, str]]] = {
+    "avahi": [(NAS, NAS), ("", "down"), ("", ROUTER), ("", ROUTER), (ROUTER, ROUTER), ("*", "*")],
+    "stopped avahi": [("*", "down"), ("*", "down"), (ROUTER, ROUTER), (ROUTER, ROUTER), (ROUTER, ROUTER), ("*", "*")],
+    "resolved": [(NAS, NAS), ("", "down"), (ROUTER, ROUTER), ("", ROUTER), (ROUTER, ROUTER), ("*", "*")],
+    "only its stub": [(NAS, NAS), ("*", "down"), (ROUTER, ROUTER), (ROUTER, ROUTER), (ROUTER, ROUTER), ("*", "*")],
+    "no mdns": [("*", "*"), ("*", "*"), (ROUTER, ROUTER), (ROUTER, ROUTER), (ROUTER, ROUTER), ("*", "*")],
+}
+
+
+@pytest.mark.parametrize("wildcard", [False, True])
+@pytest.mark.parametrize("kind", TABLE)
+def test_names_resolve_as_on_the_machine(kind: str, wildcard: bool, binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
+    lan = LAN(cleanup, tmp_path)
+    lan.start_dnsmasq(f"--host-record=dns.local,db.local.home.example,web.ns.svc.cluster.local,{ROUTER}", *[WILDCARD] * wildcard)
+    lan.add("a", "nas")
+    machine = lan.machines["a"]
+    if kind == "stopped avahi":
+        machine.stop()
+    if kind in {"resolved", "only its stub"}:
+        machine.use_resolved("home.example dns.local cluster.local")
+    if kind in {"no mdns", "only its stub"}:
+        machine.use_services("dns")
+    with ThreadPoolExecutor(2 * len(NAMES)) as pool:
+        theirs = pool.map(lambda name: machine.look_up("getent", "ahosts", name), NAMES)
+        ours = pool.map(lambda name: machine.look_up(binary, "probe", f"{name}:80", "--timeout=60s"), NAMES)
+    expected = [(name, getent.replace("*", PROXY if wildcard else ""), probe.replace("*", PROXY if wildcard else "down"))
+                for name, (getent, probe) in zip(NAMES, TABLE[kind], strict=True)]
+    assert list(zip(NAMES, theirs, ours, strict=True)) == expected
+
+
+@pytest.mark.parametrize("kind", ["avahi", "resolved"])
+def test_a_host_that_is_off_from_the_start_pages_despite_a_wildcard(kind: str, binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
+    lan = LAN(cleanup, tmp_path)
+    lan.start_dnsmasq(WILDCARD)
+    lan.add("a", "nas")
+    webhook, nas = lan.start_alertmanager(9093), lan.machines["nas"]
+    for address in [f"{PROXY}:80", f"{ROUTER}:81"]:
+        Target(cleanup, address)
+    with nas.host.visit():
+        cleanup.enter_context(socket.create_server(("", 80), backlog=4096))
+    nas.stop()
+    if kind == "resolved":
+        lan.machines["a"].use_resolved("home.example")
+    cluster = lan.start_cluster(binary, "a", {"nas": "nas.local:80", "web": "pager.local:81"},
+                                "--alert.alertmanager=http://pager.local:9093")
+    cluster.wait_for({"nas": "down", "web": "up"})
+    webhook.wait_for("firing", "QuorumServerDown", "nas")
+    nas.start()
+    webhook.wait_for("resolved", "QuorumServerDown", "nas")
+
+
+@pytest.mark.parametrize("fault", ["dead resolved", "hung resolved", "dead upstream", "hung upstream", "no multicast"])
+def test_a_fault_of_resolved_gives_no_result(fault: str, binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
+    lan = LAN(cleanup, tmp_path)
+    dnsmasq = lan.start_dnsmasq(f"--host-record=dns.local,{ROUTER}")
+    lan.add("a")
+    machine = lan.machines["a"]
+    if fault == "no multicast":
+        machine.use_resolved("home.example", multicast="no")
+    else:
+        machine.use_resolved("home.example local")
+        (dnsmasq if "upstream" in fault else machine.resolved).send_signal(signal.SIGKILL if "dead" in fault else signal.SIGSTOP)
+    for name in ["pager.local"] if fault == "no multicast" else ["dns.local", "app"]:
+        assert machine.look_up(binary, "probe", f"{name}:80", "--timeout=60s") == "no result", name
+
+
+@pytest.mark.parametrize("suffix", ["", ".local"])
+def test_fifty_names_with_a_ttl_of_0_cost_one_query_a_probe(suffix: str, binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
+    lan, names = LAN(cleanup, tmp_path), [f"host{number}{suffix}" for number in range(50)]
+    lan.start_dnsmasq(WILDCARD, *[f"--host-record={name}.home.example,{ROUTER}" for name in names])
+    lan.add("a")
+    Target(cleanup, f"{ROUTER}:80")
+    began = time.monotonic()
+    cluster = lan.start_cluster(binary, "a", {name: f"{name}:80" for name in names}, "--watch.interval=2s")
+    cluster.wait_for(dict.fromkeys(names, "up"))
+    log = cleanup.enter_context((tmp_path / "dnsmasq.log").open())
+    log.read()
+    lines: list[str] = []
+
+    def other_queries() -> int:
+        lines.extend(line for line in log if "query[" in line)
+        needed = sum(bool(re.search(r"query\[A\] host\S+\.home\.example ", line)) for line in lines)
+        assert needed >= 5 * len(names)
+        return len(lines) - needed
+    # A whole search, once a minute, has up to three more. A few slow responses may be asked for again.
+    assert eventually(other_queries) <= 3 * len(names) * ((time.monotonic() - began) // 60) + 20
+
+
+def test_a_wildcard_does_not_replace_a_deleted_record(lan: LAN, binary: Path, cleanup: ExitStack) -> None:
+    """At first the name server fails for all other names, which is no reason to discard the record."""
+    lan.add("a")
+    for address in [ROUTER, PROXY]:
+        Target(cleanup, f"{address}:80")
+    lan.respond = knowing_only("db.local.home.example", otherwise=SERVFAIL)
+    cluster = lan.start_cluster(binary, "a", {"db": "db.local:80"})
+    cluster.wait_for({"db": "up"})
+
+    def wildcard(query: Query) -> list[bytes]:
+        records = [record(A, socket.inet_aton(PROXY), ttl=0)] if query.kind == A else []
+        return [query.response(*records) if query.name.endswith(".home.example") else query.response(code=NXDOMAIN)]
+    lan.respond = wildcard
+    cluster.wait_for({"db": "down"})
