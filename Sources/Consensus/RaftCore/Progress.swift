@@ -92,8 +92,10 @@ struct Progress: Equatable, Sendable {
 
     /// Notes that everything through `index` is durable there. Tells whether that is news.
     mutating func acknowledged(through index: LogIndex) -> Bool {
+        // An older acknowledgement does not answer a denial, so the probing goes on.
+        guard index >= match || denials == 0 else { return false }
         let advanced = index > match
-        if index >= match { denials = 0 }
+        denials = 0
         match = max(match, index)
         next = max(next, match.next)
         switch mode {

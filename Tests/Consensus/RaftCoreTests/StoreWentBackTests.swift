@@ -62,6 +62,20 @@ import Testing
         #expect(bench.sent.to(3).compactMap(\.body.heartbeat).allSatisfy { $0.commit == .zero })
     }
 
+    /// A peer with denials gets only empty appends, and outside the probing nothing would bound their number.
+    @Test func anOlderAcknowledgementDoesNotEndTheProbingAfterADenial() {
+        var progress = Progress(next: index(6))
+        _ = progress.acknowledged(through: index(5))
+        progress.sent(through: index(7), bytes: 1, now: .start)
+        progress.reconnected()
+        progress.sent(through: index(7), bytes: 1, now: .start)
+        #expect(progress.rejected(at: index(5), resume: index(4)) == .denial)
+        _ = progress.acknowledged(through: index(3))
+        #expect(!progress.maySend(limits: RaftConfiguration.Limits()))
+        _ = progress.acknowledged(through: index(5))
+        #expect(progress.maySend(limits: RaftConfiguration.Limits()) && progress.trustedMatch == index(5))
+    }
+
     @Test func aLateDenialIsForgottenOnceTheMemberShowsThatItHasTheEntry() throws {
         var bench = try leaderOfAMemberThatWentBack()
         let late = Message.Body.appendReply(.rejected(rejected: index(22), hint: index(1), hintTerm: term(1)))
