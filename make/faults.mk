@@ -1,6 +1,20 @@
 # Long searches for faults.
 
+.PHONY: explorer explore
 .PHONY: simulator simulate test-nights mutant-tools mutants test-patches fuzz-tools fuzz test-fuzzers soak test-leaks
+
+# A random one by default. EXPLORE_SECONDS=0 runs only that seed, and prints each step.
+SEED ?= $(shell echo $$((RANDOM << 30)))
+EXPLORE_SECONDS ?= 60
+EXPLORER := --scratch-path .build-explore -c release -debug-info-format none $(addprefix -Xswiftc ,-enable-testing $(LEAN_SWIFTC))
+
+explorer:
+	@export QUORUM_TESTS=RaftCoreTests QUORUM_EXPLORE=1; $(call build,--product quorum-exporterPackageTests $(EXPLORER))
+
+## runs RaftCore under random schedules: SEED=FIRST EXPLORE_SECONDS=60
+explore: explorer
+	QUORUM_FIRST_SEED=$(SEED) QUORUM_CPU_SECONDS=$(EXPLORE_SECONDS) \
+		.build-explore/release/quorum-exporterPackageTests.xctest --testing-library swift-testing --filter noScheduleBreaks
 
 EVENTS ?= 1e7
 STATE ?=

@@ -67,6 +67,7 @@ SUITES: dict[str, Suite] = {
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),
     "lint-workflows": Suite(0.1, ()),
     "test-patches": Suite(0.1),
+    "explore": Suite(IDLE, (MANIFEST, "Tests/Consensus/RaftCoreTests/RandomSchedules/*")),
     "simulate": Suite(IDLE, (SIMULATOR,)),
     "test-fuzzers": Suite(IDLE, (FUZZERS,)),
     "test-prometheus3-rules": Suite(IDLE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),

@@ -15,6 +15,8 @@ extension Cluster {
             self.entries = entries
         }
 
+        var end: LogPosition { entries.last.map { LogPosition(index: $0.index, term: $0.term) } ?? .origin }
+
         /// What the store gives a process that starts.
         var recovered: RecoveredState {
             RecoveredState(
@@ -27,7 +29,9 @@ extension Cluster {
         if let snapshot = write.snapshot { store(snapshot, at: position) }
         if let first = write.entries.first {
             let kept = Int(first.index.rawValue) - 1
-            checker.noteReplaced(hosts[position].disk.entries.dropFirst(kept), by: write.entries, at: hosts[position].id)
+            checker.noteReplaced(
+                hosts[position].disk.entries.dropFirst(kept), by: write.entries, at: hosts[position].id,
+                in: hosts[position].disk.hardState.term)
             hosts[position].disk.entries.removeLast(max(0, hosts[position].disk.entries.count - kept))
             hosts[position].disk.entries += write.entries
         }
@@ -42,7 +46,7 @@ extension Cluster {
                 index: index, term: index == .zero ? .zero : hosts[position].disk.entries[Int(index.rawValue) - 1].term)
         case .replace:
             let prefix = checker.prefix(through: write.snapshot.position, of: id)
-            checker.noteReplaced(hosts[position].disk.entries[...], by: prefix, at: id)
+            checker.noteReplaced(hosts[position].disk.entries[...], by: prefix, at: id, in: hosts[position].disk.hardState.term)
             hosts[position].disk.entries = prefix
             hosts[position].disk.start = write.snapshot.position
         }

@@ -10,6 +10,9 @@ struct Cluster {
     /// One-way links that carry nothing.
     var cut: [Link] = []
     var checker: SafetyChecker
+    /// Whether it prints what happens.
+    var isTraced = false
+    private(set) var inputs = 0
     private(set) var random: RandomSource
     private let configuration: RaftConfiguration
     private var lastNumber = 0
@@ -25,6 +28,8 @@ struct Cluster {
         var to: NodeID
         var message: Message
         var due: MonotonicInstant
+
+        var link: Link { Link(from: from, to: to) }
     }
 
     struct Link: Equatable {
@@ -48,7 +53,7 @@ struct Cluster {
         var captured: Snapshot?
         var seenCommit = LogIndex.zero
         /// Requests for proof, with what was committed when they were made.
-        var proofsAsked: [(id: ProofID, committed: Int)] = []
+        var proofsAsked: [(id: ProofID, committed: Int, read: Int)] = []
         var proofs: [ProofAnswer] = []
         var facts: [RaftFact] = []
         var probes: [NodeID] = []
@@ -103,6 +108,7 @@ struct Cluster {
     /// Ends a process. Of the writes not yet confirmed, the first so many reached the disk; so many entries that had reached it are lost.
     mutating func crash(_ number: UInt64, keeping kept: Int = 0, losing lost: Int = 0) {
         let position = position(number)
+        trace("\(number) crashes, and \(kept) more writes reach its disk")
         for write in hosts[position].writes.prefix(kept) { store(write.write, at: position) }
         hosts[position].disk.entries.removeLast(min(lost, hosts[position].disk.entries.count))
         hosts[position].writes = []
@@ -114,6 +120,7 @@ struct Cluster {
     }
 
     private mutating func start(_ position: Int) {
+        trace("\(position + 1) starts with \(hosts[position].disk.end), \(hosts[position].disk.hardState)")
         hosts[position].starts += 1
         let seed = isScripted ? UInt64(position + 1) * 1_000 + hosts[position].starts : random.next()
         hosts[position].node = RaftNode(
@@ -132,6 +139,7 @@ struct Cluster {
     /// Gives an input to a node that is up, and takes what it asks for.
     mutating func input<Result>(_ position: Int, _ body: (inout RaftNode, MonotonicInstant) -> Result) -> Result? {
         guard hosts[position].node != nil else { return nil }
+        inputs += 1
         let instant = time(at: position)
         let result = hosts[position].node.mutate { body(&$0, instant) }
         collect(position)
@@ -154,11 +162,12 @@ struct Cluster {
     mutating func provingLeadership(_ number: UInt64) -> Result<ProofID, ProofRefusal>? {
         let position = position(number)
         let committed = checker.committed.count
+        checker.promises?.reads += 1
         let answer: Result<ProofID, ProofRefusal>? = input(position) { node, now in
             do throws(ProofRefusal) { return .success(try node.requestProof(now: now)) } catch { return .failure(error) }
         }
         if case .success(let id) = answer {
-            hosts[position].proofsAsked.append((id, committed))
+            hosts[position].proofsAsked.append((id, committed, checker.promises?.reads ?? 0))
             settleProofs(position)
         }
         return answer
@@ -216,7 +225,8 @@ struct Cluster {
     /// Delivers the message at a place in the list; with `keeping`, a copy stays on its way.
     mutating func deliver(at place: Int, keeping: Bool = false) {
         let envelope = keeping ? messages[place] : messages.remove(at: place)
-        guard !cut.contains(Link(from: envelope.from, to: envelope.to)), position(envelope.to.rawValue) < hosts.count else { return }
+        guard !cut.contains(envelope.link), position(envelope.to.rawValue) < hosts.count else { return }
+        trace("\(envelope.to) gets from \(envelope.from) in term \(envelope.message.term): \(envelope.message.body)")
         _ = input(position(envelope.to.rawValue)) { $0.receive(envelope.message, from: envelope.from, now: $1) }
     }
 
@@ -226,7 +236,11 @@ struct Cluster {
         let confirmed = hosts[position].writes.prefix(count).map(\.write)
         guard let last = confirmed.last, hosts[position].node != nil else { return }
         hosts[position].writes.removeFirst(confirmed.count)
-        for write in confirmed { store(write, at: position) }
+        for write in confirmed {
+            store(write, at: position)
+            for message in write.messages { checker.notePromise(message, by: hosts[position].id, disk: hosts[position].disk) }
+        }
+        trace("\(number) has stored \(hosts[position].disk.end), \(hosts[position].disk.hardState)")
         for write in confirmed { post(write.messages, from: position) }
         _ = input(position) { $0.written(last.number, now: $1) }
     }
@@ -243,17 +257,21 @@ struct Cluster {
         while let ready = hosts[position].node?.takeReady(), !ready.isEmpty {
             if isScripted { asked.append((position, ready)) }
             if let write = ready.write { take(write, at: position) }
+            for message in ready.messages { checker.notePromise(message, by: hosts[position].id, disk: hosts[position].disk) }
             post(ready.messages, from: position)
             if !ready.facts.isEmpty { take(ready.facts, at: position) }
             hosts[position].probes += ready.probes
             checkCommit(position)
             if let snapshot = ready.snapshot { load(snapshot, at: position) }
-            checker.noteApplied(ready.committed, at: hosts[position])
-            apply(ready.committed, at: position)
+            if !ready.committed.isEmpty {
+                checker.noteApplied(ready.committed, at: hosts[position])
+                apply(ready.committed, at: position)
+            }
             hosts[position].proofs += ready.proofs
             if !ready.proofs.isEmpty { settleProofs(position) }
         }
         checkCommit(position)
+        if let node = hosts[position].node { checker.noteBeliefs(of: node, log: hosts[position].shadow, disk: hosts[position].disk) }
     }
 
     private mutating func take(_ write: StorageWrite, at position: Int) {
@@ -265,11 +283,13 @@ struct Cluster {
             hosts[position].shadow.removeLast(max(0, hosts[position].shadow.count + 1 - Int(first.index.rawValue)))
             hosts[position].shadow += write.entries
             checker.noteStored(hosts[position].shadow.suffix(write.entries.count + 1), of: hosts[position].id)
+            checker.noteLog(hosts[position].shadow, of: hosts[position].id)
         }
         hosts[position].writes.append(Write(write: write, due: now + random.duration(from: .milliseconds(1), to: .milliseconds(8))))
     }
 
     private mutating func take(_ facts: [RaftFact], at position: Int) {
+        trace("\(position + 1): \(facts)")
         checker.noteFacts(facts, of: hosts[position])
         hosts[position].facts += facts
     }
@@ -278,17 +298,20 @@ struct Cluster {
         for message in outbound {
             checker.noteSent(message, by: hosts[position])
             lastNumber += 1
+            // An undisturbed link keeps the order.
+            let earliest = messages.last { $0.from == hosts[position].id && $0.to == message.to }?.due ?? now
             messages.append(
                 Envelope(
                     number: lastNumber, from: hosts[position].id, to: message.to, message: message.message,
-                    due: now + random.duration(from: .milliseconds(1), to: .milliseconds(5))))
+                    due: max(earliest, now + random.duration(from: .milliseconds(1), to: .milliseconds(5)))))
         }
     }
 
     private mutating func checkCommit(_ position: Int) {
-        guard let node = hosts[position].node, node.commitIndex > hosts[position].seenCommit else { return }
-        checker.noteCommit(of: position, through: node.commitIndex, among: hosts)
-        hosts[position].seenCommit = node.commitIndex
+        guard let commit = hosts[position].node?.commitIndex, commit > hosts[position].seenCommit else { return }
+        trace("\(position + 1) commits \(commit)")
+        checker.noteCommit(of: position, through: commit, among: hosts)
+        hosts[position].seenCommit = commit
     }
 
     private mutating func settleProofs(_ position: Int) {
@@ -297,8 +320,11 @@ struct Cluster {
             guard let place = hosts[position].proofsAsked.firstIndex(where: { $0.id == answer.id }) else { continue }
             let asked = hosts[position].proofsAsked.remove(at: place)
             checker.noteProof(answer, committedWhenAsked: asked.committed, at: hosts[position].id)
+            checker.noteConfirmation(ofRead: asked.read, answer, at: hosts[position])
         }
     }
+
+    func trace(_ words: @autoclosure () -> String) { if isTraced { print("\(now.nanoseconds / 1_000_000) ms: \(words())") } }
 
     func position(_ number: UInt64) -> Int { Int(number) - 1 }
 }

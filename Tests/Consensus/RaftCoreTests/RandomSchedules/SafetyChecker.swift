@@ -8,10 +8,14 @@ struct SafetyChecker {
     private(set) var committed: [LogEntry] = []
     /// The state after each committed entry, from none on.
     private(set) var states = [ModelState()]
+    /// The term in which each of those entries was committed.
+    private(set) var commitTerms: [Term] = []
+    /// Nil in tests that make up messages or logs.
+    var promises: Promises?
     /// Who led a term.
     private(set) var leaders: [Term: NodeID] = [:]
     /// What each voter voted, ever.
-    private var votes: [Ballot: NodeID] = [:]
+    private(set) var votes: [Ballot: NodeID] = [:]
     /// Every entry ever stored, by place and term, and the term of the one before it.
     private var entries: [Place: (entry: LogEntry, previousTerm: Term)] = [:]
 
@@ -30,10 +34,12 @@ struct SafetyChecker {
     /// Election safety and leader completeness.
     mutating func noteFacts(_ facts: [RaftFact], of host: Cluster.Host) {
         for fact in facts {
+            noteGrounds(of: fact, at: host)
             guard case .becameLeader(let term) = fact else { continue }
             if let other = leaders[term], other != host.id { fail("\(other) and \(host.id) both led term \(term)") }
             leaders[term] = host.id
-            for entry in committed where !host.shadow.holds(entry) {
+            // Late votes can elect a leader of a term that is over. It need not have what later terms have committed.
+            for (entry, committedIn) in zip(committed, commitTerms) where committedIn <= term && !host.shadow.holds(entry) {
                 fail("\(host.id) leads term \(term) without committed entry \(entry.index) of term \(entry.term)")
                 break
             }
@@ -61,8 +67,7 @@ struct SafetyChecker {
         if let other = votes[ballot], other != candidate { fail("\(host.id) voted for \(other) and \(candidate) in term \(term)") }
         votes[ballot] = candidate
         let stored = host.disk.hardState
-        let isStored = stored.term > term || (stored.term == term && stored.votedFor == candidate)
-        if !isStored { fail("\(host.id) voted in term \(term) with \(stored) on disk") }
+        if !stored.holdsVote(for: candidate, in: term) { fail("\(host.id) voted in term \(term) with \(stored) on disk") }
     }
 
     // MARK: Logs
@@ -91,9 +96,9 @@ struct SafetyChecker {
         }
     }
 
-    /// A committed entry never leaves a disk that holds it.
-    mutating func noteReplaced(_ stored: ArraySlice<LogEntry>, by new: [LogEntry], at id: NodeID) {
-        for old in stored where committed.holds(old) && !new.holds(old) {
+    /// A committed entry never leaves a disk that holds it, except through the leader of a term before its commit.
+    mutating func noteReplaced(_ stored: ArraySlice<LogEntry>, by new: [LogEntry], at id: NodeID, in term: Term) {
+        for old in stored where committed.holds(old) && commitTerms[Int(old.index.rawValue) - 1] <= term && !new.holds(old) {
             fail("\(id) removed committed entry \(old.index) of term \(old.term) from its disk")
         }
     }
@@ -113,10 +118,11 @@ struct SafetyChecker {
             }
             let voters = host.shadow.governing?.voters ?? []
             let holders = hosts.filter { voters.contains($0.id) && $0.disk.entries.holds(entry) }.count
-            if holders < Quorum.majority(of: voters.count) {
+            if holders * 2 <= voters.count {
                 fail("\(host.id) committed \(entry.index) of term \(entry.term), which \(holders) disks hold")
             }
             committed.append(entry)
+            commitTerms.append(host.node?.currentTerm ?? .zero)
             states.append(states[states.count - 1])
             states[states.count - 1].apply(entry)
         }
