@@ -75,7 +75,9 @@ extension Simulator {
         if let hello = machine.hello, hello.voters != settled.governing.voters || hello.clusterID != settled.governing.clusterID {
             return "greets with another configuration"
         }
-        if let hello = machine.hello, hello.floors != state.view.floors { return "greets with other floors than its view's" }
+        if let hello = machine.hello, state.view.floors.contains(where: { $1.raised(by: hello.floors[$0]) != hello.floors[$0] }) {
+            return "greets with lower floors than its view's"
+        }
         // A removed node that runs on is connected, and dialled back.
         guard machine.halfOpenUntil < now else { return nil }
         let strange = machine.endpoints.first { endpoint in
