@@ -5,7 +5,7 @@
 RECEIVER_SUITES := test-receiver-faults test-receiver-faults-newest test-returns test-returns-newest
 
 .PHONY: test-plain test-prometheus3 test-receivers test-findings test-conditions test-c-ares test-notifications test-outage test-tokens
-.PHONY: test-stores test-fallbacks test-waits test-page-waits test-large $(RECEIVER_SUITES)
+.PHONY: test-repairs test-stores test-fallbacks test-waits test-page-waits test-large $(RECEIVER_SUITES)
 
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 ## runs plain `swift build` and `swift test`
@@ -55,6 +55,12 @@ test-returns-newest: $(CHECK_READY) $(NEWEST)
 ## follows findings to a receiver (root)
 test-findings: $(CHECK_READY)
 	$(CHECK) Tests/App/Acceptance/check_findings.py
+
+REPAIRS := Tests/Consensus/Acceptance/check_restores.py
+
+## breaks members, stores and the quorum, and follows the advice
+test-repairs: $(CHECK_READY)
+	$(CHECK) --numprocesses=3 $(REPAIRS)
 
 ## follows holds, dead gateways, reboots and 10,000 dead targets to a receiver (root)
 test-waits: test-page-waits test-large

@@ -31,8 +31,8 @@ struct DivergenceMark: Equatable {
         logger.warning(
             """
             this replica stopped at \(Timestamp(milliseconds: mark.at.milliseconds)) because it differed from the cluster: \
-            \(mark.reason.printable). Check the machine's memory and disk; to start from the others' state, remove the member, empty its \
-            storage path, and start it with --cluster.join
+            \(mark.reason.printable). Unless a store was restored, check the machine's memory and disk. To start from the others' \
+            state, \(RepairAdvice.newStore(for: "NAME"))
             """)
         return mark
     }

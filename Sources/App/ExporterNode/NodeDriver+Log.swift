@@ -1,4 +1,5 @@
 import ClusterHealth
+import EventRecord
 import LogStorage
 import Logging
 import MetricCatalog
@@ -37,9 +38,19 @@ extension NodeDriver {
                 """
                 member \(name) has lost entries that it had stored: its log reached entry \(acknowledged) and now ends at \(last). An \
                 older copy of its store was put back, or its disk lost confirmed writes. It no longer counts toward the failure tolerance. \
-                If a clone of \(name) runs beside the original, only stop the clone. Otherwise run "quorum-exporter members remove \
-                \(name)", empty its storage path, and start it with --cluster.join
+                If a clone of \(name) runs beside the original, only stop the clone. Otherwise, unless this node loses its \
+                leadership within seconds, \(RepairAdvice.newStore(for: name))
                 """)
+        case .belowFloor(let floor, let stored):
+            let loss: String =
+                "it had entry \(floor.index) and term \(floor.term), and now has entry \(stored.index) and term \(stored.term)"
+            tellOfStore("went back", ": \(loss). The node does not vote until it has heard every voter", level: .warning)
+        case .healed: tellOfStore("has healed", ", and the node votes again", level: .notice)
+        case .entriesLost(let index):
+            let loss: String = ": committed changes up to entry \(index) are lost. Check the targets and the maintenance"
+            tellOfStore("went back, and a leader was elected before that was noticed", loss, level: .error)
+        // The node ends, and says why.
+        case .cannotHeal, .forked: break
         case .departed(let peer): logger.debug("\(words(peer)) knows that it was removed")
         case .removed: logger.debug("learned that it was removed")
         case .storageStalled(true):
@@ -48,6 +59,13 @@ extension NodeDriver {
         case .storageStalled(false): logger.info("the disk keeps up again")
         case .malformedMessage(let peer, let reason): logger.warning("ignores a message from \(words(peer)): \(reason)")
         }
+    }
+
+    /// In the log and in the timeline.
+    private func tellOfStore(_ news: String, _ detail: String, level: Logger.Level) {
+        let summary: String = "the store of \(node.own.name) \(news)"
+        logger.log(level: level, "\(summary)\(detail)")
+        events?.add([RecordedEvent(.node, summary, detail: detail, at: SystemClock.wall().milliseconds)])
     }
 
     private func log(_ reason: StepDownReason, in term: Term) {

@@ -4,6 +4,7 @@ import Logging
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import ViewDocuments
 
 extension NodeDriver {
     /// Adds to a peer what is wrong with its store or its connections.
@@ -57,6 +58,9 @@ struct WaitingService: Service {
                     return
                 }
                 if driver.snapshot.status.leader != nil { log.ended() }
+                if let healing = HealingDocument(driver.snapshot), let line = log.line(healing, at: SystemClock.moment().monotonic) {
+                    logger.warning("\(line)")
+                }
                 let waitedFor = await driver.waitedFor()
                 if let line = log.line(waitedFor, at: SystemClock.moment().monotonic) { logger.notice("\(line)") }
             }

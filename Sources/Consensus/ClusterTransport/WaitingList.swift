@@ -141,6 +141,15 @@ package struct WaitingLog {
         guard !nodes.isEmpty else { return nil }
         let advice: String = nodes.compactMap(\.advice).first.map { ". " + $0 } ?? ""
         let line = "waiting for " + nodes.map { "\($0.member) (\($0.reason))" }.joined(separator: ", ") + advice
+        return unlessKnown(line, at: now)
+    }
+
+    /// The same while a store waits to heal.
+    package mutating func line(_ healing: HealingDocument, at now: MonotonicInstant) -> String? {
+        healing.awaited.isEmpty ? nil : unlessKnown("\(healing.cause). \(healing.advice)", at: now)
+    }
+
+    private mutating func unlessKnown(_ line: String, at now: MonotonicInstant) -> String? {
         if let last = said.last, now - last.at < WaitingLog.pause { return nil }
         said.removeAll { now - $0.at >= WaitingLog.memory }
         guard !said.contains(where: { $0.line == line }) else { return nil }

@@ -16,8 +16,12 @@ extension Replica {
         case .leaderChanged: (mayDropPeers, toldTolerance) = (true, nil)
         case .removed: effects.append(.removed)
         case .storageStalled: stampAgain()
+        case .forked(let theirs, let own):
+            let cause: String = "The leader was elected on older copies of stores, so changes may be lost"
+            effects.append(.diverged("the leader's entry \(theirs) contradicts the committed entry \(own). \(cause)"))
         case .becameFollower, .startedPreVote, .startedElection, .preVoteRefused, .logTruncated, .malformedMessage, .logCompacted,
-            .snapshotSendingStarted, .snapshotReceived, .snapshotRefused, .snapshotTooLarge, .storeWentBack:
+            .snapshotSendingStarted, .snapshotReceived, .snapshotRefused, .snapshotTooLarge, .storeWentBack, .belowFloor, .entriesLost,
+            .healed, .cannotHeal:
             break
         }
     }

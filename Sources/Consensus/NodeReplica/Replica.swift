@@ -70,6 +70,8 @@ public struct Replica: Sendable {
     var isApplying: Bool = false
     /// For the next `ReplicaSnapshot.appliedEntries`.
     var unpublished: [LogEntry] = []
+    /// Of the last round in the log, which may not be applied yet.
+    var loggedFloors: NodeMap<StoreFloor> = NodeMap()
     var appliedIndex = LogIndex.zero
     var appliedTerm = Term.zero
     /// This machine's latest sample, as measured and as it is told.
@@ -106,6 +108,7 @@ public struct Replica: Sendable {
             id: id, configuration: configuration.raft, recovered: recovered, seed: seed, now: moment.monotonic)
         observer = Observer(configuration: configuration.observer, startedAt: moment.monotonic)
         history = HistoryExchange(heartbeatInterval: configuration.raft.heartbeatInterval)
+        readLoggedFloors()
         guard let snapshot = recovered.snapshot else { return }
         view = try SnapshotCoding.decode(snapshot.bytes)
         appliedIndex = snapshot.position.index
@@ -153,6 +156,7 @@ public struct Replica: Sendable {
         case .slept(let duration): woke(after: duration)
         case .leaderAbandoned: raft.abandonLeader(now: now)
         case .heldBack: raft.holdBack()
+        case .greeted(let peer, let floor, let voters): raft.greeted(by: peer, floor: floor, voters: voters, now: now)
         case .released: raft.release(now: now)
         case .stopping: stop()
         }
@@ -208,6 +212,7 @@ public struct Replica: Sendable {
             for outbound in ready.messages { send(outbound) }
             dropPeers()
             if let write = ready.write { gate.add(write) }
+            if ready.write?.entries.isEmpty == false { readLoggedFloors() }
             if let snapshot = ready.snapshot { unapplied.append(.snapshot(snapshot)) }
             for entry in ready.committed { unapplied.append(.entry(entry)) }
             applyCommitted()

@@ -60,6 +60,8 @@ public enum ReplicaInput: Sendable {
     case leaderAbandoned
     /// The node does not know yet whether its store is complete: it neither votes nor campaigns.
     case heldBack
+    /// A peer's hello names this floor of this node, and these voters.
+    case greeted(by: NodeID, floor: StoreFloor?, voters: [NodeID])
     /// The node may vote and campaign.
     case released
     /// The process was told to stop: hand leadership over if it leads, and say so in the next sample.

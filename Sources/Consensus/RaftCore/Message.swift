@@ -48,12 +48,15 @@ public struct VoteRequest: Equatable, Sendable {
     public var leaderCrashed: Bool
     /// The leader handed over: the receiver does not withhold its vote for a live leader.
     public var transfer: Bool
+    /// The sender's store went back, and has not healed. Only people need to know; versions before 1.2 ignore it.
+    public var isHealing: Bool
 
-    public init(lastLogIndex: LogIndex, lastLogTerm: Term, leaderCrashed: Bool = false, transfer: Bool = false) {
+    public init(lastLogIndex: LogIndex, lastLogTerm: Term, leaderCrashed: Bool = false, transfer: Bool = false, isHealing: Bool = false) {
         self.lastLogIndex = lastLogIndex
         self.lastLogTerm = lastLogTerm
         self.leaderCrashed = leaderCrashed
         self.transfer = transfer
+        self.isHealing = isHealing
     }
 }
 
@@ -75,7 +78,7 @@ public enum VoteRefusal: UInt8, Equatable, Sendable, CaseIterable {
     case leaderAlive = 2
     /// The candidate's log lacks entries this node has.
     case logBehind = 3
-    /// This node has voted for another candidate in the term.
+    /// This node has voted for another candidate in the term, or its store may have forgotten such a vote.
     case alreadyVoted = 4
     /// This node cannot make a vote durable now.
     case storageStalled = 5
@@ -95,6 +98,11 @@ public struct AppendRequest: Equatable, Sendable {
         self.previousTerm = previousTerm
         self.entries = entries
         self.commit = commit
+    }
+
+    /// All that it says about the leader's log.
+    var positions: [LogPosition] {
+        [LogPosition(index: previousIndex, term: previousTerm)] + entries.map { LogPosition(index: $0.index, term: $0.term) }
     }
 }
 

@@ -32,12 +32,15 @@ extension RaftNode {
         return votes
     }
 
+    /// A voter that heals takes the request as a promise to follow no leader of an earlier term, so the term must be durable.
     private mutating func requestPreVote(from peer: NodeID) {
-        send(.preVoteRequest(voteRequest(transfer: false)), term: term.next, to: peer)
+        let request: Message.Body = .preVoteRequest(voteRequest(transfer: false))
+        if isHardStateDurable { send(request, term: term.next, to: peer) } else { sendAfterWrite(request, term: term.next, to: peer) }
     }
 
-    private func voteRequest(transfer: Bool) -> VoteRequest {
-        VoteRequest(lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm, leaderCrashed: leaderCrashed, transfer: transfer)
+    func voteRequest(transfer: Bool) -> VoteRequest {
+        VoteRequest(
+            lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm, leaderCrashed: leaderCrashed, transfer: transfer, isHealing: isHealing)
     }
 
     /// Campaigns in a new term. The requests leave once term and own vote are durable.
@@ -55,7 +58,7 @@ extension RaftNode {
     /// The leader hands over: campaign at once (thesis §3.10).
     mutating func campaignOnOrder(term: Term, from sender: NodeID) {
         guard acceptLeader(sender, term: term) else { return }
-        if mayCampaign, !isStorageStalled, !isHeldBack { startElection(transfer: true) }
+        if mayCampaign, !isStorageStalled, !isHeldBack, !isHealing { startElection(transfer: true) }
     }
 
     /// The other voters' disks may be as slow as this node's, so the election gets as much time again as the vote took to write.
@@ -88,6 +91,8 @@ extension RaftNode {
             if request.leaderCrashed { verifyLeader(for: sender) }
         } else if !log.isNoNewerThan(lastIndex: request.lastLogIndex, lastTerm: request.lastLogTerm) {
             refusal = .logBehind
+        } else if let reason = healingRefusal(of: request) {
+            refusal = reason
         } else if isStorageStalled {
             refusal = .storageStalled
         } else if voteWrite != nil || now < voteSettlesAt {
@@ -125,6 +130,7 @@ extension RaftNode {
         guard log.isNoNewerThan(lastIndex: request.lastLogIndex, lastTerm: request.lastLogTerm) else {
             return send(.voteReply(VoteReply(refusal: .logBehind)), to: sender)
         }
+        if let reason = healingRefusal(of: request) { return send(.voteReply(VoteReply(refusal: reason)), to: sender) }
         // A late write is no reason to refuse: it may be that of this very term, and the reply waits for the disk anyway.
         if isStorageFull { return send(.voteReply(VoteReply(refusal: .storageStalled)), to: sender) }
         if hardState.votedFor == nil { setTerm(term, votedFor: sender) }
@@ -166,7 +172,7 @@ extension RaftNode {
     private mutating func decidePreVote() {
         guard case .preCandidate(let state) = role else { return }
         switch Quorum.outcome(voters: voters, votes: state.votes) {
-        case .won: startElection(transfer: false)
+        case .won: if healingRefusal(of: voteRequest(transfer: false)) == nil { startElection(transfer: false) }
         case .lost: electionDeadline = now + (quickRetry() ?? (state.refusedForLiveLeader ? soonTimeout() : randomTimeout()))
         case .pending:
             // The rest may never answer: among them is the leader that somebody believes alive.
@@ -225,7 +231,10 @@ extension RaftNode {
         if newLeader == nil { leaderContact = nil } else { abandonedLeader = nil }
         guard newLeader != leader else { return }
         leader = newLeader
-        if newLeader != nil { counters.leaderChanges += 1 }
+        if newLeader != nil {
+            counters.leaderChanges += 1
+            candidacies = NodeMap()
+        }
         output.facts.append(.leaderChanged(term: term, leader: newLeader))
     }
 

@@ -99,7 +99,7 @@ extension RaftNode {
         }
         if let reason = defect(of: request, term: leaderTerm) { return reject(from: sender, reason) }
         guard acceptLeader(sender, term: leaderTerm) else { return }
-        guard !isStorageStalled else { return }
+        guard !reportsFork(among: request.positions), !isStorageStalled else { return }
         let last = LogIndex(request.previousIndex.rawValue + UInt64(request.entries.count))
         guard last > commitIndex else {
             // All of it is committed, so both logs hold the same.
@@ -132,9 +132,6 @@ extension RaftNode {
             if entry.index != index.next { return "entry \(entry.index) follows entry \(index)" }
             if entry.term < term || entry.term > leaderTerm {
                 return "entry \(entry.index) has term \(entry.term) after \(term), under leader of \(leaderTerm)"
-            }
-            if entry.index <= commitIndex, let own = log.term(at: entry.index), own != entry.term {
-                return "entry \(entry.index) of term \(entry.term) contradicts the committed one of term \(own)"
             }
             index = entry.index
             term = entry.term

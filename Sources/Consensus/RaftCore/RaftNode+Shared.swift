@@ -28,14 +28,17 @@ extension RaftNode {
     /// The number the next write will have.
     var nextWriteNumber: WriteNumber { WriteNumber(lastWriteNumber.rawValue + 1) }
 
+    /// Whether a restart would find the present term and vote.
+    var isHardStateDurable: Bool { !pendingWrite.hardState && hardStateWrite < writesInFlight.first?.number ?? nextWriteNumber }
+
     /// Sends at once: depends on nothing that is not durable.
     mutating func send(_ body: Message.Body, term: Term? = nil, to peer: NodeID) {
         output.messages.append(OutboundMessage(to: peer, message: Message(term: term ?? hardState.term, body: body)))
     }
 
     /// Sends once everything that is pending or on its way to the store is durable.
-    mutating func sendAfterWrite(_ body: Message.Body, to peer: NodeID) {
-        pendingWrite.messages.append(OutboundMessage(to: peer, message: Message(term: hardState.term, body: body)))
+    mutating func sendAfterWrite(_ body: Message.Body, term: Term? = nil, to peer: NodeID) {
+        pendingWrite.messages.append(OutboundMessage(to: peer, message: Message(term: term ?? hardState.term, body: body)))
     }
 
     mutating func reject(from sender: NodeID, _ reason: String) { output.facts.append(.malformedMessage(from: sender, reason: reason)) }

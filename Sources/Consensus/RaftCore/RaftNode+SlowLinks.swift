@@ -48,9 +48,12 @@ extension RaftNode {
         }
     }
 
-    private mutating func heard(_ peer: NodeID, at instant: MonotonicInstant) { role.leading?.progress[peer]?.heardAt = instant }
+    /// A peer whose store went back commits nothing in this term. If the majority needs that peer, only an election helps.
+    private mutating func heard(_ peer: NodeID, at instant: MonotonicInstant) {
+        if role.leading?.progress[peer]?.storeWentBack == false { role.leading?.progress[peer]?.heardAt = instant }
+    }
 
-    private var longestSilenceLimit: Duration { configuration.electionTimeout * RaftNode.mostTimeoutsOfSilence }
+    var longestSilenceLimit: Duration { configuration.electionTimeout * RaftNode.mostTimeoutsOfSilence }
 
     /// A transfer fills the queues on its way, which delays and drops packets. So contact during one counts as that much later.
     private var transferGrace: Duration { longestSilenceLimit - silenceLimit }

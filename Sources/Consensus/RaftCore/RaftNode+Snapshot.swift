@@ -119,7 +119,7 @@ extension RaftNode {
         guard leaderTerm >= term else { return answer(chunk, receivedBytes: 0, to: sender) }
         if let reason = defect(of: chunk, term: leaderTerm) { return reject(from: sender, reason) }
         guard acceptLeader(sender, term: leaderTerm) else { return }
-        guard !isStorageStalled else { return }
+        guard !reportsFork(among: [chunk.position]), !isStorageStalled else { return }
         if log.term(at: chunk.position.index) == chunk.position.term, chunk.position.index > commitIndex {
             // The log holds the snapshot's last entry, so all before it too: they are committed.
             commit(through: chunk.position.index)
@@ -154,10 +154,6 @@ extension RaftNode {
         let position = chunk.position
         if position.index == .zero || position.term == .zero || position.term > leaderTerm {
             return "snapshot at \(position), under leader of \(leaderTerm)"
-        }
-        let known = min(position.index, commitIndex)
-        if let own = log.term(at: known), known == position.index ? own != position.term : own > position.term {
-            return "snapshot at \(position) contradicts the committed entry \(known) of term \(own)"
         }
         if chunk.membershipIndex == .zero || chunk.membershipIndex > position.index {
             return "snapshot at \(position) with a configuration of \(chunk.membershipIndex)"

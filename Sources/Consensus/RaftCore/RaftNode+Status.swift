@@ -6,7 +6,7 @@ extension RaftNode {
             firstLogIndex: log.firstIndex, snapshotIndex: storedSnapshot?.index ?? .zero, snapshotBytes: storedSnapshot?.bytes ?? 0,
             membership: memberships.current,
             failureTolerance: failureTolerance,
-            counters: counters, proposalsPending: proposalsPending, progress: peerProgress)
+            counters: counters, proposalsPending: proposalsPending, progress: peerProgress, healing: healingStatus)
     }
 
     private var roleName: RaftStatus.RoleName {

@@ -47,9 +47,15 @@ public struct RaftNode: Sendable {
     /// Until then the election in which this node's durable vote was cast may still succeed.
     var voteSettlesAt: MonotonicInstant
     var lastWriteNumber = WriteNumber(0)
+    /// The last write with a term or a vote.
+    var hardStateWrite: WriteNumber = WriteNumber(0)
 
     /// It does not know yet whether its store is complete, so it neither votes nor campaigns.
     var isHeldBack = false
+    /// Set from when it learns that its store went back until the store is whole again.
+    var healing: Healing?
+    /// Of the other voters, since this node last began to follow a leader.
+    var candidacies: NodeMap<Candidacy> = NodeMap()
     /// A committed configuration had this node since its start. A snapshot may remove it, and tells nothing about the time before.
     var wasMember = false
     /// Whom this node follows or, when it leads, itself.
@@ -134,6 +140,7 @@ public struct RaftNode: Sendable {
         invariant(term >= log.lastTerm, "recovered term \(term) is below the log's last term \(log.lastTerm)")
         campaignInTurn(slot: RaftNode.firstCampaignSlot)
         noteRemoval()
+        if hardState.votedFor == HardState.forgottenVote { beginHealing() }
     }
 
     // MARK: Inputs
@@ -145,6 +152,7 @@ public struct RaftNode: Sendable {
         guard message.term.rawValue <= term.rawValue &+ RaftNode.maximumTermAdvance else {
             return reject(from: sender, "term \(message.term), where this node is in term \(term)")
         }
+        guard admits(message, from: sender) else { return }
         if message.term > term, !isPeer(sender) {
             if message.body.isReply { return }
             // A non-member cannot depose a leader that works. It may be a voter that this node does not know yet, so it resets no timer,
@@ -306,6 +314,7 @@ public struct RaftNode: Sendable {
         if !writesInFlight.isEmpty { writesInFlight[0].since = now }
         noteStorageDelay()
         if let write = voteWrite, write.number <= number { noteDurable(write) }
+        continueHealing()
         commitIfPossible()
         checkInvariants()
     }
@@ -340,8 +349,9 @@ public struct RaftNode: Sendable {
             return
         }
         lastWriteNumber = WriteNumber(lastWriteNumber.rawValue + 1)
+        if pendingWrite.hardState { hardStateWrite = lastWriteNumber }
         output.write = StorageWrite(
-            number: lastWriteNumber, hardState: pendingWrite.hardState ? hardState : nil, snapshot: pendingWrite.snapshot,
+            number: lastWriteNumber, hardState: pendingWrite.hardState ? storedHardState : nil, snapshot: pendingWrite.snapshot,
             entries: pendingWrite.firstEntry.map { log.slice(from: $0) } ?? [], messages: pendingWrite.messages)
         let stored = pendingWrite.snapshot.map {
             StoredSnapshot(index: $0.snapshot.position.index, bytes: $0.snapshot.bytes.count, isReceived: $0.log == .replace)

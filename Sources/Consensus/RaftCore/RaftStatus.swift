@@ -21,6 +21,8 @@ public struct RaftStatus: Equatable, Sendable {
     public var proposalsPending: Int
     /// On the leader, each other node's replication.
     public var progress: NodeMap<PeerProgress>
+    /// Set while there is no leader, and a store that went back waits to heal.
+    public var healing: HealingStatus?
 
     public enum RoleName: UInt8, Equatable, Sendable, CaseIterable {
         case follower = 1
@@ -82,7 +84,7 @@ public struct RaftStatus: Equatable, Sendable {
         id: NodeID, term: Term, role: RoleName, leader: NodeID?, commitIndex: LogIndex, lastLogIndex: LogIndex, firstLogIndex: LogIndex,
         snapshotIndex: LogIndex, snapshotBytes: Int = 0, membership: Membership?, failureTolerance: Int?, counters: Counters,
         proposalsPending: Int,
-        progress: NodeMap<PeerProgress>
+        progress: NodeMap<PeerProgress>, healing: HealingStatus? = nil
     ) {
         self.id = id
         self.term = term
@@ -98,6 +100,7 @@ public struct RaftStatus: Equatable, Sendable {
         self.counters = counters
         self.proposalsPending = proposalsPending
         self.progress = progress
+        self.healing = healing
     }
 }
 

@@ -96,6 +96,16 @@ public enum RaftFact: Equatable, Sendable {
     /// A peer's log ends before an entry that it has acknowledged as durable: an older copy of its store was put back, or its disk lost
     /// confirmed writes. It is sent nothing more, and is no spare.
     case storeWentBack(NodeID, acknowledged: LogIndex, last: LogIndex)
+    /// This node's own store holds less than it has promised, so it begins to heal.
+    case belowFloor(StoreFloor, stored: StoreFloor)
+    /// This node heard of its floor too late: a leader was elected without committed entries that this node once had.
+    case entriesLost(through: LogIndex)
+    /// The store has every committed entry again, and the node votes freely.
+    case healed
+    /// The process must end.
+    case cannotHeal(HealingObstacle)
+    /// An entry of the leader contradicts one that is committed here. The process must end.
+    case forked(leaders: LogPosition, committed: LogPosition)
     /// A node that was removed has been told, or given up: nothing more is sent to it.
     case departed(NodeID)
     /// This node was removed from the cluster, and no leader speaks to it any more.

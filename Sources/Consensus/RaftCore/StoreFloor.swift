@@ -1,7 +1,7 @@
 /// A promise of a member's store that cannot be taken back: it holds all entries through an index, and has known a term.
 ///
 /// The entries were committed when the member acknowledged them, so no later leader can replace them. A store below its floor is an older
-/// copy, or its disk has lost confirmed writes. Such a node could vote twice, and must not take part.
+/// copy, or its disk has lost confirmed writes. Such a node could vote twice, so it must heal before it takes part.
 public struct StoreFloor: Equatable, Sendable {
     public var index: LogIndex
     public var term: Term

@@ -127,7 +127,7 @@ extension AlertSender {
     }
 
     /// Without its `since`, on which the survivors have to agree.
-    func noLeader(unreached: [String], canRead: Bool) -> Alert {
+    func noLeader(unreached: [String], healing: HealingDocument?, canRead: Bool) -> Alert {
         let effect: String =
             canRead
             ? "No leader posts to its Alertmanagers, so no new outage is reported, unless only \(member) is cut off."
@@ -139,11 +139,12 @@ extension AlertSender {
         return alert(
             .noLeader, ["severity": "critical"],
             texts: [
-                "summary": "Cluster \(title) \(canRead ? "has" : "may have") no leader: \(member) reaches no majority",
+                "summary":
+                    "Cluster \(title) \(canRead ? "has" : "may have") no leader: \(healing?.cause ?? "\(member) reaches no majority")",
                 "page_url": url + "/",
                 "description": """
                 \(found) \(effect)
-                Start the missing nodes, or restore the network. Do not empty a storage path.
+                \(healing?.advice ?? "Start the missing nodes, or restore the network. Do not empty a storage path.")
                 """,
             ])
     }

@@ -37,6 +37,7 @@ public struct Headline {
     /// The first situation that applies.
     private var states: HeadlineDocument {
         if status.members.isEmpty { return waiting }
+        if let healing = status.healing { return waitingToHeal(healing) }
         if view.isStale ?? false, isStarting, status.leader == nil || isLeader { return starting }
         if view.isStale ?? false { return status.leader == nil ? noLeader : (isLeader ? leaderCutOff : behind).adding(connections) }
         if status.leader == nil { return unconfirmed("The members are electing a new leader.") }
@@ -77,6 +78,16 @@ public struct Headline {
         for node in nodes where !reasons.contains(node.reason) { reasons.append(node.reason) }
         return Words.list(
             reasons.map { reason in "\(Words.list(nodes.filter { $0.reason == reason }.map(\.member))) (\(reason))" })
+    }
+
+    private func waitingToHeal(_ healing: HealingDocument) -> HeadlineDocument {
+        let restored: [ConcernDocument] = status.members.filter { healing.members.contains($0.member) }.map {
+            ConcernDocument(member: $0.member, id: $0.id, level: "warning", text: "Its store went back, so it cannot vote yet.")
+        }
+        return HeadlineDocument(
+            level: "critical", title: "\(own) has no leader: \(healing.cause).", detail: addressAdvice ?? healing.advice,
+            concerns: unreached + restored.filter { one in !unreached.contains { $0.id == one.id } }, runbook: "QuorumNoLeader"
+        ).adding(connections)
     }
 
     private var noLeader: HeadlineDocument {
@@ -131,9 +142,10 @@ public struct Headline {
         let needed = voters.count / 2 + 1 - (voters.count - missing.count)
         guard needed > 0 else { return nil }
         if let addressAdvice { return addressAdvice }
-        if missing.count == 1 { return "Start it, or restart it if it hangs. If it runs well, \(own) is cut off." }
+        let lastResort: String = "If too few can run again, see 'quorum-exporter recover --help'."
+        if missing.count == 1 { return "Start it, or restart it if it hangs. If it runs well, \(own) is cut off. \(lastResort)" }
         let which = missing.count > needed ? needed == 1 && missing.count == 2 ? "either" : "any \(needed)" : needed == 2 ? "both" : "all"
-        return "Start \(which) of them, or restart those that hang. If they run well, \(own) is cut off."
+        return "Start \(which) of them, or restart those that hang. If they run well, \(own) is cut off. \(lastResort)"
     }
 
     /// The members that this node has no connection with.

@@ -37,6 +37,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var members: [MemberDocument]
     /// The nodes that this one waits for before there can be a leader; absent when it waits for none.
     public var waitingFor: [WaitingDocument]?
+    /// Present while there is no leader, and a store that went back waits to heal.
+    public var healing: HealingDocument?
     /// The watched servers; absent while none was ever watched.
     public var targets: TargetsSummaryDocument?
     /// The Prometheus servers from which targets are imported; absent without any.
@@ -66,7 +68,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case headline, node, cluster, version, role, term, leader, peers, members, targets, alerting, silences
-        case tolerance, election
+        case tolerance, election, healing
         case startedAt = "started_at"
         case commitIndex = "commit_index"
         case appliedIndex = "applied_index"

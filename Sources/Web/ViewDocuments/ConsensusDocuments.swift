@@ -1,5 +1,6 @@
 package import ClusterHealth
 import MetricCatalog
+package import NodeReplica
 package import RaftCore
 package import StatusDocuments
 
@@ -34,5 +35,18 @@ extension ElectionDocument {
             case .slowLink: "the link to the former leader was too slow"
             }
         self.init(cause: cause.label, text: "It was elected because \(reason).")
+    }
+}
+
+extension HealingDocument {
+    /// Nil unless a store waits to heal.
+    package init?(_ snapshot: ReplicaSnapshot) {
+        guard let healing = snapshot.status.healing, let membership = snapshot.status.membership else { return nil }
+        func names(_ voters: [NodeID]) -> [String] { voters.map { membership.member($0)?.name ?? $0.description }.sorted() }
+        // A voter that has restarted says nothing until it reaches a majority, so those that do not respond come first.
+        let absent: [NodeID] = healing.awaited.filter { snapshot.peers[$0]?.isUp != true || snapshot.observations[$0]?.isLost == true }
+        self.init(
+            members: names(healing.healing), awaited: names(absent.isEmpty ? healing.awaited : absent),
+            newest: absent == healing.awaited && !absent.isEmpty ? names([healing.newest]).first : nil)
     }
 }

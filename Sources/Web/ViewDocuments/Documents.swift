@@ -34,6 +34,7 @@ package struct Documents: Sendable {
             roundAt: snapshot.view.wallTime.map(timestamp), isReady: isReady, isServing: isServing, peers: peers(snapshot, versions),
             members: members, targets: targetsSummary(snapshot.view, scope))
         document.plannedMaintenance = plannedMaintenance(snapshot.view, scope)
+        document.healing = HealingDocument(snapshot)
         document.tolerance = snapshot.tolerance.map { ToleranceDocument($0, members: status.membership) }
         if status.leader != nil {
             document.election = ElectionDocument(of: status.term, in: snapshot.view, firstRound: snapshot.firstRoundOfTerm)

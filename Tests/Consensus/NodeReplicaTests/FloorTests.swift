@@ -1,3 +1,4 @@
+import ClusterHealth
 import RaftCore
 import Testing
 import WireFormat
@@ -40,17 +41,47 @@ import WireFormat
     }
 
     @Test(arguments: [(3, 1), (2, 2)] as [(UInt64, UInt64)])
-    func aStoreBelowItsFloorEndsTheNode(index: UInt64, term: UInt64) throws {
+    func aStoreBelowItsFloorEndsTheNodeBesideAWorkingLeader(index: UInt64, term: UInt64) throws {
         var node = try node()
-        _ = node.meet(hello(floor: index, term: term))
-        guard case .end(.storeWentBack("a", let loss))? = node.effects.last else {
-            Issue.record("\(String(describing: node.effects.last))")
-            return
+        let leader = node.meet(hello(floor: index, term: term))
+        node.pass(.seconds(60))
+        #expect(!node.node.hasEnded && node.node.published.status.healing?.healing == [TestedNode.own.id])
+        let heartbeat = Message(term: Term(term), body: .heartbeat(Heartbeat(commit: .zero, round: 1)))
+        for _ in 0..<50 {
+            node.take(.network(.frame(.raft(heartbeat, nil), on: leader)))
+            node.pass(.milliseconds(100))
         }
-        #expect(loss.contains(index == 3 ? "ended at entry 3, and now ends at 2" : "knew term 2, and now knows 1"))
-        #expect(NodeFailure.storeWentBack("a", loss).exitStatus == NodeFailure.finalExitStatus)
-        #expect("\(NodeFailure.storeWentBack("a", loss))".contains("quorum-exporter members remove a"))
+        let failure = try #require(failure(of: node))
+        #expect(failure == .storeWentBack("a", .leaderWorks) && failure.exitStatus == 3)
     }
+
+    @Test(arguments: [(3, .storeWentBack("a", .nameTaken)), (2, nil)] as [(UInt64, NodeFailure?)])
+    func ofTwoProcessesWithOneNameOnlyThatOnTheOlderCopyEnds(floor: UInt64, expected: NodeFailure?) throws {
+        var node = try node()
+        _ = node.meet(hello(floor: floor))
+        node.take(.network(.refusedByPeer(PeerEndpoint(name: "b", address: "b:1"), Rejection(reason: .nameTaken, text: ""))))
+        #expect(failure(of: node) == expected)
+    }
+
+    @Test func otherVotersInAnEarlierHelloPreventTheHealing() throws {
+        var node = try node()
+        var earlier = Guests.hello("c", incarnation: 3, clusterID: TestedNode.clusterID)
+        earlier.voters = ids([1, 2, 3, 4])
+        _ = node.meet(earlier)
+        _ = node.meet(hello(floor: 3))
+        #expect(failure(of: node) == .storeWentBack("a", .otherVoters))
+    }
+
+    @Test func afterARestartEachHelloHasTheFloorsOfTheLog() throws {
+        var round = HealthRound(
+            clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 1, settings: VerdictSettings())
+        round.floors[NodeID(2)] = StoreFloor(index: LogIndex(1), term: Term(1))
+        var node = try TestedNode(stored: [cluster([1, 2, 3])], rounds: [round])
+        node.pass(.seconds(5))
+        #expect(!node.hellos.isEmpty && node.hellos.allSatisfy { $0.floors == round.floors })
+    }
+
+    private func failure(of node: TestedNode) -> NodeFailure? { if case .end(let failure)? = node.effects.last { failure } else { nil } }
 
     /// The voters in its own configuration may be gone for good, and replaced while it was away. And the configuration that another node
     /// names may be one that came to nothing.

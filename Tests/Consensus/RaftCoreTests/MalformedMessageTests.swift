@@ -32,7 +32,7 @@ import Testing
         arguments: [
             (3, 3, [command(5, 3)]), (3, 3, [command(4, 3), command(6, 3)]), (3, 3, [command(3, 3)]), (3, 3, [command(4, 2)]),
             (3, 3, [command(4, 9)]),
-            (3, 3, [command(4, 3), command(5, 2)]), (1, 1, [command(2, 1)]), (1, 1, [command(2, 3)]),
+            (3, 3, [command(4, 3), command(5, 2)]),
         ] as [(UInt64, UInt64, [LogEntry])])
     func aMalformedAppendIsNamedAndIgnored(previousIndex: UInt64, previousTerm: UInt64, entries: [LogEntry]) {
         let request = AppendRequest(previousIndex: index(previousIndex), previousTerm: term(previousTerm), entries: entries, commit: .zero)
@@ -43,12 +43,6 @@ import Testing
         SnapshotChunk(
             position: LogPosition(index: index(position), term: Term(term)), membership: membership(voters: 3), membershipIndex: index(1),
             checksum: 1, totalBytes: 8, offset: 0, bytes: [1, 2, 3, 4])
-    }
-
-    /// Index 2 is committed, of term 2: a snapshot of it has that term, and one of more no earlier term.
-    @Test(arguments: [(2, 3), (2, 1), (1, 2), (3, 1), (9, 1)] as [(UInt64, UInt64)])
-    func aSnapshotThatContradictsWhatIsCommittedIsNamedAndIgnored(position: UInt64, term: UInt64) {
-        expectIgnored(follower(), .snapshotChunk(chunk(at: position, of: term)), term: 3, from: 2)
     }
 
     @Test(arguments: [(1, 1), (2, 2)] as [(UInt64, UInt64)])

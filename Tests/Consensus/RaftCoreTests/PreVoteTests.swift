@@ -70,6 +70,7 @@ import Testing
         #expect(bench.node.counters.preVotesRefused[0] == 1, "counted under its reason")
         bench.sent = []
         bench.fire()
+        bench.confirm()
         #expect(bench.sent.map(\.message.term) == [term(6), term(6)])
     }
 

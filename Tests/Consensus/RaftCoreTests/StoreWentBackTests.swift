@@ -62,6 +62,17 @@ import Testing
         #expect(bench.sent.to(3).compactMap(\.body.heartbeat).allSatisfy { $0.commit == .zero })
     }
 
+    /// The member still responds, but nothing can be committed before a new term compares the logs again.
+    @Test func aLeaderWhoseMajorityNeedsItStepsDown() throws {
+        var bench = try leaderOfAMemberThatWentBack()
+        _ = converse(&bench, for: 20)
+        for _ in 0..<12 {
+            bench.answerHeartbeat([3])
+            bench.pass(heartbeatInterval)
+        }
+        #expect(!bench.node.isLeader)
+    }
+
     /// A peer with denials gets only empty appends, and outside the probing nothing would bound their number.
     @Test func anOlderAcknowledgementDoesNotEndTheProbingAfterADenial() {
         var progress = Progress(next: index(6))

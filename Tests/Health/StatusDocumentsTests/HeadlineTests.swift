@@ -151,7 +151,8 @@ import Testing
         situation.expect(
             "critical",
             "There is no leader: a does not reach b and c. Start either of them, or restart those that hang. "
-                + "If they run well, a is cut off.")
+                + "If they run well, a is cut off. "
+                + "If too few can run again, see 'quorum-exporter recover --help'.")
         situation.status.waitingFor = [WaitingDocument(member: "b", address: "b:1", reason: "connection refused")]
         #expect(
             HeadlineDocument(situation.status, situation.view).concerns.map(\.text) == [
@@ -162,11 +163,14 @@ import Testing
         seven.expect(
             "critical",
             "There is no leader: a does not reach b, c, d, e and f. Start any 2 of them, or restart those that hang. "
-                + "If they run well, a is cut off.")
+                + "If they run well, a is cut off. "
+                + "If too few can run again, see 'quorum-exporter recover --help'.")
         var two = Situation(2)
         two.lose(["b"])
         two.expect(
-            "critical", "There is no leader: a does not reach b. Start it, or restart it if it hangs. If it runs well, a is cut off.")
+            "critical",
+            "There is no leader: a does not reach b. Start it, or restart it if it hangs. If it runs well, a is cut off. "
+                + "If too few can run again, see 'quorum-exporter recover --help'.")
         var three = Situation()
         three.lose(["b"])
         three.expect(
@@ -221,7 +225,8 @@ import Testing
         leader.lose(["b", "c"], leader: LeaderDocument(member: "a", id: "a", webURL: nil))
         leader.expect(
             "critical",
-            "a leads, but no majority confirms it. Start either of them, or restart those that hang. If they run well, a is cut off.")
+            "a leads, but no majority confirms it. Start either of them, or restart those that hang. If they run well, a is cut off. "
+                + "If too few can run again, see 'quorum-exporter recover --help'.")
     }
 
     @Test func `an election and an unconfirmed leader are not called well`() {

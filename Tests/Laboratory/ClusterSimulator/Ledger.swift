@@ -26,6 +26,8 @@ struct Ledger {
         var snapshot: LogPosition?
 
         var lastIndex: UInt64 { UInt64(entries.count) }
+        /// Whether it says that its node has to heal.
+        var isMarked: Bool { hardState.votedFor == HardState.forgottenVote }
 
         func holds(_ index: UInt64, term: UInt64) -> Bool {
             index > 0 && index <= lastIndex && entries[Int(index) - 1].term == term

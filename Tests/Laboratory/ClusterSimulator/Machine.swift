@@ -48,10 +48,9 @@ struct Machine {
     var thawedAt: Int64 = -1
     /// Until then, a connection of a process that is gone may stand at this end.
     var halfOpenUntil: Int64 = 0
-    /// Its store was put back to an older copy.
-    var isPutBack = false
-    /// An older copy of its store.
-    var copy: Copy?
+    var rollback: Rollback?
+    /// Older copies of its store, oldest first.
+    var copies: [Copy] = []
     /// It runs a later version, whose messages say more.
     var isLater = false
     /// The process ends after so many more effects.
@@ -82,11 +81,8 @@ struct Machine {
     }
 
     struct Copy {
-        var id: NodeID
         var store: any SimulatedStore
         var disk: Ledger.TrueDisk
-        /// Whether its node was the only voter then. A process on such a copy leads at once, because it knows no other voter.
-        var isOfOnlyVoter: Bool
     }
 
     /// What the checkers compare from input to input.

@@ -15,8 +15,12 @@ enum Scenario: CaseIterable, Sendable {
     case lostUplinks
     /// Disks become slower than an election timeout. The view is late, and there is no needless election.
     case slowDisks
-    /// A voter starts on an older copy of its store, and must exit.
+    /// A voter starts on an older copy of its store, and must exit if the leader stays.
     case oldStore
+    /// A majority of the voters starts on older copies, beside the others or after all have lost power. The cluster returns with its data.
+    case restoredMajority
+    /// All machines are restored, from backups of different ages. The cluster returns with the data of the newest.
+    case restoredCluster
     /// Private targets are up, and do not hide that most probers lose their uplinks. Then a prober dies, and only its targets are unknown.
     case privateNetworks
     /// A list takes longer than `down-after` to cross a link. It is sent once, and costs no election. Nothing follows.
@@ -46,5 +50,5 @@ enum Scenario: CaseIterable, Sendable {
     var needsTargets: Bool { killsRack || losesUplinks || narrowsLinks }
     var narrowsLinks: Bool { self == .narrowLinks || self == .narrowLeader }
     /// A real store cannot be copied, and cannot be made to lose a certain write.
-    var needsModelledStores: Bool { losesBootstrap || self == .oldStore }
+    var needsModelledStores: Bool { losesBootstrap || [.oldStore, .restoredMajority, .restoredCluster].contains(self) }
 }

@@ -33,6 +33,7 @@ extension Simulator {
         case .leaderAbandoned: return "abandons its leader"
         case .heldBack: return "is held back"
         case .released: return "may vote"
+        case .greeted(let peer, let floor, _): return "hello of \(peer) with floor \(floor?.index ?? .zero)"
         case .stopping: return "is told to stop"
         }
     }

@@ -42,8 +42,8 @@ import WireFormat
     @Test func aNodeThatTakesAWholeStoreForAnOlderCopyIsFound() throws {
         func end(isPutBack: Bool) throws -> String? {
             var simulator = try Forged.simulator()
-            simulator.machines[0].isPutBack = isPutBack
-            return try objection { try simulator.carryOut([.end(.storeWentBack("m0", "it ended at 9"))], on: 0) }
+            simulator.machines[0].rollback = isPutBack ? Rollback() : nil
+            return try objection { try simulator.carryOut([.end(.storeWentBack("m0", .leaderWorks))], on: 0) }
         }
         #expect(try end(isPutBack: true) == nil)
         #expect(try end(isPutBack: false) == "store-went-back")

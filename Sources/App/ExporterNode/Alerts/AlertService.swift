@@ -5,6 +5,7 @@ import Lifecycle
 import Logging
 import NodeReplica
 import RaftCore
+import StatusDocuments
 import ViewDocuments
 import WireFormat
 
@@ -46,7 +47,7 @@ struct AlertService: Service {
             if let sender {
                 let standing: Delivery.Standing = Delivery.Standing(
                     sender: sender, isLeader: driver.snapshot.status.role == .leader, hasView: hasView,
-                    unreachedWithoutView: unreachedWithoutView, lastView: driver.snapshot.view)
+                    unreachedWithoutView: unreachedWithoutView, lastView: driver.snapshot.view, healing: HealingDocument(driver.snapshot))
                 board.with { $0.observe(standing, at: $1) }
                 if standing.isLeader { await lead() }
             }

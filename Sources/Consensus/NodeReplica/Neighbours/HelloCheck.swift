@@ -105,7 +105,8 @@ struct HelloCheck {
                 text:
                     "\"\(hello.memberName)\" is known as incarnation \(known), this one is \(hello.incarnation): its store was wiped or is "
                     + "another one. To add it again: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster, "
-                    + "then start \"\(hello.memberName)\" with --cluster.join and an empty --storage.path")
+                    + "then start \"\(hello.memberName)\" with --cluster.join and an empty --storage.path. Without a quorum, "
+                    + RepairAdvice.withoutQuorum)
         }
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {
             return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" shows the incarnation of member \"\(other)\"")
@@ -131,6 +132,6 @@ struct HelloCheck {
             text:
                 "\"\(hello.memberName)\" would be dialled at \(hello.listenAddress), where member \"\(holder)\" is. Give it an address of "
                 + "its own with --cluster.advertise-address; if \"\(holder)\" is gone for good, 'quorum-exporter members remove \(holder)' "
-                + "at a node of the cluster first")
+                + "at a node of the cluster first. Without a quorum, \(RepairAdvice.withoutQuorum)")
     }
 }

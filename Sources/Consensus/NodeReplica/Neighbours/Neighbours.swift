@@ -71,6 +71,9 @@ struct Neighbours: Equatable, Sendable {
     /// The nodes that answer on connections which this one has dialled.
     var answering: [Hello] { connections.filter { $0.greeting.direction == .outbound }.map(\.greeting.hello) }
 
+    /// The nodes that have dialled this one, and so can send to it.
+    var senders: [Hello] { inbound.map(\.greeting.hello) }
+
     /// The connections with nodes that are not among these.
     func connections(besides members: [Membership.Member]) -> [ConnectionID] {
         connections.filter { neighbour in !members.contains { $0.id == neighbour.id } }.map(\.connection)

@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// Stores that went back. Each hello carries the floors of all members, and a node whose store is below its own floor ends.
+// Stores that went back. Each hello carries the floors of all members, and a node whose store is below its own floor heals or ends.
 
 extension Node {
     /// Holds this node back if its store may be an older copy.
@@ -10,12 +10,27 @@ extension Node {
         if restart.isHeldBack { hand(.heldBack) }
     }
 
+    /// Puts the newest floors into the hello of further connections.
+    mutating func tellFloors() {
+        if neighbours.tell(replica.knownFloors) { emit(.greetWith(neighbours.hello)) }
+    }
+
     /// Another node's hello tells how much this node has stored.
     mutating func learnFloor(from hello: Hello) {
-        if let floor = hello.floors[own.id], let loss = replica.loss(below: floor) {
-            return emit(.end(.storeWentBack(own.name, loss)))
+        let floor: StoreFloor? = hello.floors[own.id]
+        if replica.raft.isHealing || floor.map(replica.raft.isBelow) == true {
+            hand(.greeted(by: hello.incarnation, floor: floor, voters: hello.voters))
+            // Healing depends on the voters that each peer names, also one that greeted before the loss was known.
+            for other in neighbours.senders where other.incarnation != hello.incarnation {
+                hand(.greeted(by: other.incarnation, floor: nil, voters: other.voters))
+            }
         }
         if restart.heard(hello) { hand(.released) }
+    }
+
+    /// A clone gets no heartbeats, because the others go on dialling its original. It learns of the original when that connects again.
+    mutating func endIfClone(_ rejection: Rejection) {
+        if rejection.reason == .nameTaken, replica.raft.isHealing { emit(.end(.storeWentBack(own.name, .nameTaken))) }
     }
 }
 
@@ -23,32 +38,25 @@ extension Replica {
     /// The voters of the governing configuration; empty before the first one.
     var voters: [NodeID] { raft.membership?.voters ?? [] }
 
-    /// The difference between this node's store and its floor, in words; nil when the store is complete.
-    func loss(below floor: StoreFloor) -> String? {
-        if raft.lastLogIndex < floor.index { return "it ended at entry \(floor.index), and now ends at \(raft.lastLogIndex)" }
-        if raft.currentTerm < floor.term { return "it knew term \(floor.term), and now knows \(raft.currentTerm)" }
-        return nil
-    }
-
     /// The newest floors in this node's log, committed or not. They were true when the entry was written.
     var knownFloors: NodeMap<StoreFloor> {
         var floors = view.floors
-        var index = raft.lastLogIndex
-        while index > appliedIndex, let entry = inspectedEntry(at: index) {
-            index = index.previous
-            guard case .command(let bytes) = entry.content, let round = Replica.round(in: bytes) else { continue }
-            for (member, floor) in round.floors { floors[member] = floor.raised(by: floors[member]) }
-            break
-        }
+        for (member, floor) in loggedFloors { floors[member] = floor.raised(by: floors[member]) }
         return floors
     }
 
-    /// The round in a command; nil for a command of a later version, which says nothing here.
-    private static func round(in bytes: [UInt8]) -> HealthRound? {
-        do {
-            return try HealthRoundCoding.decode(bytes)
-        } catch {
-            return nil
+    /// Reads the floors of the log's last round, unless the view has them already. After a start, the view is only the snapshot's.
+    mutating func readLoggedFloors() {
+        loggedFloors = NodeMap()
+        var index = raft.lastLogIndex
+        while index > appliedIndex, loggedFloors.isEmpty, let entry = raft.entry(at: index) {
+            index = index.previous
+            guard case .command(let bytes) = entry.content else { continue }
+            do {
+                loggedFloors = try HealthRoundCoding.floors(in: bytes)
+            } catch {
+                // The node ends when it applies this entry.
+            }
         }
     }
 }

@@ -219,7 +219,9 @@ public struct Node: Sendable {
 
     private mutating func route(_ effect: ReplicaEffect) {
         switch effect {
-        case .write(let batch): emit(.write(batch))
+        case .write(let batch):
+            emit(.write(batch))
+            tellFloors()
         case .send(let message, var health, let peer):
             if case .heartbeat = message.body { health?.uploader = uploader }
             emit(.send(.raft(message, health), to: peer))
@@ -230,6 +232,7 @@ public struct Node: Sendable {
         case .publish(let snapshot): publish(snapshot)
         case .probe(let peer): emit(.probe(peer))
         case .connect(let members): connect(members)
+        case .log(.cannotHeal(let obstacle)): emit(.end(.storeWentBack(own.name, obstacle)))
         case .log(let fact): emit(.log(fact))
         case .transition(let transition): tell(transition)
         case .unwatched(let gap): emit(.unwatched(gap))
@@ -250,7 +253,7 @@ public struct Node: Sendable {
         emit(.publish(new))
         let leader = new.status.leader
         let isNews = neighbours.follows(leader, applied: new.view.membership, removed: replica.removed.incarnations)
-        if neighbours.tell(new.view.floors) { emit(.greetWith(neighbours.hello)) }
+        tellFloors()
         if isNews, new.status.role == .leader { scheduleAddressCheck() }
         if leader != nil { admission.expulsion.follows() }
         if admission.joining?.learn(applied: new.view.membership) == true { introduce() }

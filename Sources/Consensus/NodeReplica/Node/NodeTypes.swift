@@ -198,36 +198,3 @@ public struct WatchOrder: Equatable, Sendable {
             }
     }
 }
-
-/// The reason why a node stops by itself.
-public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
-    /// A replica of the same rule version would have decided otherwise: a bug or broken memory.
-    case diverged(String)
-    /// A committed change removed this node.
-    case removed
-    /// The store of this member is an older copy, or has lost confirmed writes.
-    case storeWentBack(String, String)
-
-    /// The exit status of a node that cannot take part any more. Starting it again is of no use.
-    public static let finalExitStatus: Int32 = 3
-
-    public var exitStatus: Int32 {
-        switch self {
-        case .diverged: 1
-        case .removed, .storeWentBack: NodeFailure.finalExitStatus
-        }
-    }
-
-    public var description: String {
-        switch self {
-        case .removed:
-            "this node was removed from the cluster and stops; to bring it back, empty its storage path and start it with --cluster.join"
-        case .storeWentBack(let name, let loss):
-            "the data of this node are older than it once was: \(loss). An older copy was put back, or the disk lost confirmed writes. It "
-                + "stops, because it could vote twice. If this is a clone and \(name) still runs elsewhere, do not remove \(name): leave "
-                + "the clone stopped. Otherwise run \"quorum-exporter members remove \(name)\" at another node, empty this storage path, "
-                + "and start it with --cluster.join"
-        case .diverged(let reason): "this replica differs from the cluster and stops: \(reason)"
-        }
-    }
-}

@@ -67,7 +67,9 @@ extension OperatorOutcome {
 public struct OperatorWords: Equatable, Sendable {
     let membership: Membership?
 
-    public static let noLeader = "no leader is known here: the cluster is electing one, or has lost its quorum; nothing was changed"
+    public static let noLeader =
+        "no leader is known here: the cluster is electing one, or has lost its quorum; nothing was changed. "
+        + "If this lasts, 'quorum-exporter status' says what to do"
     public static let tooMany = "too many requests at once; nothing was changed, try again in a moment"
     static let seeList = "the change may still happen. Run 'quorum-exporter status' before you try again"
     static let timeIsUp = "no outcome in time; " + seeList

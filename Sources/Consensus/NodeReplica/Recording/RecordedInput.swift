@@ -41,7 +41,7 @@ public enum RecordedInput: Sendable {
         case start = 1
         case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, proofRequested, proofAbandoned, bootstrap
         case changeMembership, join, transferLeadership, requestAbandoned, snapshotEncoded, stopping, heldBack, released
-        case targetsObserved, changeRoster, receiving, finished, slept, leaderAbandoned
+        case targetsObserved, changeRoster, receiving, finished, slept, leaderAbandoned, greeted
     }
 
     func write(to bytes: inout RecordingBytes) {
@@ -86,6 +86,13 @@ public enum RecordedInput: Sendable {
         case .deadline: bytes.add(byte: Kind.deadline.rawValue)
         case .stopping: bytes.add(byte: Kind.stopping.rawValue)
         case .heldBack: bytes.add(byte: Kind.heldBack.rawValue)
+        case .greeted(let peer, let floor, let voters):
+            bytes.add(byte: Kind.greeted.rawValue)
+            bytes.add(peer)
+            bytes.add(floor != nil)
+            if let floor { for number in [floor.index.rawValue, floor.term.rawValue] { bytes.add(number) } }
+            bytes.add(UInt64(voters.count))
+            for voter in voters { bytes.add(voter) }
         case .released: bytes.add(byte: Kind.released.rawValue)
         case .proofRequested(let ticket): write(.proofRequested, ticket, to: &bytes)
         case .proofAbandoned(let ticket): write(.proofAbandoned, ticket, to: &bytes)
@@ -163,6 +170,7 @@ public enum RecordedInput: Sendable {
         case .deadline: self = .input(.deadline)
         case .stopping: self = .input(.stopping)
         case .heldBack: self = .input(.heldBack)
+        case .greeted: self = .input(try RecordedInput.greeted(&cursor))
         case .released: self = .input(.released)
         case .proofRequested: self = .input(.proofRequested(ticket: try cursor.number("ticket")))
         case .proofAbandoned: self = .input(.proofAbandoned(ticket: try cursor.number("ticket")))
@@ -194,6 +202,17 @@ public enum RecordedInput: Sendable {
         let frame = try recorded { () throws(WireFormatError) in try FrameCoding.decode(bytes) }
         guard case .raft(let message, let health) = frame else { throw .malformed("message") }
         return .received(message, health: health, from: sender)
+    }
+
+    private static func greeted(_ cursor: inout RecordingCursor) throws(RecordingProblem) -> ReplicaInput {
+        let peer: NodeID = try cursor.node("hello")
+        var floor: StoreFloor?
+        if try cursor.flag("floor") {
+            floor = StoreFloor(index: LogIndex(try cursor.counter("floor")), term: Term(try cursor.counter("floor")))
+        }
+        var voters: [NodeID] = []
+        for _ in 0..<(try cursor.counter("voters")) { voters.append(try cursor.node("voters")) }
+        return .greeted(by: peer, floor: floor, voters: voters)
     }
 
     private static func sample(_ cursor: inout RecordingCursor) throws(RecordingProblem) -> ReplicaInput {

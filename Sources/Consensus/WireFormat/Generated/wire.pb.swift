@@ -354,6 +354,7 @@ struct WireVoteRequest: ProtobufMessage {
     var lastLogTerm: UInt64 = 0
     var leaderCrashed: Bool = false
     var transfer: Bool = false
+    var healing: Bool = false
     var unknownFields: [UInt8] = []
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -362,6 +363,7 @@ struct WireVoteRequest: ProtobufMessage {
             case 16: lastLogTerm = try reader.uint64()
             case 24: leaderCrashed = try reader.bool()
             case 32: transfer = try reader.bool()
+            case 40: healing = try reader.bool()
             default: return false
         }
         return true
@@ -371,6 +373,7 @@ struct WireVoteRequest: ProtobufMessage {
         if lastLogTerm != 0 { writer.tag(16); writer.uint64(lastLogTerm) }
         if leaderCrashed != false { writer.tag(24); writer.bool(leaderCrashed) }
         if transfer != false { writer.tag(32); writer.bool(transfer) }
+        if healing != false { writer.tag(40); writer.bool(healing) }
     }
 }
 
@@ -1810,6 +1813,40 @@ struct WireCommandLevel: ProtobufMessage {
         }
         func write(to writer: inout ProtobufWriter) {
             if requiredLevel != 0 { writer.tag(72); writer.uint32(requiredLevel) }
+        }
+    }
+    init() {}
+    mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+        switch tag {
+            case 10: healthRound = try reader.message(_healthRound.take())
+            default: return false
+        }
+        return true
+    }
+    func write(to writer: inout ProtobufWriter) {
+        if let value = _healthRound { writer.tag(10); writer.message(value) }
+    }
+}
+
+struct WireCommandFloors: ProtobufMessage {
+    private var _healthRound: WireCommandFloors.Round?
+    var healthRound: WireCommandFloors.Round { get { _healthRound ?? WireCommandFloors.Round() } set { _healthRound = newValue } }
+    var hasHealthRound: Bool { _healthRound != nil }
+    var unknownFields: [UInt8] = []
+
+    struct Round: ProtobufMessage {
+        var floors: [WireFloor] = []
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 74: floors.append(try reader.message())
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            for value in floors { writer.tag(74); writer.message(value) }
         }
     }
     init() {}

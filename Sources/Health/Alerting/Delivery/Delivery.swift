@@ -1,6 +1,6 @@
 public import ClusterHealth
 public import RaftCore
-import StatusDocuments
+public import StatusDocuments
 
 /// Decides all that a node says to its Alertmanagers. It reads no clock, so the simulation runs what production runs.
 ///
@@ -36,12 +36,17 @@ public struct Delivery: Sendable {
         public let hasView: Bool
         /// The members that it does not reach. Nil unless it has lacked a view for longer than an election or a start takes.
         public let unreachedWithoutView: [String]?
+        let healing: HealingDocument?
         /// Of the last view that it has had.
         let lastRound: WallTime?
         let identifiesOutages: Bool
         let targets: [Target]
 
-        public init(sender: AlertSender, isLeader: Bool, hasView: Bool, unreachedWithoutView: [String]?, lastView: ClusterHealthView) {
+        public init(
+            sender: AlertSender, isLeader: Bool, hasView: Bool, unreachedWithoutView: [String]?, lastView: ClusterHealthView,
+            healing: HealingDocument? = nil
+        ) {
+            self.healing = healing
             (lastRound, identifiesOutages, targets) = (lastView.wallTime, lastView.identifiesOutages, lastView.roster.targets)
             (self.sender, self.isLeader, self.hasView, self.unreachedWithoutView) = (sender, isLeader, hasView, unreachedWithoutView)
         }
@@ -264,8 +269,8 @@ public struct Delivery: Sendable {
         let since: String = alarm.identity(
             listed: listed, heartbeats: couriers.compactMap(\.heartbeat.newest), isWanted: standing.identifiesOutages, clock: clock, at: now
         )
-        let own: Alert = standing.sender.noLeader(unreached: unreached, canRead: couriers[position].read.trouble == nil).identified(
-            by: since)
+        let canRead: Bool = couriers[position].read.trouble == nil
+        let own: Alert = standing.sender.noLeader(unreached: unreached, healing: standing.healing, canRead: canRead).identified(by: since)
         guard !standIns[position].contains(own) else { return }
         standIns[position] = LeaderAlerts.distinct([own] + standIns[position].filter { $0.labels != own.labels })
         couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }

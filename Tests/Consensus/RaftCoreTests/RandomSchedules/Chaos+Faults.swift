@@ -15,6 +15,7 @@ extension Chaos {
         if happens(plan.repair) { stalled = [] }
         if happens(plan.rumour) { rumour() }
         if happens(plan.replay) { replay() }
+        if plan.restore > 0 { troubleStores() }
     }
 
     /// A leader gets entries that few others see, and then a rival. That makes logs diverge.

@@ -10,6 +10,8 @@ extension Chaos {
         let drop, duplicate, reorder: Int
         /// For each move.
         let propose, read, compact, change, transfer, replay, crash, blackout, restart, cut, hold, stall, repair, rumour, haste: Int
+        /// For each move, that stores go back.
+        let restore: Int
         /// For each election, change of members and first commit of a term.
         let ambush: Int
         let configuration: RaftConfiguration
@@ -38,6 +40,7 @@ extension Chaos {
             repair = draw(5, 15, 40)
             rumour = draw(0, 5, 30)
             haste = draw(0, 5, 50)
+            restore = draw(0, 0, 3, 15)
             ambush = draw(0, 200, 700)
             configuration = raftConfiguration {
                 $0.appendEntries = draw(1, 3, 1_024)
@@ -52,7 +55,7 @@ extension Chaos {
 
     enum Event: Int, CaseIterable {
         case inputs, elections, commits, reads, truncations, compactions, installedSnapshots, changesOfMembers, transfers
-        case crashes, lostWrites, cuts, drops, duplicates, replays
+        case crashes, lostWrites, cuts, drops, duplicates, replays, restores, powerCuts, healings, exits
     }
 
     /// What happened, so that runs which do nothing are noticed.

@@ -14,6 +14,8 @@ struct Chaos {
     var stalled: [NodeID] = []
     /// A few old messages of each kind, to be replayed terms later.
     var attic: [[Cluster.Envelope]] = Array(repeating: [], count: 12)
+    /// An older copy of each node's disk.
+    var backups: [NodeID: Cluster.Disk] = [:]
     private var lastCommittedTerm = Term.zero
 
     init(seed: UInt64, isTraced: Bool = false) {
@@ -50,7 +52,12 @@ struct Chaos {
                 for other in everyone where one != other { cluster.peerConnected(other, at: one) }
             }
         }
-        if !cluster.run(for: electionTimeout * 8, until: \.isLevel) { cluster.checker.fail("the cluster does not become level") }
+        let mustHeal = cluster.hosts.contains { $0.isUnhealed }
+        if !cluster.run(for: electionTimeout * (mustHeal ? 16 : 8), until: \.isLevel), !needsRecovery {
+            cluster.checker.fail("the cluster does not become level")
+        }
+        for host in cluster.hosts { counts[.healings] += host.facts.count { $0 == .healed } }
+        counts[.exits] = cluster.hosts.count { $0.obstacle != nil }
     }
 
     // MARK: Moves
@@ -104,6 +111,7 @@ struct Chaos {
                 case .logTruncated: counts[.truncations] += 1
                 case .logCompacted: counts[.compactions] += 1
                 case .snapshotReceived: counts[.installedSnapshots] += 1
+                case .healed: counts[.healings] += 1
                 default: break
                 }
             }

@@ -25,7 +25,10 @@ extension Cluster {
     }
 
     mutating func store(_ write: StorageWrite, at position: Int) {
-        if let hardState = write.hardState { hosts[position].disk.hardState = hardState }
+        if let hardState = write.hardState {
+            hosts[position].disk.hardState = hardState
+            hosts[position].floor = nil
+        }
         if let snapshot = write.snapshot { store(snapshot, at: position) }
         if let first = write.entries.first {
             let kept = Int(first.index.rawValue) - 1

@@ -67,8 +67,9 @@ extension Cluster {
         guard let leader, let leading = hosts[position(leader)].node, leading.commitIndex == leading.lastLogIndex else { return false }
         return hosts.allSatisfy { host in
             guard leading.membership?.member(host.id) != nil else { return true }
-            guard let node = host.node else { return false }
-            return node.currentTerm == leading.currentTerm && node.currentLeader == leading.id && node.lastLogIndex == leading.lastLogIndex
+            guard let node = host.node else { return host.obstacle != nil }
+            return !host.isUnhealed && node.currentTerm == leading.currentTerm && node.currentLeader == leading.id
+                && node.lastLogIndex == leading.lastLogIndex
                 && node.commitIndex == leading.commitIndex && host.applied == Int(leading.commitIndex.rawValue)
                 && host.disk.entries == hosts[position(leader)].disk.entries
         }

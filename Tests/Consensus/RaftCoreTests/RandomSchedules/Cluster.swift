@@ -60,6 +60,16 @@ struct Cluster {
         /// By how much its clock has run further than the cluster's.
         var ahead = Duration.zero
         var starts: UInt64 = 0
+        /// The disks that older copies have replaced. A leader may still count on what they held.
+        var formerDisks: [Disk] = []
+        /// What each start is told, until the node has stored that it knows.
+        var floor: StoreFloor?
+        /// Why its last process gave up healing, and ended.
+        var obstacle: HealingObstacle?
+        /// The number of the newest message that it has got from each node.
+        var received = NodeMap<Int>()
+
+        var isUnhealed: Bool { floor != nil || disk.hardState.votedFor == HardState.forgottenVote }
     }
 
     struct Write {
@@ -131,7 +141,9 @@ struct Cluster {
         hosts[position].applied = Int(snapshot?.position.index.rawValue ?? 0)
         hosts[position].state = snapshot.map(ModelState.init) ?? ModelState()
         hosts[position].seenCommit = snapshot?.position.index ?? .zero
+        hosts[position].obstacle = nil
         collect(position)
+        if let floor = hosts[position].floor { _ = input(position) { $0.greeted(by: $0.id, floor: floor, voters: [], now: $1) } }
     }
 
     // MARK: Inputs
@@ -227,6 +239,7 @@ struct Cluster {
         let envelope = keeping ? messages[place] : messages.remove(at: place)
         guard !cut.contains(envelope.link), position(envelope.to.rawValue) < hosts.count else { return }
         trace("\(envelope.to) gets from \(envelope.from) in term \(envelope.message.term): \(envelope.message.body)")
+        greet(before: envelope)
         _ = input(position(envelope.to.rawValue)) { $0.receive(envelope.message, from: envelope.from, now: $1) }
     }
 
@@ -271,7 +284,10 @@ struct Cluster {
             if !ready.proofs.isEmpty { settleProofs(position) }
         }
         checkCommit(position)
-        if let node = hosts[position].node { checker.noteBeliefs(of: node, log: hosts[position].shadow, disk: hosts[position].disk) }
+        if let node = hosts[position].node {
+            checker.noteBeliefs(of: node, log: hosts[position].shadow, disk: hosts[position].disk, isUnhealed: hosts[position].isUnhealed)
+        }
+        if hosts[position].obstacle != nil { crash(hosts[position].id.rawValue) }
     }
 
     private mutating func take(_ write: StorageWrite, at position: Int) {
@@ -292,6 +308,7 @@ struct Cluster {
         trace("\(position + 1): \(facts)")
         checker.noteFacts(facts, of: hosts[position])
         hosts[position].facts += facts
+        for case .cannotHeal(let obstacle) in facts { hosts[position].obstacle = obstacle }
     }
 
     private mutating func post(_ outbound: [OutboundMessage], from position: Int) {

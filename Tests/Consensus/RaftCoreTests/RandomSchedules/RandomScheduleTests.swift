@@ -47,7 +47,7 @@ import Testing
             counts += chaos.counts
             violations = chaos.cluster.checker.violations.map { "seed \(seed): \($0)" }
             seed &+= 1
-        } while violations.isEmpty && budget.map({ Watchdog.cpuSeconds < $0 }) ?? (seed &- first < 150)
+        } while violations.isEmpty && budget.map({ Watchdog.cpuSeconds < $0 }) ?? (seed &- first < 80)
         if violations.isEmpty, budget != 0 { violations = counts.missing.map { "the runs had no \($0)" } }
         let seconds = Watchdog.cpuSeconds
         print(

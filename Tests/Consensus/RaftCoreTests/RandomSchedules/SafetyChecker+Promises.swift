@@ -22,6 +22,7 @@ extension SafetyChecker {
         let term = outbound.message.term
         let ballot = Ballot(voter: id, term: term)
         switch outbound.message.body {
+        case .preVoteRequest: if disk.hardState.term.next < term { fail("\(id) asks for term \(term) with \(disk.hardState) on disk") }
         case .voteRequest(let request):
             promises?.candidacies[ballot] = disk.end
             if LogPosition(index: request.lastLogIndex, term: request.lastLogTerm) != disk.end { fail("\(id) campaigns with another log") }
@@ -41,7 +42,7 @@ extension SafetyChecker {
     }
 
     /// A node has taken an input. What it believes about its own disk and those of others must be true.
-    mutating func noteBeliefs(of node: RaftNode, log: [LogEntry], disk: Cluster.Disk) {
+    mutating func noteBeliefs(of node: RaftNode, log: [LogEntry], disk: Cluster.Disk, isUnhealed: Bool) {
         guard promises != nil else { return }
         let id = node.id
         guard node.lastLogIndex.rawValue == log.count, node.log.lastTerm == log.last?.term ?? .zero else {
@@ -50,7 +51,9 @@ extension SafetyChecker {
         if node.durableIndex > .zero, !disk.entries.holds(log[Int(node.durableIndex.rawValue) - 1]) {
             fail("\(id) takes entry \(node.durableIndex) for durable")
         }
-        if let match = promises?.acknowledged[Ballot(voter: id, term: node.term)], !matchesLeader(log, of: node.term, through: match) {
+        if !isUnhealed, let match = promises?.acknowledged[Ballot(voter: id, term: node.term)],
+            !matchesLeader(log, of: node.term, through: match)
+        {
             fail("\(id) has dropped entry \(match), which it has acknowledged in this term")
         }
         let governing = log.last { $0.membership != nil }
@@ -87,6 +90,9 @@ extension SafetyChecker {
             let removal = host.shadow.last { $0.membership != nil }
             let isRemoved = removal.map { committed.holds($0) && $0.membership?.member(host.id) == nil } ?? false
             if !isRemoved { fail("\(host.id) leaves without a committed removal") }
+        case .belowFloor: if host.floor == nil { fail("\(host.id) takes a whole store for an older copy") }
+        case .entriesLost: fail("\(host.id) says that committed entries are lost")
+        case .forked(let theirs, let own): fail("\(host.id) has committed \(own), and its leader has \(theirs)")
         case .malformedMessage(let sender, let reason): fail("\(host.id) ignores a message of \(sender): \(reason)")
         default: break
         }
@@ -113,5 +119,7 @@ extension SafetyChecker {
 
 extension HardState {
     /// Whether a node that restarts with this state cannot vote for anybody else in a term.
-    func holdsVote(for candidate: NodeID, in term: Term) -> Bool { self.term > term || (self.term == term && votedFor == candidate) }
+    func holdsVote(for candidate: NodeID, in term: Term) -> Bool {
+        self.term > term || (self.term == term && (votedFor == candidate || votedFor == HardState.forgottenVote))
+    }
 }

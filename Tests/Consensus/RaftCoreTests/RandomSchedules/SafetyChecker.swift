@@ -117,7 +117,7 @@ struct SafetyChecker {
                 continue
             }
             let voters = host.shadow.governing?.voters ?? []
-            let holders = hosts.filter { voters.contains($0.id) && $0.disk.entries.holds(entry) }.count
+            let holders = hosts.filter { voters.contains($0.id) && ($0.formerDisks + [$0.disk]).contains { $0.entries.holds(entry) } }.count
             if holders * 2 <= voters.count {
                 fail("\(host.id) committed \(entry.index) of term \(entry.term), which \(holders) disks hold")
             }
@@ -151,6 +151,20 @@ struct SafetyChecker {
         }
         if leaders[term] != id { fail("\(id) proved term \(term), which it does not lead") }
     }
+
+    /// No disk has anything beyond these entries and this term any more, so all that may happen again in another way.
+    mutating func forget(after count: Int, and term: Term) {
+        committed = Array(committed.prefix(count))
+        commitTerms = Array(commitTerms.prefix(count))
+        states = Array(states.prefix(count + 1))
+        leaders = leaders.filter { $0.key <= term }
+        votes = votes.filter { $0.key.term <= term }
+        entries = entries.filter { $0.key.term <= term }
+        if promises != nil { promises = Promises() }
+    }
+
+    /// A candidate's store has forgotten the campaigns that it did not win, and so its own votes count for nothing.
+    mutating func forgetCampaigns(of id: NodeID) { votes = votes.filter { $0.value != id || leaders[$0.key.term] == id } }
 
     mutating func fail(_ what: String) { if violations.count < 8 { violations.append(what) } }
 }

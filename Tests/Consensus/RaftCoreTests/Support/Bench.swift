@@ -108,6 +108,11 @@ struct Bench {
         collect()
     }
 
+    mutating func greeted(by peer: UInt64, floor: StoreFloor?, voters: [NodeID] = []) {
+        node.greeted(by: NodeID(peer), floor: floor, voters: voters, now: now)
+        collect()
+    }
+
     mutating func receiving(from peer: UInt64) {
         node.receiving(from: NodeID(peer), now: now)
         collect()

@@ -46,7 +46,9 @@ extension Checkers {
     ) throws(Violation) {
         if after.isLeader { transfers.leads(id, in: after.term) }
         guard id != planted else { return }
-        try namedLeader.stepped(id, input, to: after, local: local, electionTimeout: silence.of(id, at: local))
+        try namedLeader.stepped(
+            id, input, to: after, local: local, electionTimeout: silence.of(id, at: local),
+            isOnCopy: ledger.configurations.lost.contains(id))
         if case .written = input { awaitingWrite.remove(id) }
         for case .write in effects { awaitingWrite.insert(id) }
         try refusals(of: input, effects, by: id, after, node, local, isWriting: writing != nil || awaitingWrite.contains(id))

@@ -92,7 +92,7 @@ struct Checkers {
         for write in writes { logMatching.keep(write.entries) }
     }
 
-    /// An older copy of a store was put back. Its later promises are broken, so its node may not take part any more.
+    /// An older copy of a store was put back. Its later promises are broken, so its node counts as lost until it has healed.
     mutating func wentBack(_ id: NodeID, to disk: Ledger.TrueDisk, _ number: Int) {
         ledger.configurations.lose(id)
         ledger.putBack(disk, at: number)

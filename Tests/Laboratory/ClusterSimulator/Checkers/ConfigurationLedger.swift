@@ -108,6 +108,9 @@ struct ConfigurationLedger {
         if !lost.contains(id) { lost.append(id) }
     }
 
+    /// A store that went back has healed.
+    mutating func regain(_ id: NodeID) { lost.removeAll { $0 == id } }
+
     /// Whether every configuration that may govern keeps a majority without one more node.
     func tolerates(losing id: NodeID) -> Bool { possible.allSatisfy { keepsMajority(of: $0.voters, without: id) } }
 

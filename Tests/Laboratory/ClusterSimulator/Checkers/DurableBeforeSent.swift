@@ -16,7 +16,8 @@ struct DurableBeforeSent {
 
     private func vote(of voter: NodeID, for candidate: NodeID, in term: Term, _ disk: Ledger.TrueDisk) throws(Violation) {
         let stored = disk.hardState
-        guard stored.term < term || (stored.term == term && stored.votedFor != candidate) else { return }
+        // The mark of a store that heals stands for any vote, because it forbids another one in its term.
+        guard stored.term < term || (stored.term == term && stored.votedFor != candidate && !disk.isMarked) else { return }
         throw Violation("durable-before-sent", "\(voter) voted for \(candidate) in term \(term), its disk holds term \(stored.term)")
     }
 }

@@ -13,8 +13,10 @@ struct NamedLeader {
 
     mutating func started(_ id: NodeID) { heard[id] = nil }
 
+    /// - Parameter isOnCopy: its store went back, so it may follow no leader yet.
     mutating func stepped(
-        _ id: NodeID, _ input: ReplicaInput, to after: Machine.Standing, local: MonotonicInstant, electionTimeout: Duration
+        _ id: NodeID, _ input: ReplicaInput, to after: Machine.Standing, local: MonotonicInstant, electionTimeout: Duration,
+        isOnCopy: Bool = false
     ) throws(Violation) {
         switch input {
         case .received(let message, _, let sender):
@@ -24,7 +26,7 @@ struct NamedLeader {
             default: return
             }
             heard[id] = Heard(leader: sender, at: local)
-            guard after.leader != sender else { return }
+            guard after.leader != sender, after.leader != nil || !isOnCopy else { return }
             throw Violation("named-leader", "\(id) hears leader \(sender) of its term, and names \(words(after.leader))")
         case .receiving(let sender): if heard[id]?.leader == sender { heard[id]?.at = local }
         case .deadline:

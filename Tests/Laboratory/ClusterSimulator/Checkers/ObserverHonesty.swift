@@ -38,6 +38,7 @@ struct ObserverHonesty {
         case .dialRefused(let peer): observers[id]?.heard[peer, default: Heard()].refused = true
         case .linkClosed, .sample, .written, .deadline, .proofRequested, .proofAbandoned, .bootstrap, .changeMembership, .join,
             .transferLeadership, .requestAbandoned, .targetsObserved, .changeRoster, .snapshotEncoded, .heldBack, .released, .stopping,
+            .greeted,
             .finished, .slept, .leaderAbandoned:
             break
         }

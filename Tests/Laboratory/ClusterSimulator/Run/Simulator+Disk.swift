@@ -22,16 +22,6 @@ extension Simulator {
 
     func local(_ slot: Int) -> MonotonicInstant { MonotonicInstant(nanoseconds: machines[slot].clock.monotonic(at: now)) }
 
-    /// A node finds its store older than it was. It stays away until an operator has emptied the store.
-    mutating func wentBack(_ slot: Int, _ loss: String) throws(Violation) {
-        guard machines[slot].isPutBack else {
-            throw Violation("store-went-back", "\(machines[slot].name) takes a whole store for an older copy: \(loss)")
-        }
-        rollbacksNoticed += 1
-        try endProcess(slot, nil)
-        machines[slot].state = .lost
-    }
-
     mutating func writeEnded(_ slot: Int, _ boot: UInt32) throws(Violation) {
         guard machines[slot].boot == boot, machines[slot].hasProcess, let number = machines[slot].store.writing else { return }
         if machines[slot].diskStalledUntil > now {
@@ -52,7 +42,8 @@ extension Simulator {
             guard machines[slot].hasProcess else { return }
         }
         checkers.stored(try machines[slot].store.complete(), by: machines[slot].identity)
-        if pendingScenario == .oldStore, phase == .forming { copyStores() }
+        noteHealing(slot)
+        if story == nil, phase == .forming || phase == .calm(isSettled: false) && number.rawValue.isMultiple(of: 3) { copyStore(slot) }
         let elapsed = machines[slot].clock.monotonic(at: now) - machines[slot].clock.monotonic(at: machines[slot].writeStartedAt)
         try feed(.written(number, duration: .nanoseconds(max(0, elapsed))), to: slot)
     }

@@ -19,8 +19,8 @@ enum Drill: Equatable {
     /// A disk takes nothing any more: its machine calls itself degraded, and does not lead.
     case stall(NodeID)
     case slowDisks(SlowDiskDrill)
-    /// A voter starts on an older copy of its store: it exits.
-    case oldStore(slot: Int)
+    /// Voters start on older copies of their stores: within so many nanoseconds they heal, or exit beside a leader.
+    case restore(Scenario?, wait: Int64)
     /// A named prober dies: after so many nanoseconds, the targets that it leaves with too few are unknown.
     case proberLost(wait: Int64)
     case narrowLinks(NarrowLinkDrill)
@@ -32,7 +32,7 @@ enum Drill: Equatable {
     var scenario: Scenario? {
         switch self {
         case .slowDisks: .slowDisks
-        case .oldStore: .oldStore
+        case .restore(let scenario, _): scenario
         case .proberLost: .privateNetworks
         case .narrowLinks: .narrowLinks
         case .narrowLeader: .narrowLeader
@@ -48,19 +48,19 @@ enum Drill: Equatable {
         // A node that joins asks twice a second. One that was to found the cluster waits for three seconds first.
         case .join: 6 * RunPlan.second
         case .slowDisks(let drill): 12 * drill.slowness
-        case .proberLost(let wait): wait
+        case .proberLost(let wait), .restore(_, let wait): wait
         case .narrowLinks(let drill): 2 * drill.crossing
         case .narrowLeader(let drill): drill.duration
         case .tolerance(let drill): drill.duration
         case .hungLearner(let drill): drill.duration
-        case .end, .transfer, .putAside, .remove, .demote, .stall, .oldStore: 0
+        case .end, .transfer, .putAside, .remove, .demote, .stall: 0
         }
     }
 
     /// The command that must be carried out.
     var ticket: UInt64? {
         switch self {
-        case .end, .join, .stall, .slowDisks, .oldStore, .proberLost, .narrowLinks, .narrowLeader, .tolerance, .hungLearner: nil
+        case .end, .join, .stall, .slowDisks, .restore, .proberLost, .narrowLinks, .narrowLeader, .tolerance, .hungLearner: nil
         case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
@@ -94,9 +94,16 @@ extension Simulator {
             try hangLearner(random.element(of: followers), leading: leading, governing)
             return leader
         case _ where pendingScenario == .oldStore:
-            drill = .oldStore(slot: victim)
+            drill = .restore(.oldStore, wait: healingTime)
             try putBack(victim)
-            guard machines[victim].isPutBack else { throw unmet("\(machines[victim].name) has no copy that the others could notice") }
+            guard machines[victim].rollback != nil else { throw unmet("\(machines[victim].name) has no copy that the others could notice") }
+        case _ where pendingScenario == .restoredMajority || pendingScenario == .restoredCluster:
+            let count: Int = pendingScenario == .restoredCluster ? voting.count : Quorum.majority(of: voting.count)
+            guard try beginRestore(count, of: voting) else { throw unmet("too few machines have a copy that the others could notice") }
+            return nil
+        case 8 where pendingScenario == nil:
+            let count: Int = 1 + Int(random.number(below: UInt64(voting.count)))
+            return try beginRestore(count, of: voting) ? nil : endOne(victim, leading)
         case 0:
             drill = .transfer(to: other, ticket: lastTicket + 1)
             try order(.transferLeadership(other), .transfer, at: asked)
@@ -132,6 +139,11 @@ extension Simulator {
         default: return try endOne(victim, leading)
         }
         return victim == leading ? nil : leader
+    }
+
+    private mutating func beginRestore(_ count: Int, of voting: [Int]) throws(Violation) -> Bool {
+        drill = .restore(pendingScenario, wait: healingTime)
+        return try restore(count, of: voting, isBlackout: count == voting.count || random.number(below: 2) == 0)
     }
 
     /// The member that a newcomer asks first loses its way to the leader. The others can still pass the request on.
@@ -201,8 +213,7 @@ extension Simulator {
         case .tolerance(let drill): try check(drill)
         case .hungLearner(let drill):
             guard governing.voters == drill.voters else { throw fail("a change of the voters relies on a learner whose disk hangs") }
-        case .oldStore(let slot):
-            guard machines[slot].state == .lost else { throw fail("\(machines[slot].name) runs on an older copy of its store") }
+        case .restore: try checkRestores()
         case .stall(let id):
             guard newestStates[id] == .degraded, leadingSlot.map({ machines[$0].identity.id }) != id else {
                 throw fail("\(id) has a disk that takes nothing, and is called \(newestStates[id]?.label ?? "nothing")")

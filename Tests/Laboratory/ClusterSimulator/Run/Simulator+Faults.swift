@@ -215,39 +215,6 @@ extension Simulator {
         heap.push(.start(slot: slot), at: now + random.around(plan.timing.electionTimeout))
     }
 
-    /// Puts an older copy of a store back, as a restored backup does.
-    ///
-    /// It happens only while all other voters know that the node has stored more. Otherwise no node can notice.
-    mutating func putBack(_ slot: Int) throws(Violation) {
-        let id = machines[slot].identity.id
-        guard machines[slot].hasProcess, let copy = machines[slot].copy, copy.id == id, !copy.isOfOnlyVoter else { return }
-        guard tolerates(losing: id), let voters = checkers.ledger.configurations.settled?.voters else {
-            return
-        }
-        let others = voters.filter { $0 != id }.map { other in self.slot(of: other) }
-        let isKnown = others.allSatisfy { other in
-            guard let other, machines[other].isRunning, let floor = machines[other].hello?.floors[id] else { return false }
-            return floor.index.rawValue > copy.disk.lastIndex
-        }
-        guard voters.contains(id), voters.count > 1, isKnown else { return }
-        try endProcess(slot, .oldStore)
-        machines[slot].store = copy.store
-        machines[slot].isPutBack = true
-        checkers.wentBack(id, to: copy.disk, Identity.number(of: id))
-        heap.push(.start(slot: slot), at: now + random.around(plan.timing.electionTimeout))
-    }
-
-    /// Copies the stores, as backups do.
-    mutating func copyStores() {
-        for slot in machines.indices where machines[slot].hasProcess && !machines[slot].store.isReal && !machines[slot].store.isDamaged {
-            let identity = machines[slot].identity
-            guard machines[slot].store.writing == nil else { continue }
-            machines[slot].copy = Machine.Copy(
-                id: identity.id, store: machines[slot].store, disk: checkers.ledger.disks[identity.number],
-                isOfOnlyVoter: machines[slot].node?.membership?.voters == [identity.id])
-        }
-    }
-
     // MARK: Processes and clocks
 
     /// A machine comes back at another address, or with its status page elsewhere. Where certificates prove its name, the others find it by

@@ -83,7 +83,8 @@ extension Simulator {
         let identity = Identity(number: checkers.ledger.disks.count, salt: random.next() >> 24)
         machines[slot].identity = identity
         machines[slot].store = makeStore(machines[slot].name, identity.id)
-        machines[slot].isPutBack = false
+        machines[slot].rollback = nil
+        machines[slot].copies = []
         checkers.ledger.addDisk()
     }
 

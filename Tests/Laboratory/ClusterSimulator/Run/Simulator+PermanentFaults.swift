@@ -23,7 +23,7 @@ extension Simulator {
     /// them, if the others have a majority without it.
     private mutating func drawCore() -> (core: [Int], rest: [Int])? {
         guard let voters = checkers.ledger.configurations.settled?.voters, voters.count >= 3 else { return nil }
-        let running = voters.compactMap { slot(of: $0) }.filter { machines[$0].isRunning && !machines[$0].isPutBack }
+        let running = voters.compactMap { slot(of: $0) }.filter { machines[$0].isRunning && machines[$0].rollback == nil }
         let needed = Quorum.majority(of: voters.count)
         guard running.count >= needed else { return nil }
         var order = random.shuffled(running.count).map { running[$0] }

@@ -110,13 +110,13 @@ extension Simulator {
     }
 
     /// How far each node has applied that must be level: those of the leader's configuration that run, can exchange frames with it both
-    /// ways, and have a disk that takes what they are sent.
+    /// ways, and have a disk that takes what they are sent. One on an older copy of its store ends instead.
     var levels: [LogIndex] {
         guard let leader = leadingSlot else { return [.zero] }
         let members = machines[leader].node?.membership
         return machines.indices.filter { slot in
             guard machines[slot].isRunning, members?.member(machines[slot].identity.id) != nil else { return false }
-            guard !machines[slot].hasSickDisk(at: now) else { return false }
+            guard !machines[slot].hasSickDisk(at: now), machines[slot].rollback == nil else { return false }
             return slot == leader || (isClear(slot, leader) && isClear(leader, slot))
         }.map { machines[$0].standing.applied }
     }

@@ -46,6 +46,7 @@ extension Simulator {
             machines[slot].effectsUntilCrash = nil
             machines[slot].endpoints = []
             machines[slot].published = nil
+            machines[slot].rollback?.isTold = false
             for peer in machines.indices where peer != slot { links[position(slot, peer)].learned = nil }
             tell(slot, "starts as boot \(machines[slot].boot) with a log after \(recovered.start)")
             beginRecording(head, on: slot)
@@ -129,6 +130,7 @@ extension Simulator {
         machines[slot].recorder?.effects(effects)
         let after = Machine.Standing(node)
         machines[slot].standing = after
+        steppedOnCopy(input, from: before, on: slot)
         note(input, after, effects.count, on: slot)
         for index in stride(from: before.applied.rawValue, to: after.applied.rawValue, by: 1).map({ LogIndex($0 + 1) }) where after.isLeader
         {
@@ -216,6 +218,7 @@ extension Simulator {
             try beginWrite(batch, on: slot)
         case .send(let frame, let peer):
             if case .raft(let message, let health) = frame {
+                try checkVote(message, onCopyOf: slot)
                 try checkers.sent(
                     message, health, by: identity, to: peer, at: report.events, local: local(slot), writing: writing(slot))
             }
@@ -245,7 +248,7 @@ extension Simulator {
             if planted == nil { try checkers.peerCorrectness.diverged(identity.id, reason) }
         case .end(.diverged(let reason)): try diverged(slot, reason)
         case .end(.removed): try removed(slot)
-        case .end(.storeWentBack(_, let loss)): try wentBack(slot, loss)
+        case .end(.storeWentBack(_, let obstacle)): try wentBack(slot, obstacle)
         case .tell(_, let line):
             tell(slot, line)
             guard line.hasPrefix("two processes claim to be") else { break }

@@ -1,0 +1,52 @@
+public import RaftCore
+
+/// The reason why a node stops by itself.
+public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
+    /// A replica of the same rule version would have decided otherwise, or the leader has another history.
+    case diverged(String)
+    /// A committed change removed this node.
+    case removed
+    /// The store of the member with this name is an older copy, or has lost confirmed writes, and it cannot heal.
+    case storeWentBack(String, HealingObstacle)
+
+    /// The exit status of a node that cannot take part any more. Starting it again is of no use.
+    public static let finalExitStatus: Int32 = 3
+
+    public var exitStatus: Int32 {
+        switch self {
+        case .diverged: 1
+        case .removed, .storeWentBack: NodeFailure.finalExitStatus
+        }
+    }
+
+    public var description: String {
+        switch self {
+        case .removed:
+            "this node was removed from the cluster and stops; to bring it back, empty its storage path and start it with --cluster.join"
+        case .storeWentBack(let name, let obstacle):
+            "the data of this node are older than it once was: an older copy was put back, or the disk lost confirmed writes. It "
+                + "stops, because \(obstacle.words). If this is a clone and \(name) still runs elsewhere, do not remove \(name): leave the "
+                + "clone stopped. Otherwise \(RepairAdvice.newStore(for: name, withoutQuorum: obstacle.remedyWithoutQuorum))"
+        case .diverged(let reason):
+            "this replica differs from the cluster and stops: \(reason). Start it again. If it then stops again, "
+                + RepairAdvice.newStore(for: "NAME")
+        }
+    }
+}
+
+extension HealingObstacle {
+    fileprivate var words: String {
+        switch self {
+        case .leaderWorks: "it could vote twice, and the others have a leader without it"
+        case .otherVoters: "it could vote twice, and cannot tell who the voters are"
+        case .nameTaken: "another process runs under its name"
+        }
+    }
+
+    fileprivate var remedyWithoutQuorum: String {
+        switch self {
+        case .leaderWorks, .nameTaken: "keep the store and start this node again, because it can then heal"
+        case .otherVoters: RepairAdvice.withoutQuorum
+        }
+    }
+}

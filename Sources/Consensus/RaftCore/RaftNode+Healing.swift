@@ -1,0 +1,147 @@
+// A voter below its floor has forgotten votes and acknowledgements on which others may rely. It heals in these steps:
+//
+// 1. It steps down, and stores a mark. Every start with the mark continues at step 2.
+// 2. It drops all messages except pre-vote requests, until every other voter has sent one. A majority is not enough, because the one
+//    unheard voter may hold a forgotten vote. If a leader works meanwhile, it gives up.
+// 3. It begins a term above all of theirs, and follows leaders again. So no leader can count on what it has forgotten.
+// 4. It votes or campaigns only after every other voter has reached that term, and only for a log that is as new as all of theirs.
+// 5. It clears the mark once it has stored an entry of that term or a later one, because all committed entries precede that entry.
+
+extension RaftNode {
+    /// Whether this node's store went back, and has not healed yet.
+    public var isHealing: Bool { healing != nil }
+
+    /// Nil when there is a leader, or no store is known to wait for its healing.
+    var healingStatus: HealingStatus? {
+        guard leader == nil else { return nil }
+        // A voter without a leader asks again within two timeouts.
+        var heard: NodeMap<Candidacy> = candidacies
+        heard.keep { voter, candidacy in voters.contains(voter) && now < candidacy.heardAt + silenceLimit * 3 }
+        heard[id] = Candidacy(term: term.next, request: voteRequest(transfer: false), heardAt: now)
+        let waiting: [NodeID] = heard.filter(\.value.request.isHealing).map(\.id)
+        guard !waiting.isEmpty else { return nil }
+        let newest: NodeID = heard.max { $0.value.request.hasOlderLog(than: $1.value.request) }?.id ?? id
+        return HealingStatus(healing: waiting, awaited: leaderRun == nil ? voters.filter { !heard.contains($0) } : [], newest: newest)
+    }
+
+    // MARK: Step 1
+
+    /// Takes what a peer's hello says. Call it before `receive` gets any message of that connection.
+    ///
+    /// - Parameters:
+    ///   - floor: of this node.
+    ///   - theirVoters: of the peer's governing configuration.
+    public mutating func greeted(by peer: NodeID, floor: StoreFloor?, voters theirVoters: [NodeID], now: MonotonicInstant) {
+        advance(to: now)
+        if let floor, isBelow(floor) { noteLoss(below: floor, toldBy: peer) }
+        if case .listening = healing, voters.contains(peer), !theirVoters.isEmpty, theirVoters != voters { giveUp(.otherVoters) }
+        checkInvariants()
+    }
+
+    /// Whether this node has less than it has promised.
+    public func isBelow(_ floor: StoreFloor) -> Bool { log.lastIndex < floor.index || term < floor.term }
+
+    private mutating func noteLoss(below floor: StoreFloor, toldBy peer: NodeID) {
+        switch healing {
+        case .listening, .givingUp: return
+        // The floor's index may still be the one from before the loss, so only its term can show another loss.
+        case .catchingUp: if term >= floor.term { return }
+        case nil:
+            // A later leader has built this log without those entries, and no healing brings them back.
+            let isSuperseded: Bool = log.lastTerm > floor.term && voters.count > 1 && membership?.member(peer) != nil
+            if isSuperseded { return output.facts.append(.entriesLost(through: floor.index)) }
+        }
+        output.facts.append(.belowFloor(floor, stored: StoreFloor(index: log.lastIndex, term: term)))
+        let isCredible: Bool = floor.term.rawValue <= term.rawValue &+ RaftNode.maximumTermAdvance
+        becomeFollower(term: isCredible ? floor.term : term, leader: nil, reason: .lostQuorum)
+        pendingWrite.hardState = true
+        beginHealing()
+    }
+
+    mutating func beginHealing() {
+        healing = .listening(nil)
+        candidacies = NodeMap()
+        abandonedLeader = nil
+        guard isVoter, voters.count > 1 else { return giveUp(.otherVoters) }
+        campaignInTurn(slot: .zero)
+    }
+
+    /// While this node heals, the mark stands in the place of its vote. After a restart it never votes in that term again.
+    var storedHardState: HardState { isHealing ? HardState(term: term, votedFor: HardState.forgottenVote) : hardState }
+
+    // MARK: Steps 2 and 3
+
+    /// Notes what a message says about its sender, and tells whether the rest of Raft may see the message.
+    mutating func admits(_ message: Message, from sender: NodeID) -> Bool {
+        if case .preVoteRequest(let request) = message.body {
+            if voters.contains(sender) { candidacies[sender] = Candidacy(term: message.term, request: request, heardAt: now) }
+            if case .listening = healing, let all = allCandidacies { beginCatchingUp(above: all) }
+            return true
+        }
+        switch healing {
+        case .listening:
+            if case .heartbeat = message.body { noteHeartbeat(of: message.term) }
+            return false
+        case .givingUp: return false
+        case .catchingUp, nil: return true
+        }
+    }
+
+    /// Nil until every other voter has been heard.
+    private var allCandidacies: [Candidacy]? {
+        let others: [NodeID] = voters.filter { $0 != id }
+        let heard: [Candidacy] = others.compactMap { candidacies[$0] }
+        return heard.count == others.count ? heard : nil
+    }
+
+    private mutating func beginCatchingUp(above all: [Candidacy]) {
+        becomeFollower(term: all.map(\.term).reduce(term.next, max), leader: nil, reason: .higherTerm)
+        healing = .catchingUp(from: term)
+        quickRetryUntil = now + configuration.electionTimeout * 4
+        campaignInTurn(slot: .zero)
+    }
+
+    /// Nil after a pause, because a leader that was frozen may not know yet that its majority is gone.
+    private var leaderRun: Healing.LeaderRun? {
+        guard case .listening(let run?) = healing, now < run.latest + silenceLimit else { return nil }
+        return run
+    }
+
+    /// A leader that has lost its majority steps down within `longestSilenceLimit`. One that lasts longer works without this node.
+    private mutating func noteHeartbeat(of leaderTerm: Term) {
+        var run: Healing.LeaderRun = Healing.LeaderRun(term: leaderTerm, since: now, latest: now)
+        if let known = leaderRun, known.term == leaderTerm { run = known }
+        run.latest = now
+        healing = .listening(run)
+        if now >= run.since + longestSilenceLimit + configuration.electionTimeout { giveUp(.leaderWorks) }
+    }
+
+    private mutating func giveUp(_ obstacle: HealingObstacle) {
+        healing = .givingUp(obstacle)
+        continueHealing()
+    }
+
+    // MARK: Steps 4 and 5
+
+    /// Why a store that heals may not support a candidate, which can be this node. Nil when it may.
+    func healingRefusal(of candidate: VoteRequest) -> VoteRefusal? {
+        guard let healing else { return nil }
+        guard case .catchingUp(let first) = healing, let all = allCandidacies, all.allSatisfy({ $0.term > first }) else {
+            return .alreadyVoted
+        }
+        return all.contains { candidate.hasOlderLog(than: $0.request) } ? .logBehind : nil
+    }
+
+    /// Takes the steps that wait for the disk.
+    mutating func continueHealing() {
+        switch healing {
+        case .catchingUp(let first):
+            guard let stored = log.term(at: durableIndex), stored >= first else { return }
+            healing = nil
+            pendingWrite.hardState = true
+            output.facts.append(.healed)
+        case .givingUp(let obstacle): if isHardStateDurable { output.facts.append(.cannotHeal(obstacle)) }
+        case .listening, nil: break
+        }
+    }
+}

@@ -1,0 +1,160 @@
+"""Stores go back, and the nodes start in each order. A leader returns, or the advice works. For `make test-repairs`."""
+
+import itertools
+import re
+import shutil
+import signal
+
+import pytest
+from alertmanagers import Alertmanager, Webhook
+from browser import Browser, text
+from programs import eventually, free_addresses, start
+from restores import Restorable
+
+ORDERS = ["".join(order) for order in itertools.permutations("abc")]
+
+
+@pytest.fixture
+def cluster(cleanup, tmp_path, binary):
+    return Restorable(cleanup, tmp_path, binary)
+
+
+def follow_exit(cluster, name):
+    """Does what a node says that has exited beside a leader."""
+    assert cluster.running.pop(name).wait(60) == 3
+    assert f'run "quorum-exporter members remove {name}" at another node' in cluster.log(name).replace("\\", "")
+    cluster.succeed("members", "remove", name)
+    cluster.join_empty(name)
+
+
+@pytest.mark.parametrize("order", ORDERS)
+def test_one_restored_store_and_one_that_lags(cluster, order):
+    cluster.back_up("b")
+    cluster.kill("c")
+    cluster.apply()
+    cluster.restore("b")
+    cluster.start_in_turn(order[:2])
+    if order[2] == "b":
+        eventually(cluster.leader, pause=0.1)
+    cluster.start(order[2])
+
+    # The other two may elect a leader before the restored node has heard both.
+    def outcome():
+        assert cluster.running["b"].poll() or "has healed" in cluster.log("b")
+    eventually(outcome, seconds=60)
+    if order[2] == "b" or cluster.running["b"].poll():
+        follow_exit(cluster, "b")
+    cluster.expect_whole()
+
+
+@pytest.mark.parametrize("order", ORDERS)
+def test_backups_of_different_ages(cluster, order):
+    cluster.back_up("c")
+    cluster.back_up("b")
+    cluster.apply()
+    cluster.back_up("a")
+    cluster.restore("abc")
+    cluster.start_in_turn(order)
+    cluster.expect_whole()
+
+
+@pytest.mark.parametrize("order", ORDERS)
+def test_two_disks_lose_the_same_seconds(cluster, order):
+    cluster.apply()
+    cluster.back_up("bc")
+    cluster.restore("bc")
+    cluster.start_in_turn(order[:2])
+    if order[2] == "a":
+        eventually(cluster.leader, pause=0.1)
+    cluster.start(order[2])
+    cluster.expect_whole()
+
+
+def test_every_outlet_names_the_awaited_voter_and_recover_works(cleanup, tmp_path, binary):
+    webhook = Webhook(cleanup)
+    cluster = Restorable(cleanup, tmp_path, binary, f"--alert.alertmanager={Alertmanager(cleanup, tmp_path / 'pager', webhook).url}")
+    cluster.back_up("b")
+    cluster.apply()
+    cluster.restore("b")
+    cluster.start_in_turn("ab")
+    advice = re.compile("the store of b went back, and cannot heal without c.*quorum-exporter recover.{1,2} on a", re.DOTALL)
+    webhook.wait_for("firing", "QuorumNoLeader")
+    pages = [alert["annotations"] for one in webhook.notifications for alert in one["alerts"] if "NoLeader" in alert["labels"]["alertname"]]
+    assert advice.search(pages[0]["summary"] + pages[0]["description"])
+    browser = Browser(cleanup, tmp_path)
+    for name in "ab":
+        assert advice.search(cluster.run("status", name=name).stdout) and advice.search(cluster.log(name))
+        browser.open(f"http://{cluster.web[name]}/")
+        browser.wait(text("body"), advice)
+    cluster.recover("a")
+    cluster.expect_whole()
+
+
+def test_a_node_that_has_exited_beside_a_leader_heals_once_there_is_none(cluster):
+    cluster.back_up("bc")
+    cluster.apply()
+    cluster.restore("b", stopping="b")
+    cluster.start("b")
+    assert cluster.running.pop("b").wait(60) == 3 and "Without a quorum, keep the store and start this node again" in cluster.log("b")
+    cluster.restore("c")
+    # Neither disk shows the other's loss, so only the mark keeps these two from electing a leader.
+    cluster.start_in_turn("bc")
+    cluster.says("c", "cannot heal without a")
+    cluster.start("a")
+    cluster.expect_whole()
+
+
+def test_a_backup_with_other_voters_advises_recover(cluster):
+    cluster.succeed("members", "demote", "c")
+    cluster.pass_rounds()
+    cluster.back_up("bc")
+    cluster.succeed("members", "promote", "c")
+    cluster.apply()
+    cluster.restore("bc", stopping="bc")
+    for name in "bc":
+        cluster.start(name)
+        assert cluster.running.pop(name).wait(60) == 3 and "quorum-exporter recover" in cluster.log(name)
+    cluster.says("a", "quorum-exporter recover")
+    cluster.recover("a")
+    cluster.expect_whole()
+
+
+@pytest.mark.parametrize(("original", "dead"), [("c", ""), ("a", ""), ("c", "b")])
+def test_a_clone_does_not_displace_its_original(cluster, cleanup, tmp_path, original, dead):
+    cluster.back_up(original)
+    cluster.apply()
+    cluster.succeed("transfer-leadership", "--to=a")
+    for name in dead:
+        cluster.kill(name)
+    shutil.copytree(tmp_path / f"{original}.copy", tmp_path / "clone")
+    web, own = free_addresses(2)
+    clone = start(cleanup, tmp_path, "clone", *cluster.command, f"--cluster.member={original}", "--storage.path=clone",
+                  "--admin.socket=clone.socket", f"--web.listen-address={web}", f"--cluster.listen-address={own}", "--cluster.allow-plaintext")
+    assert clone.wait(60) == 3 and "leave the clone stopped" in cluster.log("clone")
+    for name in dead:
+        cluster.start(name)
+    cluster.expect_whole()
+
+
+@pytest.mark.parametrize("is_compacted", [False, True])
+def test_a_follower_with_another_history_ends_and_its_advice_works(cleanup, tmp_path, binary, is_compacted):
+    cluster = Restorable(cleanup, tmp_path, binary, *(["--raft.snapshot-entries=100"] if is_compacted else []))
+    cluster.apply()
+    cluster.back_up("bc")
+    cluster.pass_rounds(120 if is_compacted else 20)
+    term = cluster.status("a")["term"]
+    cluster.running["a"].send_signal(signal.SIGSTOP)
+    frozen = cluster.running.pop("a")
+    cluster.restore("bc")
+    cluster.start_in_turn("bc")
+    for name in "bcb":
+        cluster.succeed("transfer-leadership", f"--to={name}", name="b")
+    assert cluster.status("b")["term"] > term
+    frozen.send_signal(signal.SIGCONT)
+    assert frozen.wait(60) == 1 and re.search("contradicts the committed entry.*Start it again", cluster.log("a"))
+    cluster.start("a")
+    if is_compacted:
+        assert cluster.running.pop("a").wait(60) == 1
+        cluster.succeed("members", "remove", "a", name="b")
+        cluster.join_empty("a", through="b")
+    cluster.expect_whole()

@@ -1,0 +1,40 @@
+@testable import RaftCore
+
+// Older copies of disks, and what hellos say about them.
+
+extension Cluster {
+    /// What a node has promised, by its disk and by what is really committed.
+    func floor(of number: UInt64) -> StoreFloor {
+        let host = hosts[position(number)]
+        let last = host.disk.entries.last { checker.committed.holds($0) }
+        return StoreFloor(index: last?.index ?? .zero, term: host.disk.hardState.term).raised(by: host.floor)
+    }
+
+    /// Ends a node, and puts an older copy of its disk back. Its next start hears of its floor.
+    mutating func putBack(_ copy: Disk, at number: UInt64) {
+        crash(number)
+        trace("\(number) goes back to \(copy.end), \(copy.hardState)")
+        let position = position(number)
+        hosts[position].floor = floor(of: number)
+        hosts[position].formerDisks.append(hosts[position].disk)
+        hosts[position].disk = copy
+        checker.forgetCampaigns(of: node(number))
+        messages = messages.filter { outlivesRestore(of: number, $0) }
+    }
+
+    /// A new process has new connections. It gets nothing older than what its predecessor got, and no request of its predecessor
+    /// arrives after its own. Votes and acknowledgements stay on their way, because healing has to withstand them.
+    func outlivesRestore(of number: UInt64, _ envelope: Envelope) -> Bool {
+        if envelope.from == node(number) { return envelope.message.body.isReply }
+        return envelope.to != node(number) || envelope.number > hosts[position(number)].received[envelope.from] ?? 0
+    }
+
+    /// A hello precedes the messages of a connection. Only a node that heals reads the voters in it.
+    mutating func greet(before envelope: Envelope) {
+        let receiver = position(envelope.to.rawValue)
+        hosts[receiver].received[envelope.from] = max(envelope.number, hosts[receiver].received[envelope.from] ?? 0)
+        guard hosts[receiver].node?.isHealing == true else { return }
+        let voters = hosts[position(envelope.from.rawValue)].shadow.governing?.voters ?? []
+        _ = input(receiver) { $0.greeted(by: envelope.from, floor: nil, voters: voters, now: $1) }
+    }
+}

@@ -1,0 +1,85 @@
+"""Three real nodes whose stores go back, as after a restored backup or a power cut."""
+
+import json
+import shutil
+import subprocess
+
+from programs import Cluster, eventually, free_addresses
+
+
+class Restorable(Cluster):
+    """`a` leads at first, and `apply` commits three targets."""
+
+    def __init__(self, stack, directory, binary, *flags, **options):
+        super().__init__(stack, directory, binary, "--health.interval=200ms", *flags, **options)
+        self.listed = sorted(free_addresses(3))
+        self.succeed("transfer-leadership", "--to=a")
+        self.pass_rounds()
+
+    def status(self, name):
+        return json.loads(self.get("/api/v1/status", name))
+
+    def pass_rounds(self, count=5):
+        """Waits until each running node has applied so many more entries."""
+        goal = max(eventually(lambda name=name: self.status(name), pause=0.1)["last_log_index"] for name in self.running) + count
+
+        def check():
+            assert all(self.status(name)["applied_index"] >= goal for name in self.running)
+        eventually(check, pause=0.1)
+
+    def apply(self):
+        (self.directory / "list.json").write_text(json.dumps([{"targets": self.listed}]))
+        self.succeed("watch", "apply", "list.json")
+        self.pass_rounds()
+
+    def back_up(self, names):
+        """Copies the stores of these nodes, which are stopped together meanwhile."""
+        for name in names:
+            self.kill(name)
+        for name in names:
+            shutil.copytree(self.directory / name, self.directory / f"{name}.copy")
+            self.start(name)
+        self.pass_rounds()
+
+    def restore(self, names, stopping="abc"):
+        for name in set(stopping) & set(self.running):
+            self.kill(name)
+        for name in names:
+            shutil.rmtree(self.directory / name)
+            shutil.copytree(self.directory / f"{name}.copy", self.directory / name)
+
+    def start_in_turn(self, names):
+        """Each node meets the running ones before the next one starts."""
+        def has_met(name):
+            assert {peer["member"] for peer in self.status(name)["peers"] if peer["link_up"]} == set(self.running) - {name}
+        for name in names:
+            self.start(name)
+            eventually(lambda name=name: has_met(name), seconds=60, pause=0.1)
+
+    def says(self, name, words):
+        def check():
+            output = self.run("status", name=name).stdout
+            assert words in " ".join(output.split()), output
+        eventually(check, seconds=60, pause=0.2)
+
+    def expect_whole(self, targets=None):
+        """Three voters are up and keep up, and each has these targets. By default, those of `apply`."""
+        def check():
+            assert self.status(self.leader())["failure_tolerance"] == 1
+            for name in "abc":
+                assert self.status(name)["ready"] and sorted(self.targets(name)) == (self.listed if targets is None else targets), name
+        eventually(check, seconds=60, pause=0.2)
+
+    def join_empty(self, name, through="a"):
+        shutil.rmtree(self.directory / name)
+        self.start(name, f"--cluster.join={self.peers[through]}")
+        self.succeed("members", "promote", name, name=through)
+
+    def recover(self, survivor):
+        """The steps of docs/recovery.md."""
+        for name in list(self.running):
+            self.kill(name)
+        subprocess.run([self.command[0], "recover", "--yes", f"--storage.path={survivor}"], cwd=self.directory, check=True, timeout=150)
+        self.start(survivor)
+        for name in "abc".replace(survivor, ""):
+            self.join_empty(name, through=survivor)
