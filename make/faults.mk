@@ -1,12 +1,13 @@
 # Long searches for faults.
 
-.PHONY: explorer explore
+.PHONY: explorer explore explore-mutants
 .PHONY: simulator simulate test-nights mutant-tools mutants test-patches fuzz-tools fuzz test-fuzzers soak test-leaks
 
 # A random one by default. EXPLORE_SECONDS=0 runs only that seed, and prints each step.
 SEED ?= $(shell echo $$((RANDOM << 30)))
 EXPLORE_SECONDS ?= 60
-EXPLORER := --scratch-path .build-explore -c release -debug-info-format none $(addprefix -Xswiftc ,-enable-testing $(LEAN_SWIFTC))
+EXPLORER_PATH := .build-explore
+EXPLORER := --scratch-path $(EXPLORER_PATH) -c release -debug-info-format none $(addprefix -Xswiftc ,-enable-testing $(LEAN_SWIFTC))
 
 explorer:
 	@export QUORUM_TESTS=RaftCoreTests QUORUM_EXPLORE=1; $(call build,--product quorum-exporterPackageTests $(EXPLORER))
@@ -14,7 +15,7 @@ explorer:
 ## runs RaftCore under random schedules: SEED=FIRST EXPLORE_SECONDS=60
 explore: explorer
 	QUORUM_FIRST_SEED=$(SEED) QUORUM_CPU_SECONDS=$(EXPLORE_SECONDS) \
-		.build-explore/release/quorum-exporterPackageTests.xctest --testing-library swift-testing --filter noScheduleBreaks
+		$(EXPLORER_PATH)/release/quorum-exporterPackageTests.xctest --testing-library swift-testing --filter noScheduleBreaks
 
 EVENTS ?= 1e7
 STATE ?=
@@ -48,6 +49,10 @@ mutant-tools:
 mutants: servers mutant-tools
 	@$(call require,$(BUILD_PACKAGES))
 	nice Tests/Laboratory/Mutants/run $(MUTANTS)
+
+## plants the bugs that break RaftCore's safety, and shows how soon `explore` finds each
+explore-mutants: mutant-tools
+	Tests/Laboratory/Mutants/run --explore $(MUTANTS)
 
 # It is no part of `test-all`, so that a change near a planted bug is not held up.
 ## checks that the patch of each planted bug applies
