@@ -31,6 +31,7 @@ extension Chaos {
             }
         cluster.trace("\(leader) is asked: \(change)")
         guard cluster.changing(leader, change)?.success != nil, let after = cluster.hosts[Int(leader) - 1].shadow.governing else { return }
+        if after.voters != before.voters { hasChangedVoters = true }
         if !after.results(from: change, to: before) { cluster.checker.fail("\(leader) does not change the members as it was asked") }
     }
 }

@@ -12,8 +12,8 @@ extension Chaos {
         for number in chosen where isNoticed(number) && losesOnlyCopies(number) && isSafeAcrossChanges { restore(number) }
     }
 
-    /// A node that cannot know the voters has ended, and so the operator may have to run `recover`.
-    var needsRecovery: Bool { plan.change > 0 && cluster.leader == nil && cluster.hosts.contains { $0.obstacle != nil } }
+    /// A store went back across a change of the voters, and its node has ended. Then the operator may have to run `recover`.
+    var needsRecovery: Bool { hasChangedVoters && cluster.leader == nil && cluster.hosts.contains { $0.obstacle != nil } }
 
     /// No floor of a leader may make a whole store heal.
     private mutating func tellFloors() {

@@ -16,6 +16,7 @@ struct Chaos {
     var attic: [[Cluster.Envelope]] = Array(repeating: [], count: 12)
     /// An older copy of each node's disk.
     var backups: [NodeID: Cluster.Disk] = [:]
+    var hasChangedVoters = false
     private var lastCommittedTerm = Term.zero
 
     init(seed: UInt64, isTraced: Bool = false) {

@@ -29,6 +29,17 @@ extension Cluster {
         return envelope.to != node(number) || envelope.number > hosts[position(number)].received[envelope.from] ?? 0
     }
 
+    /// A node that heals votes only after every voter's disk has left the terms in which its forgotten promises count.
+    mutating func checkHealingVotes(in write: StorageWrite, at position: Int) {
+        guard case .catchingUp(let first) = hosts[position].node?.healing else { return }
+        guard write.messages.bodies.contains(where: { $0.voteRequest != nil || $0.voteReply?.granted == true }) else { return }
+        for voter in hosts[position].shadow.governing?.voters ?? [] where voter != hosts[position].id {
+            let other = hosts[self.position(voter.rawValue)]
+            guard (other.formerDisks + [other.disk]).allSatisfy({ $0.hardState.term < first }) else { continue }
+            checker.fail("\(hosts[position].id) votes while it heals, and \(voter) may still follow a leader before term \(first)")
+        }
+    }
+
     /// A hello precedes the messages of a connection. Only a node that heals reads the voters in it.
     mutating func greet(before envelope: Envelope) {
         let receiver = position(envelope.to.rawValue)

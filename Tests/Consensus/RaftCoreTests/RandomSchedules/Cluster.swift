@@ -291,6 +291,7 @@ struct Cluster {
     }
 
     private mutating func take(_ write: StorageWrite, at position: Int) {
+        checkHealingVotes(in: write, at: position)
         if let snapshot = write.snapshot, snapshot.log == .replace {
             hosts[position].shadow = checker.prefix(through: snapshot.snapshot.position, of: hosts[position].id)
         }
