@@ -23,7 +23,7 @@ extension NodeDriver {
         case .steppedDown(let term, let reason): log(reason, in: term)
         case .preVoteRefused(let peer, let reason): logger.debug("\(words(peer)) would not vote for it: \(reason.sentence)")
         case .leaderChanged(let term, let leader): logLeader(leader, in: term)
-        case .logTruncated(let index): logger.info("the leader's log replaced uncommitted entries from index \(index) on")
+        case .logTruncated(let index): logger.info("the leader's log replaced the entries from index \(index) on")
         case .membershipChanged(let membership): log(membership)
         case .logCompacted(let index, let snapshot): logger.debug("took a snapshot of \(snapshot); the log begins after \(index)")
         case .snapshotSendingStarted(let peer, let position):
@@ -44,7 +44,7 @@ extension NodeDriver {
         case .belowFloor(let floor, let stored):
             let loss: String =
                 "it had entry \(floor.index) and term \(floor.term), and now has entry \(stored.index) and term \(stored.term)"
-            tellOfStore("went back", ": \(loss). The node does not vote until it has heard every voter", level: .warning)
+            tellOfStore("went back", ": \(loss). The node does not vote until it has heard from every voter", level: .warning)
         case .healed: tellOfStore("has healed", ", and the node votes again", level: .notice)
         case .entriesLost(let index):
             let loss: String = ": committed changes up to entry \(index) are lost. Check the targets and the maintenance"

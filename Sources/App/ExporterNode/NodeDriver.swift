@@ -39,6 +39,8 @@ actor NodeDriver {
     private var sleep: SleepWatch = SleepWatch()
     private(set) var askers = Askers()
     private let published: Mutex<ReplicaSnapshot>
+    /// When a leader last replaced committed entries of this process.
+    nonisolated let historyReplacedAt: Mutex<WallTime?> = Mutex(nil)
     /// Why the node could not go on; nil while it runs, and after a shutdown.
     private(set) var failure: (any Error)?
     private let ended: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
@@ -175,6 +177,7 @@ actor NodeDriver {
             case .rosterEvent(let event): log(event)
             case .tell(let urgency, let line): logger.log(level: urgency.level, "\(line)")
             case .divergenceSuspected(let reason): logger.error("\(reason)")
+            case .keepReplacedHistory: keepReplacedHistory()
             case .end(let failure): end(with: failure)
             }
         }

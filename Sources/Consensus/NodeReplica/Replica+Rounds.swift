@@ -17,7 +17,7 @@ extension Replica {
         case .removed: effects.append(.removed)
         case .storageStalled: stampAgain()
         case .forked(let theirs, let own):
-            let cause: String = "The leader was elected on older copies of stores, so changes may be lost"
+            let cause: String = "Stores went back unnoticed, so the cluster has two histories"
             effects.append(.diverged("the leader's entry \(theirs) contradicts the committed entry \(own). \(cause)"))
         case .becameFollower, .startedPreVote, .startedElection, .preVoteRefused, .logTruncated, .malformedMessage, .logCompacted,
             .snapshotSendingStarted, .snapshotReceived, .snapshotRefused, .snapshotTooLarge, .storeWentBack, .belowFloor, .entriesLost,

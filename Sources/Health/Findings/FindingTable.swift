@@ -11,6 +11,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case nodeNotReady = "node_not_ready"
     case noTolerance = "no_failure_tolerance"
     case replicaDiverged = "replica_diverged"
+    case historyReplaced = "history_replaced"
     case diskLow = "disk_low"
     case memoryLow = "memory_low"
     case recordFailing = "record_failing"
@@ -89,6 +90,10 @@ extension Finding {
                 scope: .cluster, title: "The failure tolerance is 0, although no voter is down.",
                 advice: "Repair the voter that does not keep up before you restart another.", alert: "QuorumNoSpare", settlingSeconds: 60,
                 lingeringSeconds: 60, explainedBy: [.linkBroken, .memberUnknown, .memberBehind, .memberDegraded, .nodeNotReady])
+        case .historyReplaced:
+            FindingRow(
+                scope: .member, title: "Committed changes that \(subject) had were lost within the last day, because stores went back.",
+                advice: "Check the targets and the maintenance. The node's log names a backup of the lost state.", holdSeconds: 0)
         case .replicaDiverged:
             FindingRow(
                 scope: .member, title: "The replica of \(subject) has diverged within the last day.",

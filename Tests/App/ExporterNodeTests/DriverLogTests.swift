@@ -45,7 +45,7 @@ import Testing
             (.steppedDown(term: term, reason: .storageStalled), "warning \(ended)its disk does not keep up"),
             (.leaderChanged(term: term, leader: b), "info b leads the cluster"),
             (.leaderChanged(term: term, leader: testedNode.id), nil), (.leaderChanged(term: term, leader: nil), nil),
-            (.logTruncated(from: LogIndex(5)), "info the leader's log replaced uncommitted entries from index 5 on"),
+            (.logTruncated(from: LogIndex(5)), "info the leader's log replaced the entries from index 5 on"),
             (.snapshotSendingStarted(to: b, position: position), "info sends b a snapshot"),
             (.snapshotReceived(position: position), "info received a snapshot from the leader"),
             (.snapshotRefused(position: position), "warning received a damaged snapshot of 5 of term 3"),

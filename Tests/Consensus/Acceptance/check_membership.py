@@ -9,6 +9,7 @@ from contextlib import ExitStack
 
 import pytest
 from programs import ROOT, eventually, free_addresses, start
+from restores import Restorable
 from sites import Sites
 from slow_disks import slow_down
 from test_sites import drop
@@ -148,3 +149,18 @@ def test_the_installer_takes_no_silence_for_permission(start_led_by_a):
     cluster.running["b"].send_signal(signal.SIGCONT)
     cluster.succeed("members", "remove", "c")
     assert check("a") == "passed yes" and "fewer than three voters" in refusal(cluster, "can-stop", "a")
+
+
+def test_stores_heal_beside_the_former_release_which_can_read_them(cleanup, tmp_path, binary):
+    former = os.path.abspath(os.environ["FORMER_BINARY"])
+    swap = ["sh", "-c", 'shift; exec "$0" "$@"', former]
+    cluster = Restorable(cleanup, tmp_path, binary, launcher=lambda name: swap if name == "a" else [])
+    cluster.back_up("bc")
+    cluster.apply()
+    cluster.restore("bc", stopping="bc")
+    cluster.start("b")
+    cluster.says("b", "cannot heal without c.")
+    cluster.kill("b")
+    subprocess.run([former, "watch", "export", "--if-any", "--storage.path=b"], cwd=tmp_path, check=True, timeout=150)
+    cluster.start_in_turn("bc")
+    cluster.expect_whole()

@@ -4,6 +4,8 @@ import itertools
 import re
 import shutil
 import signal
+import subprocess
+import time
 
 import pytest
 from alertmanagers import Alertmanager, Webhook
@@ -25,6 +27,16 @@ def follow_exit(cluster, name):
     assert f'run "quorum-exporter members remove {name}" at another node' in cluster.log(name).replace("\\", "")
     cluster.succeed("members", "remove", name)
     cluster.join_empty(name)
+
+
+def take_replaced_targets(cluster):
+    """The others have elected a leader without the targets of `a`. Does what the finding, the log and the runbook say."""
+    cluster.expect_whole(targets=[])
+    cluster.says("b", "Committed changes that a had were lost")
+    backup = re.search(r"watch export --backup (\S+\.backup)", cluster.log("a"))[1]
+    export = [cluster.command[0], "watch", "export", "--backup", backup, "--output", "lost.yml"]
+    subprocess.run(export, cwd=cluster.directory, check=True, timeout=150)
+    cluster.succeed("watch", "apply", "lost.yml")
 
 
 @pytest.mark.parametrize("order", ORDERS)
@@ -60,13 +72,47 @@ def test_backups_of_different_ages(cluster, order):
 
 @pytest.mark.parametrize("order", ORDERS)
 def test_two_disks_lose_the_same_seconds(cluster, order):
-    cluster.apply()
     cluster.back_up("bc")
+    cluster.apply()
     cluster.restore("bc")
     cluster.start_in_turn(order[:2])
     if order[2] == "a":
         eventually(cluster.leader, pause=0.1)
     cluster.start(order[2])
+    if order[2] == "a":
+        take_replaced_targets(cluster)
+    cluster.expect_whole()
+
+
+def test_a_restored_majority_that_starts_together_waits_for_a_slow_third(cleanup, tmp_path, binary):
+    cluster = Restorable(cleanup, tmp_path, binary, "--raft.election-timeout=3s", "--health.down-after=15s")
+    cluster.back_up("bc")
+    cluster.apply()
+    cluster.restore("bc", stopping="bc")
+    cluster.running["a"].send_signal(signal.SIGSTOP)
+    slow = cluster.running.pop("a")
+    cluster.start_in_turn("bc")
+    time.sleep(1)
+    slow.send_signal(signal.SIGCONT)
+    cluster.running["a"] = slow
+    cluster.expect_whole()
+
+
+@pytest.mark.parametrize("transfers", ["b", "bcba"])
+def test_recover_helps_when_the_late_node_has_seen_as_many_elections_or_more(cluster, transfers):
+    cluster.back_up("bc")
+    for name in transfers:
+        cluster.succeed("transfer-leadership", f"--to={name}")
+    cluster.apply()
+    cluster.restore("bc")
+    cluster.start_in_turn("bc")
+    cluster.pass_rounds()
+    cluster.start("a")
+
+    def has_forked():
+        assert any(process.poll() == 1 and "quorum-exporter recover" in cluster.log(name) for name, process in cluster.running.items())
+    eventually(has_forked, seconds=60)
+    cluster.recover("a")
     cluster.expect_whole()
 
 
@@ -139,8 +185,8 @@ def test_a_clone_does_not_displace_its_original(cluster, cleanup, tmp_path, orig
 @pytest.mark.parametrize("is_compacted", [False, True])
 def test_a_follower_with_another_history_ends_and_its_advice_works(cleanup, tmp_path, binary, is_compacted):
     cluster = Restorable(cleanup, tmp_path, binary, *(["--raft.snapshot-entries=100"] if is_compacted else []))
-    cluster.apply()
     cluster.back_up("bc")
+    cluster.apply()
     cluster.pass_rounds(120 if is_compacted else 20)
     term = cluster.status("a")["term"]
     cluster.running["a"].send_signal(signal.SIGSTOP)
@@ -157,4 +203,7 @@ def test_a_follower_with_another_history_ends_and_its_advice_works(cleanup, tmp_
         assert cluster.running.pop("a").wait(60) == 1
         cluster.succeed("members", "remove", "a", name="b")
         cluster.join_empty("a", through="b")
-    cluster.expect_whole()
+        cluster.expect_whole(targets=[])
+    else:
+        take_replaced_targets(cluster)
+        cluster.expect_whole()

@@ -59,8 +59,20 @@ import WireFormat
     func ofTwoProcessesWithOneNameOnlyThatOnTheOlderCopyEnds(floor: UInt64, expected: NodeFailure?) throws {
         var node = try node()
         _ = node.meet(hello(floor: floor))
-        node.take(.network(.refusedByPeer(PeerEndpoint(name: "b", address: "b:1"), Rejection(reason: .nameTaken, text: ""))))
+        let rejection = Rejection(reason: .nameTaken, text: "")
+        node.take(.network(.refusedByPeer(PeerEndpoint(name: "c", address: "c:1"), rejection)))
+        #expect(failure(of: node) == nil, "c has never accepted it")
+        node.take(.network(.refusedByPeer(try #require(Guests.outbound(hello(floor: floor)).dialled), rejection)))
         #expect(failure(of: node) == expected)
+    }
+
+    /// The first two may have been restored together.
+    @Test func theLastVoterGetsAMomentToTellItsFloors() throws {
+        var node = try node()
+        _ = node.meet(hello(floor: 2))
+        #expect(!campaigns(node.pass(.milliseconds(700))))
+        _ = node.meet(Guests.hello("c", incarnation: 3, clusterID: TestedNode.clusterID))
+        #expect(campaigns(node.pass(.milliseconds(100))))
     }
 
     @Test func otherVotersInAnEarlierHelloPreventTheHealing() throws {

@@ -1,7 +1,9 @@
 """Three real nodes whose stores go back, as after a restored backup or a power cut."""
 
 import json
+import os
 import shutil
+import signal
 import subprocess
 
 from programs import Cluster, eventually, free_addresses
@@ -33,12 +35,14 @@ class Restorable(Cluster):
         self.pass_rounds()
 
     def back_up(self, names):
-        """Copies the stores of these nodes, which are stopped together meanwhile."""
+        """Copies the stores of these nodes as a VM snapshot does: they are paused together, too briefly for an election."""
         for name in names:
-            self.kill(name)
+            self.running[name].send_signal(signal.SIGSTOP)
+            os.waitid(os.P_PID, self.running[name].pid, os.WSTOPPED)
         for name in names:
             shutil.copytree(self.directory / name, self.directory / f"{name}.copy")
-            self.start(name)
+        for name in names:
+            self.running[name].send_signal(signal.SIGCONT)
         self.pass_rounds()
 
     def restore(self, names, stopping="abc"):

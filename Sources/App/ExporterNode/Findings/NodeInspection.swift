@@ -5,6 +5,7 @@ import NameResolution
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import Synchronization
 
 /// Detects the findings that the parts of this node show by their state. It runs for each sample and each status, so it must be cheap.
 struct NodeInspection: Sendable {
@@ -59,10 +60,13 @@ struct NodeInspection: Sendable {
         let voters: Int = snapshot.view.rows.values.count { $0.role == .voter }
         if snapshot.tolerance?.ofQuorum == 0, voters > 2 { found.append(Finding(.noTolerance)) }
         if !snapshot.caughtUp, snapshot.status.leader != nil { found.append(Finding(.nodeNotReady, of: member)) }
-        if let time = facts.divergedAt, SystemClock.wall().milliseconds &- time.milliseconds < Self.divergenceMilliseconds {
-            found.append(Finding(.replicaDiverged, of: member))
-        }
+        if isWithinADay(facts.divergedAt) { found.append(Finding(.replicaDiverged, of: member)) }
+        if isWithinADay(driver.historyReplacedAt.withLock { $0 }) { found.append(Finding(.historyReplaced, of: member)) }
         return found
+    }
+
+    private func isWithinADay(_ time: WallTime?) -> Bool {
+        time.map { SystemClock.wall().milliseconds &- $0.milliseconds < Self.divergenceMilliseconds } ?? false
     }
 
     private func alerting(_ view: ClusterHealthView) -> [Finding?] {

@@ -25,12 +25,27 @@ extension Node {
                 hand(.greeted(by: other.incarnation, floor: nil, voters: other.voters))
             }
         }
-        if restart.heard(hello) { hand(.released) }
+        guard restart.isHeldBack else { return }
+        restart.heard(hello)
+        if restart.hasHeardAll || published.status.leader != nil { return endRestart() }
+        guard restart.hasHeardMajority, !timers.isSet(.votersWaitedFor) else { return }
+        timers.set(.votersWaitedFor, at: now + replica.configuration.raft.electionTimeout)
+    }
+
+    mutating func endRestart() {
+        if restart.end() { hand(.released) }
+    }
+
+    /// The leader replaces entries. After a start, only the floors in the former log tell that some of them were committed.
+    mutating func noteTruncation(from index: LogIndex) {
+        if neighbours.hello.floors.contains(where: { $0.value.index >= index }) { emit(.keepReplacedHistory) }
     }
 
     /// A clone gets no heartbeats, because the others go on dialling its original. It learns of the original when that connects again.
-    mutating func endIfClone(_ rejection: Rejection) {
-        if rejection.reason == .nameTaken, replica.raft.isHealing { emit(.end(.storeWentBack(own.name, .nameTaken))) }
+    mutating func endIfClone(_ rejection: Rejection, by peer: PeerEndpoint) {
+        // A peer that knows only this node's predecessor refuses for the same reason, but it does so before the connection stands.
+        let isDisplaced: Bool = rejection.reason == .nameTaken && neighbours.hello(at: peer.address) != nil
+        if isDisplaced, replica.raft.isHealing { emit(.end(.storeWentBack(own.name, .nameTaken))) }
     }
 }
 

@@ -207,6 +207,7 @@ public struct Node: Sendable {
         case .suspicion(let member): tellSuspicion(of: member)
         case .tellOwnList: tellOwnList()
         case .reportPolls: reportPolls()
+        case .votersWaitedFor: endRestart()
         }
     }
 
@@ -233,7 +234,9 @@ public struct Node: Sendable {
         case .probe(let peer): emit(.probe(peer))
         case .connect(let members): connect(members)
         case .log(.cannotHeal(let obstacle)): emit(.end(.storeWentBack(own.name, obstacle)))
-        case .log(let fact): emit(.log(fact))
+        case .log(let fact):
+            emit(.log(fact))
+            if case .logTruncated(let index) = fact { noteTruncation(from: index) }
         case .transition(let transition): tell(transition)
         case .unwatched(let gap): emit(.unwatched(gap))
         case .rosterEvent(let event): emit(.rosterEvent(event))
@@ -255,7 +258,10 @@ public struct Node: Sendable {
         let isNews = neighbours.follows(leader, applied: new.view.membership, removed: replica.removed.incarnations)
         tellFloors()
         if isNews, new.status.role == .leader { scheduleAddressCheck() }
-        if leader != nil { admission.expulsion.follows() }
+        if leader != nil {
+            admission.expulsion.follows()
+            endRestart()
+        }
         if admission.joining?.learn(applied: new.view.membership) == true { introduce() }
         let isStricter = neighbours.demand(new.view.roster.requiredLevel)
         if isNews || isStricter, replica.membership != nil { refreshPeers() }

@@ -7,7 +7,7 @@ public enum RepairAdvice {
 
     /// How a member gets an empty store. It begins in the middle of a sentence.
     public static func newStore(for member: String, withoutQuorum remedy: String = withoutQuorum) -> String {
-        "run \"quorum-exporter members remove \(member)\" at another node, and then start that member with --cluster.join and an empty "
-            + "storage path. Without a quorum, \(remedy)"
+        "run \"quorum-exporter members remove \(member)\" at another node. Once that has succeeded, start the member with --cluster.join "
+            + "and an empty storage path. Without a quorum, \(remedy)"
     }
 }

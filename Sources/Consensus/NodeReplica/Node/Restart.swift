@@ -9,6 +9,8 @@ import WireFormat
 ///
 /// The majority may be one of any configuration that they or this node name. This node's own one may be old, and its voters gone for good;
 /// and the newest one may have come to nothing, and be known only to the leader that wrote it.
+///
+/// That majority may have been restored together. So without a leader, the remaining voters get an election timeout to connect.
 struct Restart: Equatable, Sendable {
     private let id: NodeID
     private var heard: [NodeID]
@@ -25,16 +27,22 @@ struct Restart: Equatable, Sendable {
         isHeldBack = voters.contains(id) && voters.count > 1
     }
 
+    var hasHeardMajority: Bool { configurations.contains { $0.count(where: heard.contains) >= Quorum.majority(of: $0.count) } }
+
+    var hasHeardAll: Bool { configurations.joined().allSatisfy(heard.contains) }
+
     /// Another node has told its floors.
-    ///
-    /// - Returns: whether this node may take part from now on.
-    mutating func heard(_ hello: Hello) -> Bool {
-        guard isHeldBack else { return false }
+    mutating func heard(_ hello: Hello) {
         if !heard.contains(hello.incarnation) { heard.append(hello.incarnation) }
         if !hello.voters.isEmpty, !configurations.contains(hello.voters) { configurations.append(hello.voters) }
-        isHeldBack = !configurations.contains { voters in
-            voters.count(where: heard.contains) >= Quorum.majority(of: voters.count)
-        }
-        return !isHeldBack
+    }
+
+    /// Ends the wait if a majority has been heard.
+    ///
+    /// - Returns: whether this node may take part from now on.
+    mutating func end() -> Bool {
+        guard isHeldBack, hasHeardMajority else { return false }
+        isHeldBack = false
+        return true
     }
 }

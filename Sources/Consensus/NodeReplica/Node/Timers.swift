@@ -31,6 +31,8 @@ struct Timers: Equatable, Sendable {
         case suspicion(NodeID)
         /// Tell the leader again about this node's own list of servers.
         case tellOwnList
+        /// The voters beyond a majority have had their time to tell this node its floor.
+        case votersWaitedFor
         /// Send the polls again that no leader could take.
         case reportPolls
     }

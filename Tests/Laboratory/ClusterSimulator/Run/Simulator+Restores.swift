@@ -165,6 +165,9 @@ extension Simulator {
         guard machines[slot].rollback != nil else {
             throw Violation("store-went-back", "\(machines[slot].name) takes a whole store for an older copy, and ends: \(obstacle)")
         }
+        if case .restore(let scenario, _) = drill, scenario != .oldStore, obstacle != .leaderWorks || leadingSlot == nil {
+            throw fail("\(machines[slot].name) ends, though it has the present voters and no leader works without it: \(obstacle)")
+        }
         rollbacksNoticed += 1
         try endProcess(slot, nil)
         machines[slot].state = .lost

@@ -43,6 +43,7 @@ struct StoryNews {
         case .unwatched(let gap): words.text(of: gap)
         case .rosterEvent(let event): words.text(of: event)
         case .divergenceSuspected(let reason): "suspects that views differ: \(reason)"
+        case .keepReplacedHistory: "saves the history that its leader replaces"
         case .connect(let endpoints): "holds connections with \(endpoints.map { $0.name ?? $0.address }.joined(separator: " "))"
         case .refuse(_, let refusal): "refuses a connection: \(refusal.text)"
         case .answerCommand(_, .refused(let words, _)): "answers: refused(\(words.debugDescription))"
