@@ -175,7 +175,8 @@ def test_a_clone_does_not_displace_its_original(cluster, cleanup, tmp_path, orig
     shutil.copytree(tmp_path / f"{original}.copy", tmp_path / "clone")
     web, own = free_addresses(2)
     clone = start(cleanup, tmp_path, "clone", *cluster.command, f"--cluster.member={original}", "--storage.path=clone",
-                  "--admin.socket=clone.socket", f"--web.listen-address={web}", f"--cluster.listen-address={own}", "--cluster.allow-plaintext")
+                  "--admin.socket=clone.socket", f"--web.listen-address={web}", f"--cluster.listen-address={own}",
+                  "--cluster.allow-plaintext")
     assert clone.wait(60) == 3 and "leave the clone stopped" in cluster.log("clone")
     for name in dead:
         cluster.start(name)

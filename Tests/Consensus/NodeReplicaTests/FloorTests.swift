@@ -51,8 +51,8 @@ import WireFormat
             node.take(.network(.frame(.raft(heartbeat, nil), on: leader)))
             node.pass(.milliseconds(100))
         }
-        let failure = try #require(failure(of: node))
-        #expect(failure == .storeWentBack("a", .leaderWorks) && failure.exitStatus == 3)
+        let end = try #require(failure(of: node))
+        #expect(end == .storeWentBack("a", .leaderWorks) && end.exitStatus == 3)
     }
 
     @Test(arguments: [(3, .storeWentBack("a", .nameTaken)), (2, nil)] as [(UInt64, NodeFailure?)])
