@@ -62,7 +62,7 @@ public struct Observer: Equatable, Sendable {
         watched[member]?.broke(at: clock.awake(at: instant))
     }
 
-    /// A dial was refused: the machine answers, nobody listens. Counts only after a connection broke.
+    /// A dial was refused: the machine answers, nobody listens. Counts only after a connection broke, or before the first contact.
     public mutating func dialRefused(_ member: NodeID, at instant: MonotonicInstant) {
         advance(to: instant)
         watched[member]?.refused()

@@ -7,6 +7,8 @@ struct Watched: Equatable, Sendable {
     private var lastContact: Int64?
     private var brokenAt: Int64?
     private var refusedSinceBreak = false
+    /// Whether the member has refused a dial before any contact, as a dead one does after this node's restart.
+    private var refusedAtFirst: Bool = false
     /// Until then the member is not lost, because this node's own links are only just returning.
     private var reprievedUntil: Int64?
     private var reprievesSinceContact: Int = 0
@@ -33,6 +35,7 @@ struct Watched: Equatable, Sendable {
 
     mutating func refused() {
         if brokenAt != nil { refusedSinceBreak = true }
+        if lastContact == nil { refusedAtFirst = true }
     }
 
     /// Gives the member `down-after` to reconnect.
@@ -44,7 +47,10 @@ struct Watched: Equatable, Sendable {
 
     func observation(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
         let heard: Observation = heard(configuration, patience: patience, now: now)
-        return heard.isLost && isReprieved(now: now) ? .noOpinion : heard
+        guard heard.isLost else { return heard }
+        if isReprieved(now: now) { return .noOpinion }
+        // Such a refusal gives only the reason. It does not shorten the wait, because the member may be starting too.
+        return refusedAtFirst && lastContact == nil ? .lostByRefusal : heard
     }
 
     private func isReprieved(now: Int64) -> Bool { reprievedUntil.map { now < $0 } ?? false }

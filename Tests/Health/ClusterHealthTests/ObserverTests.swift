@@ -175,6 +175,19 @@ private struct Bench {
         #expect(bench.says(of: b) == .lostByRefusal)
     }
 
+    @Test func `a refusal before the first contact gives the reason, until a contact`() {
+        var bench = Bench()
+        bench.observer.dialRefused(b, at: Bench.instant(10))
+        bench.run(until: 2_900)
+        #expect(bench.says(of: b) == .noOpinion)
+        bench.run(until: 3_000)
+        #expect(bench.says(of: b) == .lostByRefusal)
+        #expect(bench.says(of: c) == .lostBySilence)
+        bench.run(until: 4_000, contacts: [b])
+        bench.run(until: 8_000)
+        #expect(bench.says(of: b) == .lostBySilence)
+    }
+
     @Test func `a process frozen for an hour calls nobody dead when it wakes`() {
         var bench = Bench()
         bench.run(until: 5_000, contacts: [b, c])
