@@ -13,6 +13,7 @@ extension AdminRoutes {
             case .success(let found): target = found
             }
         }
+        if let target, target.id == driver.snapshot.status.leader { CommandEvents.affectsNothing() }
         let outcome: OperatorOutcome = await driver.request(.transferLeadership(target?.id), within: budget(of: request))
         let status: RaftStatus = driver.snapshot.status
         let winner: Membership.Member? = target ?? status.leader.flatMap { status.membership?.member($0) }

@@ -76,3 +76,27 @@ def test_a_frozen_leader_is_not_said_to_lead(start_cluster):
     cluster.running[leader].send_signal(signal.SIGSTOP)
     result = cluster.run("transfer-leadership", "--to", leader, "--timeout=2", name=follower)
     assert result.returncode == 1 and "leads" not in result.stdout, result
+
+
+def test_only_a_transfer_to_another_voter_is_recorded(start_cluster):
+    cluster = start_cluster(*PATIENT)
+    leader, follower, _ = roles(cluster)
+    for target in [leader, follower]:
+        cluster.succeed("transfer-leadership", "--to", target, name=follower)
+    cluster.succeed("members", "demote", leader, name=follower)
+
+    def timeline():
+        text = cluster.succeed("events", name=follower)
+        assert "demoted by" in text
+        return text
+    assert eventually(timeline).count("leadership transferred") == 1
+
+
+def test_a_transfer_to_a_paused_voter_warns_of_its_election(start_cluster):
+    cluster = start_cluster(*PATIENT)
+    leader, paused, _ = roles(cluster)
+    cluster.running[paused].send_signal(signal.SIGSTOP)
+    result = cluster.run("transfer-leadership", "--to", paused, "--timeout=60", name=leader)
+    assert result.returncode == 1 and "may still start an election" in result.stderr, result
+    cluster.running[paused].send_signal(signal.SIGCONT)
+    cluster.succeed("transfer-leadership", "--to", paused, name=leader)

@@ -14,6 +14,7 @@ struct CommandEvents: Sendable {
     /// Holds what the handler of the present request has told `affects`.
     private final class Affected: Sendable {
         let names: Mutex<[String]?> = Mutex(nil)
+        let isNothing: Mutex<Bool> = Mutex(false)
     }
 
     private static let affected: TaskLocal<Affected?> = TaskLocal(wrappedValue: nil)
@@ -35,6 +36,12 @@ struct CommandEvents: Sendable {
         present.names.withLock { $0 = Set(names).sorted() }
     }
 
+    /// For a handler whose request cannot change anything. There is no event then.
+    static func affectsNothing() {
+        guard let present = affected.get() else { return }
+        present.isNothing.withLock { $0 = true }
+    }
+
     /// - Parameter isTrusted: whether only operators reach the route, so that the client may say who its user is.
     func recording(_ route: Route, isTrusted: Bool = true) -> Route {
         guard route.method != .get, let inbox = admin.driver.events else { return route }
@@ -45,7 +52,7 @@ struct CommandEvents: Sendable {
             let affected: Affected = Affected()
             let response: WebResponse = try await Self.affected.withValue(affected) { try await route.handler(request) }
             let isDryRun: Bool = command == "POST targets" && request.queryValue("dry-run") == "true"
-            guard response.status == 200 || response.status == 504, !isDryRun else { return response }
+            guard response.status == 200 || response.status == 504, !isDryRun, !affected.isNothing.withLock({ $0 }) else { return response }
             let user: String = isTrusted ? Self.user(of: request) : "a web client"
             let reason: String? = isTrusted ? ["reason", "text", "source"].lazy.compactMap(request.queryValue).first : nil
             let doubt: String = response.status == 504 ? ", with an unknown outcome" : ""

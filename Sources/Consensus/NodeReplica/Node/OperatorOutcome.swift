@@ -91,7 +91,10 @@ public struct OperatorWords: Equatable, Sendable {
             return .refused("no other voter is in contact with the leader")
         case .transferRefused(let refusal): return .refused(reason(refusal, name(of: command)))
         case .transferFailed:
-            return .refused("\(name(of: command)) did not take over within an election timeout, so the leader has not changed")
+            // The order to campaign cannot be taken back, and may still wait in the voter's socket.
+            return .refused(
+                "\(name(of: command)) did not take over within an election timeout. If it hangs, it may still start an election when it "
+                    + "continues. Run 'quorum-exporter status' before you try again")
         case .leadershipLost: return .unknown(OperatorWords.leaderLost)
         case nil: return .unknown(OperatorWords.timeIsUp)
         }
