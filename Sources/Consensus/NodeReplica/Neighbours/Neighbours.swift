@@ -266,11 +266,11 @@ struct Neighbours: Equatable, Sendable {
     /// The hello of further connections.
     ///
     /// - Returns: whether it has changed.
-    mutating func introduce(clusterID: ClusterID?, asksToJoin: Bool, voters: [NodeID]) -> Bool {
+    mutating func introduce(clusterID: ClusterID?, asksToJoin: Bool, voters: [NodeID], foundsAlone: Bool = false) -> Bool {
         let former = hello
         hello.clusterID = clusterID ?? hello.clusterID
         hello.asksToJoin = asksToJoin
-        hello.bootstrapped = hello.clusterID != nil
+        hello.bootstrapped = hello.clusterID != nil || foundsAlone
         hello.voters = voters
         return hello != former
     }

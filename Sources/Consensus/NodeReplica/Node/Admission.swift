@@ -8,7 +8,9 @@ struct Admission: Sendable {
     let provesNames: Bool
     /// Set while this node may found a cluster.
     var bootstrap: Bootstrap?
-    /// Whether all ports of this node are open.
+    /// The addresses to join by that are no initial member's. The cluster may have grown to them, and outlived its initial members.
+    private(set) var laterMembers: [String] = []
+    /// Whether all ports of this node are open, and `laterMembers` have had their time to respond.
     var isFoundingAllowed = false
     /// Whether this node asks to be taken in when the others have founded the cluster without it.
     let mayJoin: Bool
@@ -40,13 +42,14 @@ struct Admission: Sendable {
         case .founding(let names, let mayJoin):
             bootstrap = Bootstrap(own: settings.own, initialNames: names)
             self.mayJoin = mayJoin
+            if mayJoin { laterMembers = settings.firstPeers.filter { peer in !names.contains { $0 == peer.name } }.map(\.address) }
         case .joining:
             joining = Joining(own: settings.own)
             mayJoin = false
         }
     }
 
-    /// Whether this node founds a cluster of itself, whoever else there is. Other founders must not count on it.
+    /// Whether this node is its only initial member. Other founders must not count on it.
     var foundsAlone: Bool { bootstrap?.initialNames == [own.name] }
 
     mutating func forward(_ join: ForwardedJoin) { forwarded.append(join) }

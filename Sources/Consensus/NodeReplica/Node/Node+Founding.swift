@@ -21,6 +21,10 @@ extension Node {
         return admission.joining.map { .joining(refusal: $0.latestRefusal) }
     }
 
+    mutating func portsOpened() {
+        if admission.laterMembers.isEmpty { allowFounding() } else { timers.set(.laterMembersWaitedFor, at: now + Node.foundersPatience) }
+    }
+
     mutating func allowFounding() {
         admission.isFoundingAllowed = true
         foundIfPossible()
@@ -43,17 +47,26 @@ extension Node {
         guard admission.bootstrap != nil else { return }
         let wasRefused = admission.bootstrap?.refusal != nil
         admission.bootstrap?.take(hello)
-        if admission.mayJoin, hello.clusterID != nil || hello.bootstrapped {
-            admission.bootstrap = nil
-            // From now on, a configuration that comes to nothing does not make this node one that has belonged.
-            admission.joining = Joining(own: admission.own)
-            return timers.set(.foundersWaitedFor, at: now + Node.foundersPatience)
-        }
+        // Two nodes that are each about to found a cluster alone must not wait for each other.
+        let isFounded: Bool = hello.clusterID != nil || (hello.bootstrapped && !admission.foundsAlone)
+        if admission.mayJoin, isFounded { return joinInstead() }
         if let refusal = admission.bootstrap?.refusal {
             if !wasRefused { emit(.tell(.error, refusal)) }
         } else {
             foundIfPossible()
         }
+    }
+
+    /// A cluster that knows this node's name with another store sends a refusal in the place of its hello.
+    mutating func learnOfFounding(from rejection: Rejection, by peer: PeerEndpoint) {
+        if admission.bootstrap != nil, rejection.reason == .nameTaken, admission.laterMembers.contains(peer.address) { joinInstead() }
+    }
+
+    private mutating func joinInstead() {
+        admission.bootstrap = nil
+        // From now on, a configuration that comes to nothing does not make this node one that has belonged.
+        admission.joining = Joining(own: admission.own)
+        timers.set(.foundersWaitedFor, at: now + Node.foundersPatience)
     }
 
     /// By now, the leader has told each founder that it belongs.

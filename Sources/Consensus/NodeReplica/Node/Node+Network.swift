@@ -99,6 +99,7 @@ extension Node {
     /// A peer will not talk to this node.
     private mutating func refused(by peer: PeerEndpoint, _ rejection: Rejection) {
         endIfClone(rejection, by: peer)
+        learnOfFounding(from: rejection, by: peer)
         if let line = admission.refused(by: peer, rejection) { emit(.tell(.error, line)) }
         guard rejection.reason == .removed else { return }
         let isBelieved = admission.expulsion.told(

@@ -57,7 +57,8 @@ public struct Node: Sendable {
         ownList.isProtected = settings.protectsList
         _ = neighbours.tell(replica.knownFloors)
         _ = neighbours.introduce(
-            clusterID: admission.foundsAlone ? admission.newClusterID : nil, asksToJoin: admission.joining != nil, voters: replica.voters)
+            clusterID: admission.foundsAlone && !admission.mayJoin ? admission.newClusterID : nil, asksToJoin: admission.joining != nil,
+            voters: replica.voters, foundsAlone: admission.foundsAlone)
     }
 
     var now: MonotonicInstant { moment.monotonic }
@@ -111,7 +112,7 @@ public struct Node: Sendable {
         advance(to: moment)
         switch input {
         case .network(let event): happened(event)
-        case .portsOpened: allowFounding()
+        case .portsOpened: portsOpened()
         case .deadline: deadlineReached()
         case .written(let number, let duration): hand(.written(number, duration: duration))
         case .snapshotEncoded(let snapshot): hand(.snapshotEncoded(snapshot))
@@ -191,6 +192,7 @@ public struct Node: Sendable {
     private mutating func due(_ event: Timers.Event) {
         switch event {
         case .askToJoin: askToJoin()
+        case .laterMembersWaitedFor: allowFounding()
         case .foundersWaitedFor: joinUnlessFounder()
         case .joinForwarded(let sequence): admission.forgetForwarded(sequence)
         case .proof(let ticket):

@@ -14,6 +14,8 @@ struct Timers: Equatable, Sendable {
     enum Event: Equatable, Sendable {
         /// Ask again to be taken in.
         case askToJoin
+        /// By now, a cluster that runs at the addresses to join by has responded.
+        case laterMembersWaitedFor
         /// By now, a founder has told this node that it belongs.
         case foundersWaitedFor
         case joinForwarded(UInt64)
