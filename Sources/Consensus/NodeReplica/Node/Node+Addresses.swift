@@ -23,27 +23,12 @@ extension Node {
     private func relocation(of member: Membership.Member, in membership: Membership) -> MembershipChange? {
         let hello = member.id == own.id ? neighbours.hello : neighbours.answer(of: member.id)
         guard let hello else { return nil }
-        // Without certificates, any node that shows the incarnation could take the address. Then an operator decides.
-        let hasMoved = admission.provesNames && !membership.members.contains { $0.address == hello.listenAddress }
-        let address = hasMoved && isCredible(addressIn: hello, of: member, among: membership) ? hello.listenAddress : member.address
+        let rule: AddressRule = AddressRule(
+            provesNames: admission.provesNames, isAlone: membership.members.count == 1,
+            isTaken: membership.members.contains { $0.address == hello.listenAddress },
+            isReached: neighbours.hello(at: hello.listenAddress)?.incarnation == member.id)
+        let address: String = rule.address(stored: member.address, hello: hello)
         guard address != member.address || hello.webURL != member.webURL else { return nil }
         return .relocate(member.id, address: address, webURL: hello.webURL)
-    }
-
-    /// An operator may have added the member under a better address than its own guess. So a guess counts only when this leader has reached
-    /// the member there. A node that is alone has nobody who could try.
-    private func isCredible(addressIn hello: Hello, of member: Membership.Member, among membership: Membership) -> Bool {
-        guard hello.isAddressGuessed, membership.members.count > 1 else { return !hello.listenAddress.isEmpty }
-        return !hello.guessesAnotherName(than: member.address) && neighbours.hello(at: hello.listenAddress)?.incarnation == member.id
-    }
-}
-
-extension Hello {
-    /// Such a name never replaces the stored address. The leader may resolve it through a search domain that the other members lack.
-    fileprivate func guessesAnotherName(than stored: String) -> Bool {
-        func host(of address: String) -> Substring { address[..<(address.lastIndex(of: ":") ?? address.endIndex)] }
-        let guess: Substring = host(of: listenAddress)
-        let isNumeric: Bool = guess.first == "[" || guess.allSatisfy { $0.isNumber || $0 == "." }
-        return isAddressGuessed && !isNumeric && guess != host(of: stored)
     }
 }

@@ -1,0 +1,27 @@
+import RaftCore
+import Testing
+import WireFormat
+
+@testable import NodeReplica
+
+/// The table "Which address counts" of docs/membership.md. An operator has added the member as `d.example:1`.
+@Suite struct AddressTests {
+    /// Each row says whether the node's address wins: when it is alone, when the leader has reached it there, and otherwise.
+    private static let table: [(own: String, isGuessed: Bool, wins: [Bool])] = [
+        ("d:1", false, [true, true, true]), ("d.example:2", false, [true, true, true]), ("10.0.0.4:1", false, [true, true, true]),
+        ("d:1", true, [true, false, false]), ("d:2", true, [true, false, false]), ("d.example:2", true, [true, true, false]),
+        ("10.0.0.4:1", true, [true, true, false]), ("[fd00::4]:1", true, [true, true, false]), ("", false, [false, false, false]),
+    ]
+
+    @Test(arguments: [true, false], [true, false]) func eachSourceWinsAsTheTableSays(provesNames: Bool, isTaken: Bool) {
+        for row in Self.table {
+            var hello = Guests.hello("d", incarnation: 9)
+            (hello.listenAddress, hello.isAddressGuessed) = (row.own, row.isGuessed)
+            for (column, wins) in row.wins.enumerated() {
+                let rule = AddressRule(provesNames: provesNames, isAlone: column == 0, isTaken: isTaken, isReached: column == 1)
+                let expected: String = wins && provesNames && !isTaken ? row.own : "d.example:1"
+                #expect(rule.address(stored: "d.example:1", hello: hello) == expected, "\(row), \(rule)")
+            }
+        }
+    }
+}
