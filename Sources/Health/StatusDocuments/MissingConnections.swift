@@ -3,6 +3,8 @@ struct MissingConnections {
     private let status: StatusDocument
     /// By the names of the members.
     private var pairs: [(from: String, to: String)] = []
+    /// Learners that run, and have never responded to the leader. They dial the leader only once it has reached them.
+    private var newcomers: [MemberStateDocument] = []
 
     /// The observers notice a death one after the other. For this long, one that still hears the member proves nothing.
     private static let settlingMilliseconds: Int64 = 3_000
@@ -23,6 +25,12 @@ struct MissingConnections {
                 now.milliseconds - since.milliseconds >= MissingConnections.settlingMilliseconds
             else { continue }
             let lost: [String] = broken.filter { $0.unheard == member.member }.map(\.observer)
+            let isNew: Bool = member.role == "learner" && member.sample == nil && lost.contains { $0 == status.leader?.member }
+            let isReached: Bool = status.leader?.member == own && status.peers.contains { $0.id == member.id && $0.lacksInbound == true }
+            if isNew, !isReached {
+                newcomers.append(member)
+                continue
+            }
             let isReturning: Bool = member.state == "down" && lost.count(where: voters.contains) <= voters.count / 2
             if !isReturning { pairs += lost.map { (from: member.member, to: $0) } }
         }
@@ -30,7 +38,7 @@ struct MissingConnections {
 
     /// Nil when none is missing.
     var finding: FindingDocument? {
-        let all: [String] = sentences
+        let all: [String] = sentences + newcomers.flatMap(sentences(about:))
         guard let first = all.first else { return nil }
         return FindingDocument(
             level: "warning", title: first, detail: (all.dropFirst() + [Words.connectionAdvice]).joined(separator: " "),
@@ -42,6 +50,13 @@ struct MissingConnections {
     /// The members that one cannot dial.
     func unreached(from member: String) -> [String] {
         status.members.map(\.member).filter { other in pairs.contains { $0 == (member, other) } }
+    }
+
+    private func sentences(about newcomer: MemberStateDocument) -> [String] {
+        [
+            "The new member \(newcomer.member) at \(newcomer.address) runs, but has no connection with the leader.",
+            "If that address is wrong, 'quorum-exporter status' on \(newcomer.member) says how to correct it.",
+        ]
     }
 
     /// One for each member that cannot be reached.

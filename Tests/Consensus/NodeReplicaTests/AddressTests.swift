@@ -24,4 +24,21 @@ import WireFormat
             }
         }
     }
+
+    @Test(arguments: [true, false], ["d", "e"])
+    func onlyAProvenLearnerIsDialledWhereItsRequestSays(provesNames: Bool, name: String) throws {
+        let others: [Membership.Member] = [
+            Membership.Member(id: NodeID(2), name: "b", role: .learner, address: "b:1", webURL: ""),
+            Membership.Member(id: NodeID(9), name: "d", role: .learner, address: "d.example:1", webURL: ""),
+        ]
+        let stored = Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own] + others)
+        var node = try TestedNode(stored: [stored], provesNames: provesNames)
+        node.pass(.seconds(3))
+        let follower = node.meet(Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID))
+        let request = JoinRequest(sequence: 1, incarnation: NodeID(9), name: name, address: "other:1", webURL: "")
+        node.take(.network(.frame(.joinRequest(request), on: follower)))
+        node.pass(.seconds(3))
+        #expect(node.dials.contains("other:1") == (provesNames && name == "d"))
+        #expect(node.node.published.status.membership == stored, "a request alone stores nothing")
+    }
 }

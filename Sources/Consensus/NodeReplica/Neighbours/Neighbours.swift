@@ -211,6 +211,11 @@ struct Neighbours: Equatable, Sendable {
         return news
     }
 
+    /// - Returns: whether this node should dial other endpoints now.
+    mutating func heard(_ request: JoinRequest) -> Bool {
+        policy.heard(of: PeerPolicy.Peer(id: request.incarnation, name: request.name, address: request.address))
+    }
+
     /// A connection has ended.
     ///
     /// - Returns: the node at its other end, and whether this node should dial other endpoints now; nil when that was known.

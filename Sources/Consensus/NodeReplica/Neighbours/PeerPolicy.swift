@@ -88,6 +88,14 @@ struct PeerPolicy: Equatable, Sendable {
         return true
     }
 
+    /// Another node has passed on the address that a member gives. The member's own hello counts more.
+    ///
+    /// - Returns: whether the peers have changed.
+    mutating func heard(of peer: Peer) -> Bool {
+        guard let member = governing?.member(peer.id), member.name == peer.name, !isCaller(peer.id) else { return false }
+        return note(peer, of: member)
+    }
+
     /// - Returns: whether the member gives another address than before.
     private mutating func note(_ peer: Peer, of member: Membership.Member) -> Bool {
         let former = moved

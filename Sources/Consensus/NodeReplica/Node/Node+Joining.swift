@@ -71,8 +71,14 @@ extension Node {
     }
 
     private mutating func admit(_ request: JoinRequest, for sender: NodeID) {
-        let role = published.status.membership?.member(request.incarnation)?.role
-        guard admission.provesNames || role != .learner else {
+        let member: Membership.Member? = published.status.membership?.member(request.incarnation)
+        if let member, member.role == .learner, !neighbours.isConnected(member.id, .outbound) {
+            // A learner without the log does not know the leader, so no hello brings its corrected address here.
+            if admission.provesNames, neighbours.heard(request) { return refreshPeers() }
+            let isLost: Bool = published.view.links[own.id]?.observations[member.id]?.isLost == true
+            if isLost { return refuse(request, of: sender, advice(forUnreached: member, at: request.address)) }
+        }
+        guard admission.provesNames || member?.role != .learner else {
             let command = "quorum-exporter members promote \(request.name)"
             return refuse(request, of: sender, "it is a learner. Without TLS, only an operator can give it a vote: '\(command)'")
         }
@@ -80,6 +86,13 @@ extension Node {
             id: request.incarnation, name: request.name, role: .learner, address: request.address, webURL: request.webURL)
         // Without an answer, the node asks again.
         _ = ask(for: .newcomer(request, sender: sender), within: Commands.forwardedBudget) { .join(newcomer, ticket: $0) }
+    }
+
+    private func advice(forUnreached learner: Membership.Member, at given: String) -> String {
+        let dialled: String = admission.provesNames && given != learner.address ? "\(learner.address) or \(given)" : learner.address
+        let remedy: String = admission.provesNames ? "restart \(learner.name)" : RepairAdvice.newStore(for: learner.name)
+        return "the leader \(own.name) cannot reach \(learner.name) at \(dialled). If the address is wrong, put the right one in "
+            + "--cluster.advertise-address, and \(remedy)"
     }
 
     /// Answers a request to join by its outcome.
