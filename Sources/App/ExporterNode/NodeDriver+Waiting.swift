@@ -25,6 +25,11 @@ extension NodeDriver {
         }
     }
 
+    /// The members that run, and that this node could not dial after its restart.
+    func membersWithStaleAddress() -> [Membership.Member] {
+        node.membersWithAnotherAddress.filter { transport?.isNameDenied(in: $0.address) == true }
+    }
+
     /// The nodes that this one waits for, each with a reason; none once there is a leader.
     func waitedFor() -> [WaitingDocument] {
         let status = snapshot.status
@@ -32,7 +37,9 @@ extension NodeDriver {
         let links: TransportStatistics = transport.statisticsOnEventLoop()
         var waiting = WaitingList(
             own: node.own, peers: links.peers, loopbackByName: links.loopbackByName, listensOnlyOnIPv4: links.listensOnlyOnIPv4)
-        waiting.keepsStoredAddress = node.keepsStoredAddress
+        if node.keepsStoredAddress, let stored = status.membership?.member(status.id) {
+            waiting.keepsStoredAddress = !transport.isNameDenied(in: stored.address)
+        }
         if let membership = status.membership { return waiting.quorum(of: membership, emptied: node.membersWithoutTheirStore) }
         switch node.waiting {
         case .founding(let bootstrap): return waiting.founding(bootstrap, others: node.firstPeers)

@@ -150,6 +150,12 @@ public final class ClusterTransport: Sendable {
     /// What was counted since the start; only on the event loop.
     public func statisticsOnEventLoop() -> TransportStatistics { call { $0.statistics() } }
 
+    /// Whether the name in `host:port` is known not to exist. It never waits for a lookup; only on the event loop.
+    public func isNameDenied(in address: String) -> Bool {
+        guard let place = HostPort(address), place.socketAddress == nil else { return false }
+        return call { !$0.isStopped && $0.names.isDenied(place.host) }
+    }
+
     /// Closes all sockets. No event comes once this has begun; the transport cannot be started again.
     public func shutdown() async { await withCore { $0.stop() } }
 

@@ -22,6 +22,8 @@ final class NameBook: @unchecked Sendable {
     static let maximumNames = 1_024
     /// How long a dial waits for the answer about a name whose last addresses are known.
     static let patienceWithKnownNames: Duration = .milliseconds(50)
+    /// How often `isDenied` looks a name up.
+    private static let checkInterval: Duration = .seconds(15)
 
     /// The addresses of a name.
     struct Answer: Equatable {
@@ -35,6 +37,8 @@ final class NameBook: @unchecked Sendable {
         /// Set while a lookup is under way.
         var lookupBegan: SuspendingClock.Instant?
         var dials: [WaitingDial] = []
+        var lookupEnded: SuspendingClock.Instant?
+        var isDenied: Bool = false
     }
 
     private struct WaitingDial {
@@ -65,6 +69,13 @@ final class NameBook: @unchecked Sendable {
         let number = lastNumber
         let expiry = executor.loop.schedule(after: deadline - now) { [self] in giveUp(number, host) }
         names[host, default: Name()].dials.append(WaitingDial(number: number, expiry: expiry, answer: answer))
+    }
+
+    /// Whether the last answer was that the name does not exist. An old answer is renewed for later calls.
+    func isDenied(_ host: String) -> Bool {
+        let isRecent: Bool = names[host]?.lookupEnded.map { SuspendingClock.now - $0 < NameBook.checkInterval } ?? false
+        if !isRecent, names[host]?.lookupBegan == nil { _ = beginLookup(of: host) }
+        return names[host]?.isDenied ?? false
     }
 
     /// A peer was reached by its name at an address. Remembered unless the name itself has led somewhere.
@@ -104,6 +115,8 @@ final class NameBook: @unchecked Sendable {
             answer = Answer(addresses: addresses)
         case .failure(let failure): answer = Answer(addresses: name.known, failure: failure)
         }
+        name.lookupEnded = .now
+        if answer.failure != .noAnswer { name.isDenied = answer.failure == .notFound }
         names[host] = name
         for dial in dials {
             executor.loop.cancel(dial.expiry)

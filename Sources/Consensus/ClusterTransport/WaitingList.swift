@@ -11,7 +11,7 @@ package struct WaitingList {
     let peers: [TransportStatistics.Peer]
     let loopbackByName: String?
     let listensOnlyOnIPv4: Bool
-    /// As in `Node`.
+    /// As in `Node`, unless the stored name no longer exists.
     package var keepsStoredAddress: Bool = false
 
     private static let untried = "not reached yet"

@@ -4,6 +4,7 @@ import StatusDocuments
 /// The values of the label `kind`, in the order in which findings of one level are shown.
 public enum FindingKind: String, CaseIterable, Sendable {
     case linkBroken = "link_broken"
+    case addressStale = "address_stale"
     case memberUnknown = "member_unknown"
     case memberFlapping = "member_flapping"
     case memberBehind = "member_behind"
@@ -61,6 +62,12 @@ extension Finding {
             FindingRow(
                 scope: .link, title: "The voters \(Words.list(names)) cannot reach each other.", advice: Words.connectionAdvice,
                 settlingSeconds: 15, holdSeconds: 120, lingeringSeconds: 30)
+        case .addressStale:
+            FindingRow(
+                scope: .member, title: "The stored address of \(subject) does not resolve\(names.first.map { ": \($0)" } ?? "").",
+                advice: "Members that restart together may not find each other. Make the name resolve on all nodes. With TLS between the "
+                    + "members, you can instead restart that member with its new address in --cluster.advertise-address.",
+                settlingSeconds: 15, lingeringSeconds: 60)
         case .memberUnknown:
             FindingRow(
                 scope: .member, title: "No report has ever come from \(subject).",

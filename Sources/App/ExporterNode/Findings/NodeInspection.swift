@@ -25,10 +25,12 @@ struct NodeInspection: Sendable {
 
     func run() async {
         let (list, sources): (Finding?, [TargetSourceDocument]) = (await ownList(), await driver.sources(polled: polledSources))
+        let stale: [Membership.Member] = await driver.membersWithStaleAddress()
         let snapshot: ReplicaSnapshot = driver.snapshot
         var found: [Finding?] = [list] + consensus(snapshot) + alerting(snapshot.view) + facts.setup.findings
         found += facts.modules.findings(in: snapshot.view, own: member) + facts.windows.findings(in: snapshot.view, own: member)
         if snapshot.caughtUp { found += sources.flatMap(findings) + strangeProbers(snapshot.view) }
+        for moved in stale { found.append(Finding(.addressStale, of: moved.name, names: [moved.address])) }
         if !facts.reloader.state.successful { found.append(Finding(.reloadFailed, of: member)) }
         if facts.watcher.resolverHealth?.isFailing == true { found.append(Finding(.resolverFailing, names: [member])) }
         if facts.watcher.hasLostIPv6 == true { found.append(Finding(.ipv6Lost, names: [member])) }

@@ -1,4 +1,4 @@
-import RaftCore
+public import RaftCore
 import WireFormat
 
 // Members whose address or web URL has changed. The leader writes that into the configuration.
@@ -16,6 +16,14 @@ extension Node {
     /// Whether this node's stored address is meant to differ from its own, so that the difference is no sign of a move.
     public var keepsStoredAddress: Bool {
         published.status.membership?.member(own.id).map { neighbours.hello.guessesAnotherName(than: $0.address) } ?? false
+    }
+
+    /// The connected members that give another address than the stored one. Their connections do not show whether the stored one works.
+    public var membersWithAnotherAddress: [Membership.Member] {
+        let hellos: [Hello] = neighbours.senders
+        return (published.status.membership?.members ?? []).filter { member in
+            hellos.contains { $0.incarnation == member.id && $0.listenAddress != member.address }
+        }
     }
 
     mutating func scheduleAddressCheck() { timers.set(.checkAddresses, at: now + replica.configuration.raft.electionTimeout) }
