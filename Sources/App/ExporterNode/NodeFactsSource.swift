@@ -18,6 +18,7 @@ import WebSecurity
 struct NodeFactsSource: Sendable {
     let clusterName: String
     let webURL: String
+    var prefersStoredHost: Bool = false
     let store: LogStore
     let transport: ClusterTransport
     /// Of the web port; nil without a file for it.
@@ -46,6 +47,8 @@ struct NodeFactsSource: Sendable {
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
 
+    func ownURL(_ snapshot: ReplicaSnapshot) -> String { snapshot.status.ownURL(configured: webURL, prefersStoredHost: prefersStoredHost) }
+
     /// - Parameter isStale: whether the snapshot's view is too old to tell the other nodes' findings.
     func facts(_ snapshot: ReplicaSnapshot, servesView: Bool, isStale: Bool = false) async -> NodeFacts {
         var facts = NodeFacts(
@@ -54,7 +57,7 @@ struct NodeFactsSource: Sendable {
             membership: snapshot.view.membership ?? snapshot.status.membership, roundTime: snapshot.view.wallTime, servesView: servesView)
         facts.divergedTime = divergedAt
         facts.process = process()
-        facts.webURL = webURL
+        facts.webURL = ownURL(snapshot)
         facts.proofFailures = telemetry.proofFailures
         facts.proofDuration = telemetry.proofDuration
         facts.commitDuration = histogram(snapshot.counters.commitDuration)

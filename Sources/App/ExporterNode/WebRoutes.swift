@@ -124,7 +124,7 @@ struct WebRoutes: Sendable {
         view.targetTitles = documents.titleCache.titles(of: snapshot.view.roster).all
         view.targetReports = snapshot.targetReports
         view.targetCertificates = facts.watcher.certificates(of: snapshot.view.roster)
-        (view.decisions.holds, view.decisions.url) = (holds, facts.webURL)
+        (view.decisions.holds, view.decisions.url) = (holds, facts.ownURL(snapshot))
         let alerting: AlertingFacts? = facts.deliveries?.facts
         (view.decisions.delivers, view.decisions.sendsWarnings) = (alerting?.delivers ?? false, facts.sendsWarnings ?? false)
         view.decisions.dueFindings = facts.findings.tracker.due

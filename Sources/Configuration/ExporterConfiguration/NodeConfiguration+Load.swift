@@ -100,7 +100,7 @@ extension NodeConfiguration {
         _ reader: inout SettingsReader, files: ConfigurationFiles, hostName: String
     ) throws(ConfigurationMistakes) {
         let cluster = Cluster.read(&reader, files: files, hostName: hostName)
-        let web = Web.read(&reader, files: files, advertised: cluster?.advertiseAddress, hostName: hostName)
+        let web = Web.read(&reader, files: files, cluster: cluster, hostName: hostName)
         let storagePath = Self.readStoragePath(&reader, files)
         let socketPath = storagePath.flatMap { Self.readSocketPath(&reader, files, storagePath: $0) }
         let raft = Raft.read(&reader)

@@ -1,7 +1,7 @@
 extension NodeConfiguration.Web {
-    /// - Parameter advertised: where this member is dialled; nil when that is mistaken.
+    /// - Parameter cluster: nil when its options have errors.
     static func read(
-        _ reader: inout SettingsReader, files: ConfigurationFiles, advertised: HostAndPort?, hostName: String
+        _ reader: inout SettingsReader, files: ConfigurationFiles, cluster: NodeConfiguration.Cluster?, hostName: String
     ) -> NodeConfiguration.Web? {
         let addresses = reader.values(of: OptionTable.webListenAddress)
         let file = readFile(&reader, files)
@@ -20,11 +20,15 @@ extension NodeConfiguration.Web {
         if let page = publicAddress, let web = addresses.first(where: { $0.value.covers(page.value) || page.value.covers($0.value) }) {
             reader.note(page.place, page.value, "has the port of the web address \(web.value)", allowed: "another port")
         }
+        let advertised: HostAndPort? = cluster?.advertiseAddress
+        let advertisesHostName: Bool = cluster.map { $0.isAddressGuessed && $0.listenAddress.isWildcard } ?? false
+        let fallsBack: Bool = external == nil && first.value.isWildcard && (advertisesHostName || advertised?.isLoopback == true)
         return NodeConfiguration.Web(
             listenAddresses: addresses.map(\.value), file: file,
             externalURL: external?.value
                 ?? derivedURL(file?.tls == nil ? "http" : "https", first.value, advertised: advertised, hostName: hostName),
-            isExternalURLDerived: external == nil, telemetryPath: path.value, maximumRequests: maximum.value,
+            isExternalURLDerived: external == nil, prefersStoredHost: fallsBack && file?.tls == nil,
+            telemetryPath: path.value, maximumRequests: maximum.value,
             allowsReload: allowsReload.value, allowsProbe: allowsProbe.value, publicAddress: publicAddress?.value, publicLook: publicLook)
     }
 

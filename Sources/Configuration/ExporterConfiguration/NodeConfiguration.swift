@@ -49,6 +49,9 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let externalURL: String
         /// Whether `externalURL` was derived.
         public let isExternalURLDerived: Bool
+        /// Whether `externalURL` only fell back to the host name, so that the host of the member's stored address is better. Never with
+        /// TLS, because the certificate may lack that host.
+        public let prefersStoredHost: Bool
         /// Begins with `/`, and no other page has it.
         public let telemetryPath: String
         /// Requests answered at once, 1 to 10,000.

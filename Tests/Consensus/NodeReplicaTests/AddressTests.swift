@@ -41,4 +41,13 @@ import WireFormat
         #expect(node.dials.contains("other:1") == (provesNames && name == "d"))
         #expect(node.node.published.status.membership == stored, "a request alone stores nothing")
     }
+
+    @Test func aURLTakesTheStoredHostUnlessThatIsLoopback() {
+        for host in ["d.example", "10.0.0.4", "[fd00::4]", "127.example"] {
+            #expect(AddressRule.url("http://d:80", withHostOf: "\(host):1") == "http://\(host):80")
+        }
+        for host in ["localhost", "d.localhost", "127.0.1.1", "[::1]", "d"] {
+            #expect(AddressRule.url("http://D:80", withHostOf: "\(host):1") == "http://D:80")
+        }
+    }
 }

@@ -18,6 +18,7 @@ struct AlertService: Service {
     private let documents: Documents
     private let watcher: TargetWatcher
     private let proofBudget: Duration
+    private let prefersStoredHost: Bool
 
     /// How long a node is without a view before it may page.
     private static let leaderTimeout: Duration = .seconds(20)
@@ -28,6 +29,7 @@ struct AlertService: Service {
         guard !settings.alertmanagers.isEmpty else { return nil }
         (self.settings, self.driver, self.documents, self.logger) = (settings, driver, documents, logger)
         (self.watcher, proofBudget) = (watcher, max(.seconds(2), configuration.raft.electionTimeout))
+        prefersStoredHost = configuration.web.prefersStoredHost
         board = DeliveryBoard(urls: settings.alertmanagers)
     }
 
@@ -82,7 +84,7 @@ struct AlertService: Service {
         guard let membership = driver.snapshot.status.membership else { return nil }
         var sender: AlertSender = AlertSender(
             clusterName: documents.clusterName, clusterID: membership.clusterID.description, member: documents.own.name,
-            url: documents.own.webURL)
+            url: driver.snapshot.status.ownURL(configured: documents.own.webURL, prefersStoredHost: prefersStoredHost))
         (sender.hold, sender.labels, sender.alertmanagers) = (settings.hold, settings.labels, settings.alertmanagers)
         sender.sendsWarnings = settings.sendsWarnings
         return sender

@@ -61,7 +61,8 @@ struct NodeParts {
         silences = alerts.map { [documents] in SilenceService($0, driver: driver, titles: documents.titleCache, logger: logger) }
 
         facts = NodeFactsSource(
-            clusterName: configuration.cluster.name, webURL: core.own.webURL, store: core.store, transport: core.transport,
+            clusterName: configuration.cluster.name, webURL: core.own.webURL, prefersStoredHost: configuration.web.prefersStoredHost,
+            store: core.store, transport: core.transport,
             security: security, telemetry: NodeTelemetry(), probes: ProbeBoard(), log: log.output, reloader: reloader, member: member,
             isStopping: StopFlag(), watcher: core.watcher, ownList: ownList,
             divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at, modules: core.modules, windows: windows,

@@ -280,6 +280,14 @@ struct Neighbours: Equatable, Sendable {
         return hello != former
     }
 
+    /// Tells another URL in further hellos.
+    ///
+    /// - Returns: the connections on which a leader would still read the former one.
+    mutating func tell(webURL: String) -> [ConnectionID] {
+        hello.webURL = webURL
+        return inbound.map(\.connection)
+    }
+
     /// Tells the members' floors in further hellos.
     ///
     /// - Returns: whether they have changed.

@@ -26,6 +26,20 @@ extension Node {
         }
     }
 
+    /// Each leader stores the URL in this node's hello. So after a change, the others must dial again.
+    mutating func followStoredHost() {
+        // A node that is being removed keeps its connections, on which it hears of the commit.
+        guard admission.prefersStoredHost, published.status.membership?.member(own.id) != nil else { return }
+        let url: String = published.status.ownURL(configured: own.webURL, prefersStoredHost: true)
+        guard url != neighbours.hello.webURL else { return }
+        let outdated: [ConnectionID] = neighbours.tell(webURL: url)
+        emit(.greetWith(neighbours.hello))
+        for connection in outdated {
+            emit(.close(connection, saying: nil))
+            closed(connection)
+        }
+    }
+
     mutating func scheduleAddressCheck() { timers.set(.checkAddresses, at: now + replica.configuration.raft.electionTimeout) }
 
     private func relocation(of member: Membership.Member, in membership: Membership) -> MembershipChange? {

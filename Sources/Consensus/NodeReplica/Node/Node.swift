@@ -101,6 +101,7 @@ public struct Node: Sendable {
         let effects = replica.start(at: moment)
         route(effects)
         refreshPeers()
+        followStoredHost()
         beginRestart()
         beginJoining()
         return effects
@@ -273,6 +274,7 @@ public struct Node: Sendable {
         watchTargets()
         requestProbes()
         followTransfers()
+        followStoredHost()
     }
 
     /// The replica wants connections with these members, and with those that must still hear of their removal.

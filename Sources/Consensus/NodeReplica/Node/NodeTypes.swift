@@ -19,6 +19,8 @@ public struct NodeSettings: Equatable, Sendable {
     public var maximumGuests = 256
     /// Whether the node holds back its own list while that is stale.
     public var protectsList: Bool = false
+    /// Whether the node's URL takes the host of its stored address.
+    public var prefersStoredHost: Bool = false
 
     /// The first step of a node, which depends on its store and its flags.
     public enum Start: Equatable, Sendable {
