@@ -57,8 +57,9 @@ test-findings: $(CHECK_READY)
 	$(CHECK) Tests/App/Acceptance/check_findings.py
 
 REPAIRS := Tests/Consensus/Acceptance/check_restores.py
+REPAIRS += Tests/Consensus/Acceptance/check_addresses.py
 
-## breaks members, stores and the quorum, and follows the advice
+## breaks members, stores and the quorum, and follows the advice (root)
 test-repairs: $(CHECK_READY)
 	$(CHECK) --numprocesses=3 $(REPAIRS)
 
