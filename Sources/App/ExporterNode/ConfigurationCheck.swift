@@ -135,7 +135,7 @@ extension Exporter {
         let others = cluster.initialMembers.map(\.name).filter { $0 != cluster.member }
         let asked = Words.list(cluster.joinAddresses.map(\.description))
         if cluster.initialMembers.isEmpty { return "asks \(asked) to add it" }
-        if others.isEmpty { return "bootstraps a cluster of its own" }
+        if others.isEmpty { return "bootstraps a cluster of its own" + (asked.isEmpty ? "" : ", unless it finds one at \(asked)") }
         return "bootstraps the cluster with \(Words.list(others))" + (asked.isEmpty ? "" : ", or joins it if it exists")
     }
 

@@ -23,6 +23,10 @@ import Testing
         ([], "bootstraps a cluster of its own"), ([three], "bootstraps the cluster with c and b"),
         ([three, "--cluster.join=127.0.0.1:2"], "bootstraps the cluster with c and b, or joins it if it exists"),
         (["--cluster.join=127.0.0.1:2,127.0.0.1:3"], "asks 127.0.0.1:2 and 127.0.0.1:3 to add it"),
+        (
+            ["--cluster.initial-members=a=127.0.0.1:10311", "--cluster.join=127.0.0.1:2"],
+            "bootstraps a cluster of its own, unless it finds one at 127.0.0.1:2"
+        ),
         (["--web.listen-address=0.0.0.0:1", "--web.listen-address=[::]:1"], "bootstraps a cluster of its own"),
     ])
     func aNodeWithoutAStoreFollowsItsFlags(flags: [String], start: String) throws { #expect(try check(flags) == start) }
