@@ -99,7 +99,7 @@ import Testing
         all.expect(
             "critical",
             "There is no leader: a does not reach b and c. Start either of them, or restart those that hang. If they run well, a is cut "
-                + "off.")
+                + "off. If too few can run again, see 'quorum-exporter recover --help'.")
         all.status.peers[0].hasLostStore = true
         all.expect(
             "critical",
