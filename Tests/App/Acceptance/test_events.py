@@ -316,3 +316,14 @@ def test_probe_shows_the_beginning_of_an_error_response(cleanup, binary, reply, 
 def test_a_wrong_argument_is_refused(binary, words, error):
     result = subprocess.run([binary, *words.split()], capture_output=True, text=True, timeout=60)
     assert result.returncode == 2 and error in result.stderr, result.stderr
+
+
+def test_the_log_names_the_member_whose_role_changes(start_cluster):
+    cluster = start_cluster(names="ab")
+    cluster.succeed("transfer-leadership", "--to=b")
+    cluster.succeed("transfer-leadership", "--to=a")
+    cluster.succeed("members", "demote", "b")
+
+    def check():
+        assert "a is the leader of term" in cluster.log() and "b is made a learner" in cluster.log()
+    eventually(check, seconds=30)

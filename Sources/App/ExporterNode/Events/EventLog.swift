@@ -1,5 +1,6 @@
 import EventRecord
 import Logging
+import StatusDocuments
 
 /// Writes events to the log. Each kind has a rate limit of its own, so that failing probes hide no command.
 struct EventLog {
@@ -22,7 +23,10 @@ struct EventLog {
         fields["event"] = event.kind.rawValue
         if event.count > 0 { fields["names"] = event.subjects.joined(separator: ",") }
         if event.count > 1 { fields["count"] = "\(event.count)" }
-        logger.info(event.summary + event.detail, metadata: fields)
+        // The node's own lines name a member whose state changes, and the names of targets can be long.
+        let isAboutRole: Bool = event.kind == .leader || event.kind == .member
+        let subject: String = isAboutRole ? "\(Words.list(event.subjects)) \(event.count == 1 ? "is" : "are") " : ""
+        logger.info(subject + event.summary + event.detail, metadata: fields)
     }
 
     mutating func reportOmitted() {
