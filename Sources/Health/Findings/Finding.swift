@@ -24,7 +24,7 @@ public struct Finding: Equatable, Sendable {
     /// Whether it is only the last word of a member that is down or cut off.
     var isOutdated: Bool = false
     /// Whether this node has detected it.
-    var isOwn: Bool = false
+    public internal(set) var isOwn: Bool = false
 
     /// A sample is replicated every few seconds, and has at most 64 KiB.
     private static let maximumReportBytes: Int = 16_384

@@ -17,6 +17,8 @@ final class FindingBoard: Sendable {
     private struct State {
         var byDetector: [String: [Finding]] = [:]
         var tracker: FindingTracker
+        /// The keys of the other members' findings that have lasted since this process's first view. Nil before that view.
+        var inherited: [String]?
 
         var own: [Finding] { byDetector.sorted { $0.key < $1.key }.flatMap(\.value) }
     }
@@ -55,9 +57,23 @@ final class FindingBoard: Sendable {
         let ends: [RecordedEvent] = changes.ended.map {
             RecordedEvent($0, hasEnded: true, isBrief: $0.row.alert != nil && !due.contains($0))
         }
-        events?.add(changes.began.map { RecordedEvent($0, hasEnded: false) } + changes.becameDue.map { RecordedEvent(due: $0) } + ends)
+        let inherited: [String] = snapshot.caughtUp && events?.hasRunBefore == true ? updateInherited() : []
+        let starts: [RecordedEvent] = changes.began.filter { !inherited.contains($0.key) }.map { RecordedEvent($0, hasEnded: false) }
+        let dues: [RecordedEvent] = changes.becameDue.filter { !inherited.contains($0.key) }.map { RecordedEvent(due: $0) }
+        events?.add(starts + dues + ends)
         for finding in changes.began { logger.log(level: finding.row.level.logged, finding.phrase, metadata: ["finding": finding.key]) }
         for finding in changes.ended { logger.info("resolved: \(finding.phrase)", metadata: ["finding": finding.key]) }
+    }
+
+    /// A restarted node has not seen the others' findings begin, so it records only their ends. It records those that concern itself,
+    /// because after a restart of all nodes nobody else would.
+    private func updateInherited() -> [String] {
+        state.withLock { state in
+            let foreign: [Finding] = state.tracker.present.filter { !$0.isOwn && $0.member != member && !$0.names.contains(member) }
+            let keys: [String] = foreign.map(\.key).filter { state.inherited?.contains($0) ?? true }
+            state.inherited = keys
+            return keys
+        }
     }
 }
 
