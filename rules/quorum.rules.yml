@@ -671,12 +671,14 @@ groups:
         annotations:
           summary: >-
             Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is down
+            {{- $words := "" }}
             {{- with printf "member:quorum_member_down:reason{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
-              | query }}: {{ . | first | label "words" }}{{ end }}
+              | query }}{{ $words = . | first | label "words" }}: {{ $words }}{{ end }}
           description: |-
             Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is down
+            {{- $words := "" }}
             {{- with printf "member:quorum_member_down:reason{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
-              | query }}: {{ . | first | label "words" }}{{ end }}.
+              | query }}{{ $words = . | first | label "words" }}: {{ $words }}{{ end }}.
             {{ with printf "member:quorum_member_info:newest{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
               | query }}Its address is {{ . | first | label "address" }}.
             {{ end -}}
@@ -686,8 +688,13 @@ groups:
             {{- else }}{{ $tolerance }} more {{ if eq $tolerance 1.0 }}voter{{ else }}voters{{ end }} may fail before the quorum is lost.
             {{- end }}
             {{ end -}}
+            {{ if match "responds again" $words -}}
+            It runs, and counts as up once it has responded for long enough.
+            `journalctl -u quorum-exporter` on its machine says whether the process has exited. If not, check its network.
+            {{- else -}}
             If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
             `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
+            {{- end }}
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnodedown{{ end }}'
 
       - alert: QuorumMemberStatusUnknown
