@@ -79,21 +79,20 @@ struct ClusterText {
 
     // MARK: One member
 
-    private func seen(_ member: MemberDocument) -> MemberStateDocument? { view?.members.first { $0.id == member.id } }
+    private func verdict(_ member: MemberDocument) -> MemberStateDocument? {
+        view.flatMap { ClusterStanding(status, $0)[member.member]?.verdict }
+    }
 
     private func concern(_ member: MemberDocument) -> ConcernDocument? { status.headline?.concerns.first { $0.id == member.id } }
 
     private func level(of member: MemberDocument) -> String? { concern(member)?.level }
 
     /// `unknown` when the view is not the present.
-    private func state(of member: MemberDocument) -> String {
-        guard view?.isStale == false, let seen = seen(member) else { return "unknown" }
-        return seen.state
-    }
+    private func state(of member: MemberDocument) -> String { verdict(member)?.state ?? "unknown" }
 
     private func lastingState(of member: MemberDocument) -> String {
         let state = state(of: member)
-        guard state != "unknown", let since = seen(member)?.since else { return state }
+        guard state != "unknown", let since = verdict(member)?.since else { return state }
         return "\(state) for \(Words.span(seconds: Double(nowMilliseconds - since.milliseconds) / 1_000))"
     }
 
@@ -144,7 +143,7 @@ struct ClusterText {
         guard !status.peers.isEmpty else { return nil }
         return "Connections: "
             + status.peers.map { peer in
-                guard peer.isLinkUp else { return "\(peer.member) none" }
+                guard peer.contact == .responds else { return "\(peer.member) \(peer.contact == .silent ? "no response" : "none")" }
                 let time = peer.roundTripSeconds.map { "\(Int(($0 * 1_000_000).rounded())) µs" } ?? "up"
                 return "\(peer.member) \(time)" + (peer.version.map { " (version \($0))" } ?? "")
             }.joined(separator: ", ")

@@ -31,10 +31,17 @@ struct StopVerdict: Encodable, Equatable {
     }
 }
 
-/// Puts the question of `members can-stop` to `QuorumReach`, with the facts in one node's documents.
+/// Puts the question of `members can-stop` to `QuorumReach`, with the members' standing on one node.
 struct StopCheck {
-    let status: StatusDocument
-    let view: ViewDocument
+    private let status: StatusDocument
+    private let view: ViewDocument
+    private let standing: ClusterStanding
+
+    init(status: StatusDocument, view: ViewDocument) {
+        self.status = status
+        self.view = view
+        standing = ClusterStanding(status, view)
+    }
 
     func verdict(on member: String) -> StopVerdict {
         func refusal(_ reason: StopVerdict.Reason, _ cause: String) -> StopVerdict {
@@ -51,14 +58,14 @@ struct StopCheck {
             return refusal(Quorum.tolerance(of: voters.count) > 0 ? .needed : .noQuorum, "\(own) has no recent view")
         }
 
-        let links: [VoterLink] = brokenLinks.map(ids).filter { $0.count == 2 }.map { VoterLink($0[0], $0[1]) }
+        let links: [VoterLink] = standing.brokenLinks.map(ids).filter { $0.count == 2 }.map { VoterLink($0[0], $0[1]) }
         let reach: QuorumReach = QuorumReach(voters: ids(voters), faults: VoterFaults(lagging: ids(lagging), brokenLinks: links))
         if reach.survives(losing: ids([member]), andAny: unnamed(beside: lagging)) {
             var verdict: StopVerdict = StopVerdict(member, .quorumHolds, "\(member) can stop: the cluster keeps its quorum")
             verdict.warning = ProberTolerance(status, view).warning(stopping: member)
             return verdict
         }
-        let faults: String = Words.faults(lagging: lagging, brokenLinks: brokenLinks) ?? "too few voters keep up"
+        let faults: String = Words.faults(lagging: lagging, brokenLinks: standing.brokenLinks) ?? "too few voters keep up"
         if isStale, !reach.survives(losing: []) { return refusal(.noQuorum, "the quorum is lost already, because \(faults)") }
         guard Quorum.tolerance(of: voters.count) > 0 else {
             return refusal(.tooFewVoters, "a cluster with fewer than three voters needs all of them for its quorum")
@@ -67,35 +74,18 @@ struct StopCheck {
     }
 
     private var own: String { status.node.member }
-    private var voters: [String] { status.members.filter { $0.role == "voter" }.map(\.member) }
+    private var voters: [String] { standing.voters.map(\.name) }
 
     /// A leader before 0.5.0 tells only how many voters may fail. The view then has to say which ones have faults.
     private var isToldFaults: Bool { status.tolerance?.lagging != nil }
 
     private func ids(_ names: [String]) -> [NodeID] { names.compactMap(voters.firstIndex).map { NodeID(UInt64($0)) } }
 
-    private var brokenLinks: [[String]] {
-        if let told = status.tolerance?.brokenLinks { return told }
-        // A member that nobody hears is gone, and its links are not to blame.
-        let heard: [String] = voters.filter { name in view.links.contains { $0.to == name && $0.isUp } }
-        let lost: [[String]] = view.links.filter { !$0.isUp }.map { [$0.from, $0.to].sorted() }
-        return heard.flatMap { one in heard.map { [one, $0] } }.filter { lost.contains($0) }
-    }
-
     private var lagging: [String] {
-        let reported: [String] = status.tolerance?.lagging ?? view.members.filter { $0.isUp != true }.map(\.member)
-        let known: [String] = voters.filter { reported.contains($0) || hasJustGone($0) }
+        let known: [String] = standing.voters.filter { !$0.counts }.map(\.name)
         guard unnamed(beside: known) > 0 else { return known }
         let slow: [String] = view.members.filter { $0.sample?.degradedReasons.contains(HealthSample.slowStorage) == true }.map(\.member)
         return voters.filter { known.contains($0) || slow.contains($0) }
-    }
-
-    /// The leader counts a voter for an election timeout after it has exited. A script asks about the next one sooner.
-    ///
-    /// The leader names only the broken links between voters, so a learner cannot tell an exit from a fault of its own link.
-    private func hasJustGone(_ voter: String) -> Bool {
-        let isUnreached: Bool = status.peers.contains { $0.member == voter && !$0.isLinkUp }
-        return voters.contains(own) && isUnreached && !brokenLinks.contains([own, voter].sorted())
     }
 
     /// How many more voters a leader before 0.5.0 does not count.

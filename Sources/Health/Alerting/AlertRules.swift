@@ -1,6 +1,7 @@
 public import ClusterHealth
 import Findings
 import RaftCore
+public import StatusDocuments
 
 /// Turns the `DueList` of each view into alerts, as the rules do with scrapes. `BothPathsTests` compares the two.
 ///
@@ -34,11 +35,11 @@ public struct AlertRules: Sendable {
 
     /// - Parameters:
     ///   - titles: at the positions of the targets.
-    ///   - tolerance: Raft's. The view does not show a voter that is up and does not keep up.
+    ///   - standing: the leader's. Without it, the alert about a member gives no failure tolerance.
     ///   - reports: the probers' latest ones, which tell who has lost a target.
     /// - Complexity: O(targets + alerts × log alerts)
     public mutating func evaluate(
-        _ view: ClusterHealthView, titles: [String], tolerance: Int? = nil, reports: [TargetReport] = [],
+        _ view: ClusterHealthView, titles: [String], standing: ClusterStanding? = nil, reports: [TargetReport] = [],
         probes: @escaping OwnProbes.Lookup = { _, _ in nil }
     ) {
         guard let time = view.clusterTime else { return entries = [] }
@@ -48,7 +49,7 @@ public struct AlertRules: Sendable {
             view, overview, annotator.outages, titles: titles,
             isProbed: { probes(view.roster.rows[$0].id, view.roster.targets[$0]) != nil },
             firesAlready: { held($0, $1, about: $2) != nil }, listsWaitingPages: sender.isImmediate)
-        var all: [Entry] = members(due, view, tolerance: tolerance) + targets(due, view, overview)
+        var all: [Entry] = members(due, view, standing) + targets(due, view, overview)
         all += warnings.evaluate(due, view, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
         all += findings.evaluate(view, at: time, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
@@ -94,9 +95,7 @@ public struct AlertRules: Sendable {
         return annotator.isAboutPresentOutage(alert) ? alert : nil
     }
 
-    private func members(_ due: DueList, _ view: ClusterHealthView, tolerance known: Int?) -> [Entry] {
-        let voters: [MemberRow] = view.rows.map(\.value).filter { $0.role == .voter }
-        let tolerance: Int = min(known ?? .max, max(0, voters.count { $0.isUp != false } - (voters.count / 2 + 1)))
+    private func members(_ due: DueList, _ view: ClusterHealthView, _ standing: ClusterStanding?) -> [Entry] {
         // The successor of a replaced member inherits its outage only with the next round.
         let successors: [Entry] = view.rows.compactMap { id, row in
             row.state == .unknown && annotator.outages.members[id] == nil ? entry(.nodeDown, row.name) : nil
@@ -105,7 +104,7 @@ public struct AlertRules: Sendable {
             + due.members.map { down in
                 let held: Alert? = held(DueAlert.nodeDown, down.member.name, about: down.outage)
                 let since: String = held?.labels["since"] ?? (view.identifiesOutages ? down.outage.since.alertLabel : "")
-                return Entry(alert: sender.nodeDown(down.member, down.outage, since: since, tolerance: tolerance, isBack: down.isBack))
+                return Entry(alert: sender.nodeDown(down.member, down.outage, since: since, standing: standing, isBack: down.isBack))
             }
     }
 

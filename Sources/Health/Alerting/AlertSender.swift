@@ -127,7 +127,7 @@ extension AlertSender {
     }
 
     /// Without its `since`, on which the survivors have to agree.
-    func noLeader(unreached: [String], healing: HealingDocument?, canRead: Bool) -> Alert {
+    func noLeader(unreached: [String], reachesMajority: Bool, healing: HealingDocument?, canRead: Bool) -> Alert {
         let effect: String =
             canRead
             ? "No leader posts to its Alertmanagers, so no new outage is reported, unless only \(member) is cut off."
@@ -136,15 +136,17 @@ extension AlertSender {
             unreached.isEmpty
             ? "\(member) reaches all members, but nothing is committed: see their logs and disks."
             : "\(member) does not reach \(Words.list(unreached))."
+        let cause: String = reachesMajority ? "\(member) reaches a majority, but nothing is committed" : "\(member) reaches no majority"
+        let step: String =
+            unreached.isEmpty ? "Run `quorum-exporter status` on each node." : "Start the missing nodes, or restore the network."
         return alert(
             .noLeader, ["severity": "critical"],
             texts: [
-                "summary":
-                    "Cluster \(title) \(canRead ? "has" : "may have") no leader: \(healing?.cause ?? "\(member) reaches no majority")",
+                "summary": "Cluster \(title) \(canRead ? "has" : "may have") no leader: \(healing?.cause ?? cause)",
                 "page_url": url + "/",
                 "description": """
                 \(found) \(effect)
-                \(healing?.advice ?? "Start the missing nodes, or restore the network. Do not empty a storage path.")
+                \(healing?.advice ?? "\(step) Do not empty a storage path.")
                 """,
             ])
     }

@@ -46,23 +46,33 @@ extension AlertSender {
             ])
     }
 
-    func nodeDown(_ member: Target, _ outage: Outage.Details, since: String, tolerance: Int, isBack: Bool = false) -> Alert {
+    func nodeDown(_ member: Target, _ outage: Outage.Details, since: String, standing: ClusterStanding?, isBack: Bool = false) -> Alert {
         let due: DueAlert = DueAlert(member: member.name, outage, isBack: isBack)
-        let risk: String =
+        let risk: String? = standing.map(\.tolerance).map { tolerance in
             tolerance == 0
-            ? "The failure tolerance is 0: if one more voter fails, the quorum is lost."
-            : "\(tolerance) more \(tolerance == 1 ? "voter" : "voters") may fail before the quorum is lost."
+                ? "The failure tolerance is 0: if one more voter fails, the quorum is lost."
+                : "\(tolerance) more \(tolerance == 1 ? "voter" : "voters") may fail before the quorum is lost."
+        }
+        let advice: String =
+            switch standing?[member.name]?.remedy {
+            case .wait:
+                """
+                It runs, and counts as up once it has responded for long enough.
+                `journalctl -u quorum-exporter` on its machine says whether the process has exited. If not, check its network.
+                """
+            case .connect(let others): "It runs, but cannot reach \(Words.list(others)).\n\(Words.connectionAdvice)"
+            case .start, .rejoin, .heal, .promote, nil:
+                """
+                If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
+                `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
+                """
+            }
         return alert(
             due,
             texts: [
                 "down_since": since.isEmpty ? outage.since.alertLabel : since, "due_since": outage.dueLabel,
                 "summary": "Member \(member.name) of cluster \(title) is down\(due.cause.isEmpty ? "" : ": ")\(due.cause)",
-                "description": """
-                Its address is \(member.address).
-                \(risk)
-                If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
-                `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
-                """,
+                "description": ["Its address is \(member.address).", risk, advice].compactMap(\.self).joined(separator: "\n"),
             ]
         ).identified(by: since)
     }

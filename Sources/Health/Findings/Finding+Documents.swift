@@ -6,6 +6,10 @@ extension StatusDocument {
     public mutating func conclude(_ tracker: FindingTracker, view: ViewDocument, isStarting: Bool) {
         let shown: [Finding] = view.isStale == true ? tracker.shownWithoutView : tracker.shown
         findings = shown.isEmpty ? nil : shown.map(\.document)
+        if view.isStale == true {
+            node.page?.outdate()
+            for position in members.indices { members[position].page?.outdate() }
+        }
         let behind: [String] = shown.filter { $0.kind == .memberBehind }.map(\.subject)
         let states: Headline = Headline(self, view, isStarting: isStarting, reportedBehind: behind)
         let told: [HeadlineTopic?] = states.topics

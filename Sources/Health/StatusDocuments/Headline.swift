@@ -2,6 +2,7 @@
 public struct Headline {
     private let status: StatusDocument
     private let view: ViewDocument
+    private let standing: ClusterStanding
     private let isStarting: Bool
     private let reportedBehind: [String]
 
@@ -12,6 +13,7 @@ public struct Headline {
     ///   - reportedBehind: the members that are behind by the leader's `LogLag`.
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool, reportedBehind: [String] = []) {
         (self.status, self.view, self.isStarting, self.reportedBehind) = (status, view, isStarting, reportedBehind)
+        standing = ClusterStanding(status, view)
     }
 
     /// What the members' states and connections show, so that no finding needs to repeat it.
@@ -45,7 +47,7 @@ public struct Headline {
         // Users notice a target that is down, and not a member. But a member's warning may explain those of the targets.
         let isFirst: (FindingDocument) -> Bool = { $0.level == "critical" || $0.level == "ok" }
         let (targets, members): ([FindingDocument], [FindingDocument]) = (targets, members)
-        let all: [FindingDocument] = targets.filter(isFirst) + connections + members + targets.filter { !isFirst($0) }
+        let all: [FindingDocument] = targets.filter(isFirst) + connections + members + promotions + targets.filter { !isFirst($0) }
         return HeadlineDocument(all[0], concerns: concerns).adding(Array(all.dropFirst()))
     }
 
@@ -81,27 +83,26 @@ public struct Headline {
     }
 
     private func waitingToHeal(_ healing: HealingDocument) -> HeadlineDocument {
-        let restored: [ConcernDocument] = status.members.filter { healing.members.contains($0.member) }.map {
-            ConcernDocument(member: $0.member, id: $0.id, level: "warning", text: "Its store went back, so it cannot vote yet.")
+        let restored: [ConcernDocument] = standing.members.filter { $0.remedy == .heal }.map {
+            ConcernDocument(member: $0.name, id: $0.id, level: "warning", text: "Its store went back, so it cannot vote yet.")
         }
         return HeadlineDocument(
             level: "critical", title: "\(own) has no leader: \(healing.cause).", detail: addressAdvice ?? healing.advice,
-            concerns: unreached + restored.filter { one in !unreached.contains { $0.id == one.id } }, runbook: "QuorumNoLeader"
+            concerns: unreached + restored, runbook: "QuorumNoLeader"
         ).adding(connections)
     }
 
     private var noLeader: HeadlineDocument {
-        let voters = status.members.filter { $0.role == "voter" }
-        let emptied = voters.filter { hasLostStore($0.id) }
-        if !emptied.isEmpty, voters.count - emptied.count < voters.count / 2 + 1 {
+        let emptied: [MemberStanding] = standing.voters.filter { $0.remedy == .rejoin }
+        if !emptied.isEmpty, standing.voters.count - emptied.count < standing.majority {
             return HeadlineDocument(
                 level: "critical",
-                title: "There is no leader: the disks of \(Words.list(emptied.map(\.member))) were emptied or replaced.",
+                title: "There is no leader: the disks of \(Words.list(emptied.map(\.name))) were emptied or replaced.",
                 detail: "Too few members still have the cluster's data. Put the old disks back. If they are gone, stop all nodes "
                     + "and run 'quorum-exporter recover' on one that has the data.",
                 concerns: unreached, runbook: "QuorumNoLeader")
         }
-        if advice == nil, let cause = missingConnections.finding {
+        if advice == nil || missingConnections.isUndialled, let cause = missingConnections.finding {
             return HeadlineDocument(
                 level: "critical", title: "\(own) has no leader: \(cause.title)",
                 detail: addressAdvice ?? cause.detail.map { $0 + " A member that hangs looks the same." }, concerns: unreached,
@@ -137,9 +138,8 @@ public struct Headline {
 
     /// How to get a majority back; nil when this node reaches one.
     private var advice: String? {
-        let voters = status.members.filter { $0.role == "voter" }
-        let missing = voters.filter { voter in unreached.contains { $0.id == voter.id } }
-        let needed = voters.count / 2 + 1 - (voters.count - missing.count)
+        let missing: [MemberStanding] = standing.unreached.filter(\.isVoter)
+        let needed: Int = standing.shortfall
         guard needed > 0 else { return nil }
         if let addressAdvice { return addressAdvice }
         let lastResort: String = "If too few can run again, see 'quorum-exporter recover --help'."
@@ -148,50 +148,56 @@ public struct Headline {
         return "Start \(which) of them, or restart those that hang. If they run well, \(own) is cut off. \(lastResort)"
     }
 
-    /// The members that this node has no connection with.
     private var unreached: [ConcernDocument] {
-        status.peers.filter { !$0.isLinkUp }.map { peer in
-            let reason = status.waitingFor?.first { $0.member == peer.member }?.reason
-            let state = view.members.first { $0.id == peer.id }?.state ?? "unknown"
-            if hasLostStore(peer.id) {
-                return ConcernDocument(member: peer.member, id: peer.id, level: "critical", text: "It runs without its old store.")
-            }
-            let text = (reason.map { Words.sentence($0) + " " } ?? "") + "Its last known state is \(state)."
-            return ConcernDocument(member: peer.member, id: peer.id, level: "critical", text: text)
-        }
+        standing.unreached.map { ConcernDocument(member: $0.name, id: $0.id, level: "critical", text: absence(of: $0)) }
+    }
+
+    private func absence(of member: MemberStanding) -> String {
+        if member.remedy == .rejoin { return "It runs without its old store." }
+        let reason: String? =
+            member.contact == .silent
+            ? "it is connected, but does not respond: it hangs, or cannot reach \(own) at \(status.node.address)"
+            : status.waitingFor?.first { $0.member == member.name }?.reason
+        let state: String = view.members.first { $0.id == member.id }?.state ?? "unknown"
+        return (reason.map { Words.sentence($0) + " " } ?? "") + "Its last known state is \(state)."
     }
 
     // MARK: With a view
 
     private var troubles: [(trouble: Trouble, member: MemberStateDocument)] {
         let found = view.members.compactMap { member in
-            Trouble(of: member, isBehind: isBehind(member)).map { (trouble: $0, member: member) }
+            Trouble(of: member, isBehind: standing.isBehind(member) || reportedBehind.contains(member.member))
+                .map { (trouble: $0, member: member) }
         }
         return Trouble.allCases.flatMap { trouble in found.filter { $0.trouble == trouble } }
     }
 
-    private func isBehind(_ member: MemberStateDocument) -> Bool {
-        let lag: LogLag = .estimated(applied: member.sample?.raft?.appliedIndex ?? view.index, of: view.index)
-        return member.state == "up" && (lag.isBehind || reportedBehind.contains(member.member))
-    }
-
     private var concerns: [ConcernDocument] {
         troubles.map { trouble, member in
-            if trouble == .down, case let others = missingConnections.unreached(from: member.member), !others.isEmpty {
-                let text: String = "It runs, but cannot reach \(Words.list(others))."
-                return ConcernDocument(member: member.member, id: member.id, level: trouble.level, text: text)
-            }
-            let text =
-                trouble == .down && hasLostStore(member.id)
-                ? "It runs, but its disk was emptied or replaced. 'quorum-exporter members remove \(member.member)' lets it join again "
-                    + "with --cluster.join."
-                : trouble.explanation(of: member, others: view.members.count - 1, hasNamedProbers: status.targets?.namedProbers != nil)
+            let text: String =
+                switch (trouble, standing[member.member]?.remedy) {
+                case (.down, .connect(let others)): "It runs, but cannot reach \(Words.list(others))."
+                case (.down, .rejoin):
+                    "It runs, but its disk was emptied or replaced. 'quorum-exporter members remove \(member.member)' lets it join again "
+                        + "with --cluster.join."
+                default:
+                    trouble.explanation(of: member, others: view.members.count - 1, hasNamedProbers: status.targets?.namedProbers != nil)
+                }
             return ConcernDocument(member: member.member, id: member.id, level: trouble.level, text: text)
         }
     }
 
-    /// Whether another store answers in the place of a member's.
-    private func hasLostStore(_ id: String) -> Bool { status.peers.contains { $0.id == id && $0.hasLostStore == true } }
+    /// Only a notice, because a learner can be deliberate.
+    private var promotions: [FindingDocument] {
+        let names: [String] = standing.members.filter { $0.remedy == .promote }.map(\.name)
+        guard !names.isEmpty else { return [] }
+        let commands: String = Words.list(names.map { "'quorum-exporter members promote \($0)'" })
+        return [
+            FindingDocument(
+                level: "notice", title: "\(Words.list(names)) \(names.count == 1 ? "is a learner" : "are learners") without a vote.",
+                detail: "It takes three voters to survive a failure, and the cluster has \(standing.voters.count). Run \(commands).")
+        ]
+    }
 
     /// At least one. The worst says how many more may fail.
     private var members: [FindingDocument] {
@@ -220,9 +226,11 @@ public struct Headline {
         let title =
             count == 1 ? "\(own) is up. It is the only member." : count == 2 ? "Both members are up." : "All \(count) members are up."
         let spare = spare
-        switch (voters.count, spare) {
+        switch (standing.voters.count, spare) {
         case (...1, _): return FindingDocument(level: "ok", title: title)
-        case (2, _): return FindingDocument(level: "ok", title: title, detail: "Both are needed: two voters have no failure tolerance.")
+        case (2, _):
+            let needed: String = count == 2 ? "Both" : Words.list(standing.voters.map(\.name))
+            return FindingDocument(level: "ok", title: title, detail: "\(needed) are needed: two voters have no failure tolerance.")
         case (_, 0):
             let detail: String = "No failure tolerance left: \(faults ?? "too few of them keep up")."
             return FindingDocument(level: "warning", title: title, detail: detail, runbook: "QuorumNoSpare")
@@ -232,19 +240,17 @@ public struct Headline {
         }
     }
 
-    private var voters: [MemberStateDocument] { view.members.filter { $0.role == "voter" } }
-
     private var spareLeft: String {
         guard spare > 0 else { return "No failure tolerance left" + (faults.map { ": \($0)." } ?? ".") }
         let count: Int = dependence == nil ? harmless : spare
         return "\(count) more \(count == 1 ? "voter" : "voters") may fail" + (dependence.map { ", but \($0)." } ?? ".")
     }
 
-    /// What the leader blames for the tolerance, without the voters that the headline calls down already.
+    /// What lowers the tolerance, without the voters that the headline calls down already. Nil under a leader that names no faults.
     private var faults: String? {
-        let lagging: [String] = (status.tolerance?.lagging ?? []).filter { name in voters.contains { $0.member == name && $0.isUp != false }
-        }
-        return Words.faults(lagging: lagging, brokenLinks: status.tolerance?.brokenLinks ?? [])
+        guard status.tolerance?.lagging != nil else { return nil }
+        let lagging: [String] = standing.voters.filter { !$0.counts && $0.verdict?.isUp != false }.map(\.name)
+        return Words.faults(lagging: lagging, brokenLinks: standing.brokenLinks)
     }
 
     private var dependence: String? { status.dependence }
@@ -252,10 +258,6 @@ public struct Headline {
     /// How many voters may fail before the cluster or a target suffers.
     private var harmless: Int { min(spare, status.targets?.namedProbers?.failureTolerance ?? .max, status.tolerance?.targets ?? .max) }
 
-    /// How many voters may still fail, as voters and as probers. Only the leader knows which of them keep up.
-    private var spare: Int {
-        let able = voters.count { $0.isUp ?? true && !isBehind($0) }
-        let counted = max(0, min(able - (voters.count / 2 + 1), ProberTolerance(status, view).spare()))
-        return min(counted, status.tolerance?.quorum ?? status.failureTolerance ?? counted)
-    }
+    /// How many voters may still fail, as voters and as probers.
+    private var spare: Int { max(0, min(standing.tolerance, ProberTolerance(status, view).spare())) }
 }

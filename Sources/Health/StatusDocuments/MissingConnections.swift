@@ -14,7 +14,8 @@ struct MissingConnections {
         let own: String = status.node.member
         pairs = status.peers.filter { $0.dialError != nil }.map { (from: own, to: $0.member) }
         guard view.isStale != true else {
-            pairs += status.peers.filter { $0.lacksInbound == true }.map { (from: $0.member, to: own) }
+            let undialling: [PeerDocument] = status.peers.filter { $0.lacksInbound == true && ($0.contact == .responds || isUndialled) }
+            pairs += undialling.map { (from: $0.member, to: own) }
             return
         }
         let voters: [String] = view.members.filter { $0.role == "voter" }.map(\.member)
@@ -44,6 +45,9 @@ struct MissingConnections {
             level: "warning", title: first, detail: (all.dropFirst() + [Words.connectionAdvice]).joined(separator: " "),
             runbook: "link_broken")
     }
+
+    /// Whether this node has dialled all others, and none has dialled back. If only some have not, they more likely hang.
+    var isUndialled: Bool { status.peers.allSatisfy { $0.lacksInbound == true } }
 
     var topics: [HeadlineTopic] { pairs.map { .brokenLink([$0.from, $0.to].sorted()) } }
 

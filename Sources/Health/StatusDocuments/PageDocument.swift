@@ -18,4 +18,9 @@ public struct PageDocument: Codable, Equatable, Sendable {
     public init(dueSince: Timestamp? = nil, reason: String? = nil, waitingTargets: Int? = nil, text: String? = nil) {
         (self.dueSince, self.reason, self.waitingTargets, self.text) = (dueSince, reason, waitingTargets, text)
     }
+
+    /// For a stale view. It cannot say that there is no alert yet, because the outage has gone on, and a leader may have paged.
+    public mutating func outdate() {
+        if waitingTargets == nil { text = nil }
+    }
 }

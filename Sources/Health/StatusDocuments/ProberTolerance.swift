@@ -12,7 +12,7 @@ public struct ProberTolerance {
 
     /// What stopping a member would cost; nil if every target keeps its verdict.
     public func warning(stopping member: String) -> String? {
-        let isProbing: Bool = voters.contains { $0.member == member && $0.isUp != false }
+        let isProbing: Bool = voters.contains { $0.member == member && !$0.isAway }
         guard isProbing, let targets = status.targets, targets.counts.total > 0 else { return nil }
         let causes: [String] = voters.filter { $0.member != member }.compactMap(Self.absence)
         if spare(without: member) < 0, !causes.isEmpty {
@@ -26,7 +26,7 @@ public struct ProberTolerance {
     func spare(without member: String? = nil) -> Int { voters.count { $0.member != member && Self.absence(of: $0) == nil } - Self.fewest }
 
     private static func absence(of voter: MemberStateDocument) -> String? {
-        let state: String? = voter.isUp == false ? "down" : voter.proberTrouble
+        let state: String? = voter.isAway ? "down" : voter.proberTrouble
         return state.map { "prober \(voter.member) is \($0.split(separator: "_").joined(separator: " "))" }
     }
 }

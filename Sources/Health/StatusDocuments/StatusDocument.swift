@@ -191,6 +191,8 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     public var member: String
     public var id: String
     public var isLinkUp: Bool
+    /// Whether this node hears it. The link of a frozen peer stays up. Absent before 1.2.0.
+    public var responds: Bool?
     /// The version of its program, while this node is connected to it.
     public var version: String?
     /// The latest round trip.
@@ -204,7 +206,7 @@ public struct PeerDocument: Codable, Equatable, Sendable {
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case member, id, version
+        case member, id, version, responds
         case hasLostStore = "lost_store"
         case dialError = "dial_error"
         case lacksInbound = "no_inbound"
@@ -213,11 +215,13 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     }
 
     public init(
-        member: String, id: String, isLinkUp: Bool, version: String? = nil, roundTripSeconds: Double? = nil, hasLostStore: Bool? = nil
+        member: String, id: String, isLinkUp: Bool, responds: Bool? = nil, version: String? = nil, roundTripSeconds: Double? = nil,
+        hasLostStore: Bool? = nil
     ) {
         self.member = member
         self.id = id
         self.isLinkUp = isLinkUp
+        self.responds = responds
         self.version = version
         self.roundTripSeconds = roundTripSeconds
         self.hasLostStore = hasLostStore

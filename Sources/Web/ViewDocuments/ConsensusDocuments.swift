@@ -4,6 +4,14 @@ package import NodeReplica
 package import RaftCore
 package import StatusDocuments
 
+extension ReplicaSnapshot {
+    /// Whether a peer responds to this node. No opinion is no response: when one voter returns, the observer withdraws its opinion of the
+    /// other lost ones for a moment.
+    package func reaches(_ peer: NodeID) -> Bool {
+        MemberStanding.Contact(isLinkUp: peers[peer]?.isUp ?? false, isHeard: observations[peer].map { $0 == .reaching }) == .responds
+    }
+}
+
 extension ToleranceDocument {
     init(_ tolerance: FailureTolerance, members: Membership?) {
         func names(_ nodes: [NodeID]) -> [String] { nodes.compactMap { members?.member($0)?.name }.sorted() }
@@ -44,7 +52,7 @@ extension HealingDocument {
         guard let healing = snapshot.status.healing, let membership = snapshot.status.membership else { return nil }
         func names(_ voters: [NodeID]) -> [String] { voters.map { membership.member($0)?.name ?? $0.description }.sorted() }
         // A voter that has restarted says nothing until it reaches a majority, so those that do not respond come first.
-        let absent: [NodeID] = healing.awaited.filter { snapshot.peers[$0]?.isUp != true || snapshot.observations[$0]?.isLost == true }
+        let absent: [NodeID] = healing.awaited.filter { !snapshot.reaches($0) }
         self.init(
             members: names(healing.healing), awaited: names(absent.isEmpty ? healing.awaited : absent),
             newest: absent == healing.awaited && !absent.isEmpty ? names([healing.newest]).first : nil)

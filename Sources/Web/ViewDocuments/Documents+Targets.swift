@@ -84,6 +84,10 @@ extension Documents {
             if question.wantsLastDay { item.lastDay = LastDayDocument(ofTargetAt: $0, view) }
             return item
         }
+        if document.isStale {
+            for position in document.targets.indices { document.targets[position].page?.outdate() }
+            for position in (document.groups ?? []).indices { document.groups?[position].page?.outdate() }
+        }
         return document
     }
 

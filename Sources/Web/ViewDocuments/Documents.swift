@@ -23,6 +23,20 @@ package struct Documents: Sendable {
     package func status(
         _ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool, scope: TargetScope? = nil
     ) -> StatusDocument {
+        var document: StatusDocument = statusOfMembers(snapshot, versions: versions, isReady: isReady, isServing: isServing)
+        document.targets = targetsSummary(snapshot.view, scope)
+        document.plannedMaintenance = plannedMaintenance(snapshot.view, scope)
+        return document
+    }
+
+    /// Its cost does not grow with the targets.
+    package func standing(_ snapshot: ReplicaSnapshot, at moment: Moment) -> ClusterStanding {
+        ClusterStanding(
+            statusOfMembers(snapshot, versions: [:], isReady: snapshot.caughtUp, isServing: false), replicatedView(snapshot, at: moment))
+    }
+
+    private func statusOfMembers(_ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool) -> StatusDocument
+    {
         let status = snapshot.status
         let members = (status.membership?.members ?? []).map { self.document($0, snapshot.view) }.sorted { $0.member < $1.member }
         var document: StatusDocument = StatusDocument(
@@ -32,8 +46,7 @@ package struct Documents: Sendable {
             commitIndex: status.commitIndex.rawValue, appliedIndex: snapshot.appliedIndex.rawValue,
             lastLogIndex: status.lastLogIndex.rawValue, failureTolerance: status.failureTolerance,
             roundAt: snapshot.view.wallTime.map(timestamp), isReady: isReady, isServing: isServing, peers: peers(snapshot, versions),
-            members: members, targets: targetsSummary(snapshot.view, scope))
-        document.plannedMaintenance = plannedMaintenance(snapshot.view, scope)
+            members: members)
         document.healing = HealingDocument(snapshot)
         document.tolerance = snapshot.tolerance.map { ToleranceDocument($0, members: status.membership) }
         if status.leader != nil {
@@ -50,6 +63,7 @@ package struct Documents: Sendable {
         document.isProven = false
         document.ageSeconds = age.map { $0 / .seconds(1) }
         document.isStale = freshness.isStale(age, serveLimit: snapshot.serveLimit)
+        for position in document.members.indices where document.isStale == true { document.members[position].page?.outdate() }
         return document
     }
 
@@ -102,8 +116,8 @@ package struct Documents: Sendable {
         return others.map { member in
             let link = snapshot.peers[member.id]
             return PeerDocument(
-                member: member.name, id: member.id.description, isLinkUp: link?.isUp ?? false, version: versions[member.id],
-                roundTripSeconds: link?.roundTrip.map { $0 / .seconds(1) })
+                member: member.name, id: member.id.description, isLinkUp: link?.isUp ?? false, responds: snapshot.reaches(member.id),
+                version: versions[member.id], roundTripSeconds: link?.roundTrip.map { $0 / .seconds(1) })
         }.sorted { $0.member < $1.member }
     }
 

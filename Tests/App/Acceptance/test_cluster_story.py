@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from alertmanagers import Alertmanager, Webhook
 from browser import Browser, each, text
 from programs import Cluster, eventually
 
@@ -148,8 +149,10 @@ def test_the_timeline_names_a_voter_that_hangs(start_cluster: Callable) -> None:
     told(cluster, "a", "b: reached by a again, after")
 
 
-def test_a_flapping_node_that_responds_is_not_called_silent(start_cluster: Callable) -> None:
-    cluster = start_cluster(*TIMING, "--health.up-after=500ms", "--health.interval=200ms", "--alert.for=0s")
+def test_a_flapping_node_that_responds_is_not_called_silent(start_cluster: Callable, cleanup: ExitStack, tmp_path: Path) -> None:
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", Webhook(cleanup))
+    cluster = start_cluster(*TIMING, "--health.up-after=500ms", "--health.interval=200ms", "--alert.for=0s",
+                            f"--alert.alertmanager={alertmanager.url}")
     leader = eventually(cluster.leader, pause=0.1)
     flapper = min(set("abc") - {leader})
     # From the fourth outage on, each must be followed by four times as long a response as the one before.
@@ -164,6 +167,10 @@ def test_a_flapping_node_that_responds_is_not_called_silent(start_cluster: Calla
         due = [series for series in cluster.metrics(cluster.leader()) if re.match("quorum_alert_due.*QuorumNodeDown", series)]
         found = [*due, cluster.succeed("status", name=leader), cluster.succeed("watch", "show", flapper, name=leader)]
         assert len(due) == 1 and all("is flapping, and responds again" in one for one in found)
+        assert "1 more voter may fail" in found[1] and cluster.metrics(cluster.leader())["quorum_raft_failure_tolerance"] == 1
+        assert cluster.run("members", "can-stop", leader, name=leader).returncode == 0
+        advice = "".join(alert["annotations"]["description"] for alert in alertmanager.alerts("QuorumNodeDown"))
+        assert "1 more voter may fail" in advice and "systemctl" not in advice
         member = members(cluster, leader)[flapper]
         assert (member["state"], member["reason"], member["responds_again"]) == ("down", "refused", True)
         return found

@@ -27,7 +27,7 @@ struct ExampleCluster {
             node: own, cluster: cluster, version: "0.1.0", role: "follower", term: 12, leader: leader, commitIndex: 184_523,
             appliedIndex: 184_523, lastLogIndex: 184_523, isReady: true, isServing: false,
             peers: members.filter { $0.id != own.id }.map {
-                PeerDocument(member: $0.member, id: $0.id, isLinkUp: true, version: "0.1.0", roundTripSeconds: 0.000_41)
+                PeerDocument(member: $0.member, id: $0.id, isLinkUp: true, responds: true, version: "0.1.0", roundTripSeconds: 0.000_41)
             }, members: members)
         record = EventsDocument(events: [])
         view = ViewDocument(cluster: cluster, leader: leader, term: 12, index: 184_523, roundAt: nil, members: [], links: [])
@@ -74,7 +74,10 @@ struct ExampleCluster {
         view.isStale = true
         view.ageSeconds = secondsAgo
         view.roundAt = timestamp(secondsAgo: secondsAgo)
-        for index in status.peers.indices where names.contains(status.peers[index].member) { status.peers[index].isLinkUp = false }
+        for index in status.peers.indices where names.contains(status.peers[index].member) {
+            status.peers[index].isLinkUp = false
+            status.peers[index].responds = false
+        }
     }
 
     /// Runs a body with the address of a server that answers as the node would.

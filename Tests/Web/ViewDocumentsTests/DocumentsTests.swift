@@ -176,8 +176,8 @@ import Testing
         #expect(status.members.map { $0.maintenance?.reason } == [nil, "new disk", nil])
         #expect(
             status.peers == [
-                .init(member: "b", id: "3", isLinkUp: false),
-                .init(member: "c", id: "1", isLinkUp: true, version: "1.3", roundTripSeconds: 0.25),
+                .init(member: "b", id: "3", isLinkUp: false, responds: false),
+                .init(member: "c", id: "1", isLinkUp: true, responds: true, version: "1.3", roundTripSeconds: 0.25),
             ])
     }
 

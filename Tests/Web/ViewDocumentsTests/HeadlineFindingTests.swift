@@ -73,7 +73,8 @@ import ViewDocuments
             id: NodeID(1), term: Term(1), role: .leader, leader: NodeID(1), commitIndex: LogIndex(9), lastLogIndex: LogIndex(9),
             firstLogIndex: LogIndex(1), snapshotIndex: .zero, membership: membership, failureTolerance: 1,
             counters: RaftStatus.Counters(), proposalsPending: 0, progress: NodeMap())
-        let snapshot = ReplicaSnapshot(status: raft, appliedIndex: LogIndex(9), appliedTerm: Term(1), view: view, peers: NodeMap())
+        var snapshot = ReplicaSnapshot(status: raft, appliedIndex: LogIndex(9), appliedTerm: Term(1), view: view)
+        for member in members { snapshot.peers[member.id] = ReplicaSnapshot.PeerLink(isUp: true) }
         var tracker: FindingTracker = FindingTracker(hold: .seconds(30))
         for time in [0, seconds] { tracker.update(view, own: (NodeID(1), detected), atMilliseconds: time * 1_000) }
         let freshness: ViewFreshness = ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10))

@@ -47,9 +47,12 @@ struct AlertService: Service {
         var log: DeliveryLog = DeliveryLog(logger)
         while !Task.isCancelled {
             if let sender {
-                let standing: Delivery.Standing = Delivery.Standing(
+                let members: ClusterStanding? = standingWithoutView
+                var standing: Delivery.Standing = Delivery.Standing(
                     sender: sender, isLeader: driver.snapshot.status.role == .leader, hasView: hasView,
-                    unreachedWithoutView: unreachedWithoutView, lastView: driver.snapshot.view, healing: HealingDocument(driver.snapshot))
+                    unreachedWithoutView: members?.unreached.map(\.name), lastView: driver.snapshot.view,
+                    healing: HealingDocument(driver.snapshot))
+                standing.reachesMajority = members?.shortfall == 0
                 board.with { $0.observe(standing, at: $1) }
                 if standing.isLeader { await lead() }
             }
@@ -64,11 +67,11 @@ struct AlertService: Service {
         let check: LeadershipCheck = LeadershipCheck(term: snapshot.status.term, index: snapshot.appliedIndex, startedAt: startedAt)
         let titles: [String] = documents.titleCache.titles(of: snapshot.view.roster).all
         let probes: OwnProbes.Lookup = watcher.ownProbes
+        let standing: ClusterStanding = documents.standing(snapshot, at: SystemClock.moment())
         let successor: NodeID? = board.with { delivery, now in
             delivery.lead(check, at: now) {
                 $0.evaluate(
-                    snapshot.view, titles: titles, tolerance: snapshot.status.failureTolerance, reports: snapshot.targetReports,
-                    probes: probes)
+                    snapshot.view, titles: titles, standing: standing, reports: snapshot.targetReports, probes: probes)
             }
             delivery.finishTurn(at: SystemClock.moment().monotonic)
             return delivery.successor(of: snapshot.status.id, in: snapshot.view, at: now)
@@ -96,12 +99,11 @@ struct AlertService: Service {
             && !documents.freshness.isStale(snapshot, at: SystemClock.moment())
     }
 
-    private var unreachedWithoutView: [String]? {
+    private var standingWithoutView: ClusterStanding? {
         let (snapshot, now): (ReplicaSnapshot, Moment) = (driver.snapshot, SystemClock.moment())
         let running: Duration = now.monotonic - documents.freshness.startedAt.monotonic
         let age: Duration = snapshot.caughtUp ? documents.freshness.age(of: snapshot, at: now) ?? running : running
         guard age >= Self.leaderTimeout else { return nil }
-        return snapshot.status.membership?.members.filter { $0.id != snapshot.status.id && snapshot.peers[$0.id]?.isUp != true }.map(\.name)
-            .sorted()
+        return documents.standing(snapshot, at: now)
     }
 }

@@ -3,6 +3,7 @@ import EventRecord
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import ViewDocuments
 
 /// Tells which voters a node does not reach while it lacks a majority. Without a quorum there is no verdict, so nothing else names them.
 ///
@@ -38,10 +39,7 @@ struct MissingVoters {
         guard let membership = status.membership, let own = membership.member(status.id) else { return events }
         let former: NodeMap<Absence> = exchange(&absences, with: NodeMap())
         for voter in membership.members where voter.role == .voter && voter.id != own.id {
-            let observation: Observation = snapshot.observations[voter.id] ?? .noOpinion
-            // When one voter returns, the observer withdraws its opinion of the others for a moment.
-            let isSilent: Bool = observation.isLost || (observation == .noOpinion && former.contains(voter.id))
-            if isSilent || snapshot.peers[voter.id]?.isUp != true {
+            if !snapshot.reaches(voter.id) {
                 absences[voter.id] = former[voter.id] ?? Absence(name: voter.name, since: snapshot.peers[voter.id].map { _ in now })
             } else if let absence = former[voter.id], absence.isTold {
                 let length: String = absence.length(until: now, isDown: snapshot.view.rows[voter.id]?.isUp == false)

@@ -39,6 +39,7 @@ extension WebRoutes {
             return try json(ErrorDocument(error: "not_found", message: message), status: 404)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness
+        if document.isStale { document.target.page?.outdate() }
         document.target.silences = silences?.summary.ids(of: document.target.name)
         return try json(document)
     }

@@ -36,6 +36,8 @@ public struct Delivery: Sendable {
         public let hasView: Bool
         /// The members that it does not reach. Nil unless it has lacked a view for longer than an election or a start takes.
         public let unreachedWithoutView: [String]?
+        /// Whether enough voters respond to it, as when votes are split or disks hang.
+        public var reachesMajority: Bool = false
         let healing: HealingDocument?
         /// Of the last view that it has had.
         let lastRound: WallTime?
@@ -270,7 +272,9 @@ public struct Delivery: Sendable {
             listed: listed, heartbeats: couriers.compactMap(\.heartbeat.newest), isWanted: standing.identifiesOutages, clock: clock, at: now
         )
         let canRead: Bool = couriers[position].read.trouble == nil
-        let own: Alert = standing.sender.noLeader(unreached: unreached, healing: standing.healing, canRead: canRead).identified(by: since)
+        let own: Alert = standing.sender.noLeader(
+            unreached: unreached, reachesMajority: standing.reachesMajority, healing: standing.healing, canRead: canRead
+        ).identified(by: since)
         guard !standIns[position].contains(own) else { return }
         standIns[position] = LeaderAlerts.distinct([own] + standIns[position].filter { $0.labels != own.labels })
         couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }

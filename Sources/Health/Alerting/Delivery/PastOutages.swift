@@ -52,7 +52,7 @@ struct PastOutages: Sendable {
         var pages: [Page] = closed.map(\.name).distinct.compactMap { name in
             guard let outage = closed.last(where: { $0.name == name })?.details, let page = outage.page else { return nil }
             // The description has the failure tolerance of that time, which the history lacks.
-            let alert: Alert = sender.nodeDown(page.subject, outage, since: outage.since.alertLabel, tolerance: 0)
+            let alert: Alert = sender.nodeDown(page.subject, outage, since: outage.since.alertLabel, standing: nil)
             return Page(alert: alert.withoutAdvice, postedAt: page.dueAt)
         }
         if view.rows.values.count > 1, let wall = view.wallTime,

@@ -77,7 +77,8 @@ function showDetails({ status, view }) {
     return !found ? "no data" : found.up ? "yes" : `no: ${reasons[found.reason] || "lost"}`;
   })]));
   fill("Connections of this node", ["To", "Connected", "Round trip", "Version"],
-    status.peers.map(peer => [name(peer), peer.link_up ? "yes" : "no", milliseconds(peer.rtt_seconds), peer.version || "–"]));
+    status.peers.map(peer => [name(peer), peer.link_up ? "yes" : "no",
+      peer.responds ? milliseconds(peer.rtt_seconds) : "no response", peer.version || "–"]));
   fill("This node", ["", ""], [
     ["Role", status.role], ["Term", number(status.term)], ["Commit index", number(status.commit_index)],
     ["Last log index", number(status.last_log_index)], ["Caught up since its start", status.ready ? "yes" : "no"],

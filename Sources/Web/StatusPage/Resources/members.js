@@ -47,15 +47,14 @@ function showMember(row, member, concern, { status, view, record }, now, seen) {
     row.strip.setAttribute("aria-label", summary);
   }
   const isTrouble = concern && concern.level === "critical";
-  const notes = [maintenance(member), concern?.text, !view.stale && member.page?.text, isTrouble && `Address: ${member.address}`];
+  const notes = [maintenance(member), concern?.text, member.page?.text, isTrouble && `Address: ${member.address}`];
   say(row.note, notes.filter(Boolean).join(" "));
   say(row.numbers, member.up && !view.stale ? numbers(member.sample, downTime) : "");
 }
 
 /** Without a present view, a node can only tell who answers it. */
 function contact(member, { node, peers }) {
-  const answers = member.id === node.id || peers.some(peer => peer.id === member.id && peer.link_up);
-  return answers ? "responds" : "no response";
+  return member.id === node.id || peers.find(peer => peer.id === member.id)?.responds ? "responds" : "no response";
 }
 
 function nameAndLink(node, member) {

@@ -11,6 +11,15 @@ struct BothPathsTests {
     private static let names: [String] =
         ofOutages.map(\.rawValue) + WarningRow.all.map(\.alert) + ["QuorumProberImpaired", "QuorumMemberStatusUnknown"]
 
+    /// The timeline that compares texts kills one of three voters.
+    private static var withoutTolerance: ClusterStanding {
+        let cluster: ClusterDocument = ClusterDocument(name: "c")
+        let status: StatusDocument = StatusDocument(
+            node: MemberDocument(member: "a", id: "1", address: "", webURL: ""), cluster: cluster, version: "", role: "leader", term: 1,
+            commitIndex: 1, appliedIndex: 1, lastLogIndex: 1, failureTolerance: 0, isReady: true, isServing: true, peers: [], members: [])
+        return ClusterStanding(status, ViewDocument(cluster: cluster, leader: nil, term: 1, index: 1, roundAt: nil, members: [], links: []))
+    }
+
     /// The rules tell only the outages of targets apart.
     private static func ownLabels(of alert: Alert) -> [String] {
         ["sender", "quorum_cluster_id"] + (alert.name == .serverDown ? [] : ["since"])
@@ -40,7 +49,7 @@ struct BothPathsTests {
                     rules.adopt(left)
                 }
                 let isProbed: Bool = world.nodes.contains { $0.servesView && $0.probesWithoutResult > 0 }
-                rules.evaluate(view, titles: titles) { _, _ in
+                rules.evaluate(view, titles: titles, standing: Self.withoutTolerance) { _, _ in
                     isProbed ? OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds()) : nil
                 }
             }

@@ -1,0 +1,91 @@
+/// Decides each member's standing from its verdict, its socket, this node's observation and Raft's progress.
+///
+///     let standing = ClusterStanding(status, view)
+///     standing["c"]?.remedy    // .start
+///     standing.tolerance       // 0
+///
+/// It reads only documents, so a command gets the same result as the node that it asks.
+public struct ClusterStanding: Sendable {
+    /// Ascending by name.
+    public private(set) var members: [MemberStanding] = []
+    /// The pairs of voters that run, and cannot reach each other.
+    public let brokenLinks: [[String]]
+    private let status: StatusDocument
+    private let view: ViewDocument
+
+    /// The fewest voters that survive a failure.
+    private static let tolerantVoters: Int = 3
+
+    /// - Parameter view: of the same node as `status`, proven or not.
+    public init(_ status: StatusDocument, _ view: ViewDocument) {
+        self.status = status
+        self.view = view
+        brokenLinks = status.tolerance?.brokenLinks ?? Self.brokenLinks(in: view)
+        let connections: MissingConnections = MissingConnections(status, view)
+        members = status.members.map { standing(of: $0, undialled: connections.unreached(from: $0.member)) }
+    }
+
+    public subscript(name: String) -> MemberStanding? { members.first { $0.name == name } }
+
+    public var voters: [MemberStanding] { members.filter(\.isVoter) }
+
+    /// The members that do not respond to this node.
+    public var unreached: [MemberStanding] { members.filter { !$0.responds } }
+
+    /// How many more voters must respond before this node reaches a majority.
+    public var shortfall: Int { max(0, majority - voters.count(where: \.responds)) }
+
+    /// How many voters may fail before the quorum is lost. It is Raft's figure, unless this node has noticed a loss before the leader.
+    public var tolerance: Int {
+        min(max(0, voters.count(where: \.counts) - majority), status.tolerance?.quorum ?? status.failureTolerance ?? .max)
+    }
+
+    var majority: Int { voters.count / 2 + 1 }
+
+    /// Whether a member is up and lacks much of the log, by its own last report.
+    func isBehind(_ member: MemberStateDocument) -> Bool {
+        member.state == "up" && LogLag.estimated(applied: member.sample?.raft?.appliedIndex ?? view.index, of: view.index).isBehind
+    }
+
+    /// A leader before 0.5.0 does not name them.
+    private static func brokenLinks(in view: ViewDocument) -> [[String]] {
+        let voters: [String] = view.members.filter { $0.role == "voter" }.map(\.member)
+        let lost: [[String]] = BrokenLink.all(among: view.links).map(\.ends)
+        return voters.flatMap { one in voters.map { [one, $0] } }.filter { lost.contains($0) }
+    }
+
+    private func standing(of member: MemberDocument, undialled: [String]) -> MemberStanding {
+        let peer: PeerDocument? = status.peers.first { $0.id == member.id }
+        let contact: MemberStanding.Contact = peer?.contact ?? .responds
+        let verdict: MemberStateDocument? = view.isStale == true ? nil : view.members.first { $0.id == member.id }
+        let isVoter: Bool = member.role == "voter"
+        return MemberStanding(
+            name: member.member, id: member.id, isVoter: isVoter, contact: contact,
+            counts: isVoter && counts(member.member, contact, verdict), verdict: verdict,
+            remedy: peer?.hasLostStore == true ? .rejoin : remedy(for: member, contact, verdict, undialled: undialled))
+    }
+
+    private func counts(_ voter: String, _ contact: MemberStanding.Contact, _ verdict: MemberStateDocument?) -> Bool {
+        guard status.leader != nil else { return contact == .responds && !isHealing(voter) }
+        // The leader counts a voter for an election timeout after it has exited, and a script asks about the next one sooner.
+        // The leader names only the broken links between voters, so a learner cannot tell an exit from a fault of its own link.
+        let own: String = status.node.member
+        let canTell: Bool = status.members.contains { $0.member == own && $0.role == "voter" } || verdict?.isAway == true
+        if contact != .responds, canTell, !brokenLinks.contains([own, voter].sorted()) { return false }
+        if let lagging = status.tolerance?.lagging { return !lagging.contains(voter) }
+        return verdict.map { $0.isUp != nil && !$0.isAway && !isBehind($0) } ?? false
+    }
+
+    private func remedy(for member: MemberDocument, _ contact: MemberStanding.Contact, _ verdict: MemberStateDocument?, undialled: [String])
+        -> MemberStanding.Remedy?
+    {
+        if contact == .responds, isHealing(member.member) { return .heal }
+        guard let verdict else { return contact == .responds ? nil : .start }
+        if verdict.isUp == false { return !undialled.isEmpty ? .connect(undialled) : verdict.isAway ? .start : .wait }
+        let lacksVoters: Bool = status.members.count { $0.role == "voter" } < Self.tolerantVoters
+        let hasCaughtUp: Bool = verdict.state == "up" && !isBehind(verdict)
+        return member.role == "learner" && lacksVoters && hasCaughtUp && status.leader != nil ? .promote : nil
+    }
+
+    private func isHealing(_ member: String) -> Bool { status.healing?.members.contains(member) ?? false }
+}
