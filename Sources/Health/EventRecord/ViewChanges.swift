@@ -19,7 +19,7 @@ struct ViewChanges {
         (self.old, self.new, self.movedWhileDown, time) = (old, new, movedWhileDown, new.wallTime?.milliseconds ?? 0)
         if let gap = new.unwatched.last, gap != old.unwatched.last {
             let span: String = Words.span(seconds: Double(gap.milliseconds) / 1_000)
-            events.append(RecordedEvent(.gap, "monitoring resumed, after \(span) without a quorum", at: gap.to.milliseconds))
+            events.append(RecordedEvent(.gap, "monitoring resumed, after \(span) without a working leader", at: gap.to.milliseconds))
         }
         compareMembers()
         compareMemberStates()

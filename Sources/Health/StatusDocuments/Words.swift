@@ -50,9 +50,9 @@ public enum Words {
         return text
     }
 
-    /// The length of an outage, such as `14 s (plus 29 s without a quorum)`.
+    /// The length of an outage, such as `14 s (plus 29 s without a working leader)`.
     public static func length(seconds: Int64, unwatched: Int64) -> String {
-        span(seconds: Double(seconds)) + (unwatched > 0 ? " (plus \(span(seconds: Double(unwatched))) without a quorum)" : "")
+        span(seconds: Double(seconds)) + (unwatched > 0 ? " (plus \(span(seconds: Double(unwatched))) without a working leader)" : "")
     }
 
     /// A span of time in its two greatest units at most, such as `4 min 12 s`.

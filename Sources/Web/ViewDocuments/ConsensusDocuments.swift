@@ -28,14 +28,15 @@ extension ToleranceDocument {
 extension ElectionDocument {
     /// Nil while the view does not say why the leader of a term was elected.
     ///
-    /// - Parameter firstRound: the time of that leader's first round. A time without a view that ends there was a lost quorum.
+    /// - Parameter firstRound: the time of that leader's first round. If a time without a view ends there, the view does not say
+    ///   whether the quorum was lost or the votes were split.
     package init?(of term: Term, in view: ClusterHealthView, firstRound: WallTime?) {
         guard let cause = view.electionCause(in: term) else { return nil }
-        let followsLoss: Bool = view.unwatched.contains { $0.to == firstRound }
+        let followsGap: Bool = view.unwatched.contains { $0.to == firstRound }
         let reason: String =
             switch cause {
-            case .start where followsLoss, .timeout where followsLoss: "the cluster had lost its quorum"
-            case .leaderExited where followsLoss: "the former leader's process exited, and the cluster had lost its quorum"
+            case .start where followsGap, .timeout where followsGap: "the cluster had been without a working leader"
+            case .leaderExited where followsGap: "the former leader's process exited, and the cluster had been without a working leader"
             case .start: "there was no leader when it started"
             case .leaderExited: "the former leader's process exited"
             case .timeout: "heartbeats timed out"

@@ -83,12 +83,12 @@ def test_all_outlets_tell_a_lost_quorum_as_it_was(start_cluster: Callable, clean
 
     length = told(cluster, survivor, f"{second}: reached by {survivor} again, after (.*)")[1]
     assert away - 2 <= seconds(length) <= time.time() - died[second] + 1
-    gap = told(cluster, survivor, "monitoring resumed, after (.*) without a quorum")[1]
+    gap = told(cluster, survivor, "monitoring resumed, after (.*) without a working leader")[1]
     assert away - GAP_SHORTFALL_SECONDS <= seconds(gap) <= time.time() - died[second] + 3
-    told(cluster, survivor, "is the leader of term .*elected because the cluster had lost its quorum")
+    told(cluster, survivor, "is the leader of term .*elected because the cluster had been without a working leader")
 
     def all_name_the_cause() -> None:
-        assert all("elected because the cluster had lost its quorum" in cluster.succeed("status", name=name) for name in cluster.running)
+        assert all("had been without a working leader" in cluster.succeed("status", name=name) for name in cluster.running)
     eventually(all_name_the_cause, seconds=30)
     leader = eventually(cluster.leader, pause=0.1)
 
@@ -104,7 +104,7 @@ def test_all_outlets_tell_a_lost_quorum_as_it_was(start_cluster: Callable, clean
     assert all(before[1] - 1 <= shown <= after[1] for shown in [member["lag_entries"], int(line[2]), int(page[first])])
 
     cluster.start(first)
-    observed = told(cluster, survivor, rf"{first} is up, after (.*) \(plus {gap} without a quorum\)")[1]
+    observed = told(cluster, survivor, rf"{first} is up, after (.*) \(plus {gap} without a working leader\)")[1]
     (outage,) = ask(cluster, f"target?name={first}", survivor)["history"]["outages"]
     start, end = (datetime.fromisoformat(outage[key]).timestamp() for key in ("start", "end"))
     assert died[first] - 1 <= start <= died[second] and seconds(observed) == pytest.approx(outage["down_seconds"], abs=0.5)
@@ -115,7 +115,7 @@ def test_all_outlets_tell_a_lost_quorum_as_it_was(start_cluster: Callable, clean
     overview = re.search(rf"(?ms)^{first}\b.*?down for ([^\n]*) in the last hour", browser.value(text("#members")))
     assert overview and seconds(overview[1]) == pytest.approx(seconds(observed), abs=1)
     browser.open(f"http://{cluster.web[survivor]}/?target={first}")
-    browser.wait(text("#outages"), re.compile(rf"{observed} \(plus {gap} without a quorum\)"))
+    browser.wait(text("#outages"), re.compile(rf"{observed} \(plus {gap} without a working leader\)"))
     assert browser.errors == []
 
 

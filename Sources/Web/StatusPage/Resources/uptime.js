@@ -33,7 +33,7 @@ function drawHistory(record, now) {
 
 function outageLength({ start, end, down_seconds: down }, now) {
   const unwatched = unwatchedTime(answer.record, Date.parse(start), end ? Date.parse(end) : now);
-  return `${span(1000 * down)}${unwatched >= 500 ? ` (plus ${span(unwatched)} without a quorum)` : ""}${end ? "" : ", ongoing"}`;
+  return `${span(1000 * down)}${unwatched >= 500 ? ` (plus ${span(unwatched)} without a working leader)` : ""}${end ? "" : ", ongoing"}`;
 }
 
 function dayBar({ date, uptime }, isToday) {
