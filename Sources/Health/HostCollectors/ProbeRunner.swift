@@ -42,7 +42,7 @@ public final class ProbeRunner: Sendable {
 
     /// Runs every probe, all at once.
     ///
-    /// The CPU usage is that since the previous call: the first call succeeds without one, and so does a call that comes before the
+    /// The CPU usage is that of about the last minute: the first call succeeds without one, and so does a call that comes before the
     /// kernel has counted a tick (10 ms). Returns within the timeout. A call while another is under way reports its probes failed.
     public func measure() async -> ProbeRound {
         async let cpu = cpu.run()
@@ -92,17 +92,10 @@ public struct ProbeResult: Equatable, Sendable {
     }
 }
 
-/// The processors' times of the previous round.
 private final class LastTimes: Sendable {
-    private let last = Mutex<CPUTimes?>(nil)
+    private let window: Mutex<CPUWindow> = Mutex(CPUWindow())
 
-    func usage(until now: CPUTimes) -> UInt32? {
-        last.withLock { last in
-            let usage = last.flatMap { now.usageMillionths(since: $0) }
-            last = now
-            return usage
-        }
-    }
+    func usage(until times: CPUTimes) -> UInt32? { window.withLock { $0.usageMillionths(until: times, at: .now) } }
 }
 
 /// Reading the cgroups costs as much as all other measurements together, and a shortage has to last for minutes.

@@ -6,7 +6,7 @@ extension Catalog {
     /// What the members report of their machines and their consensus.
     static let reports: [Metric<ScrapedView>] = [
         .gauge(
-            "quorum_member_cpu_usage_ratio", help: "Non-idle share of CPU time across all CPUs, from 0 to 1",
+            "quorum_member_cpu_usage_ratio", help: "Non-idle share of CPU time across all CPUs in about the last minute, from 0 to 1",
             .perMember { $0.report?.resources.cpuUsageMillionths.map { MetricValue.decimal(Int64($0), places: 6) } }),
         .gauge(
             "quorum_member_memory_total_bytes", help: "Total memory of the member's machine",

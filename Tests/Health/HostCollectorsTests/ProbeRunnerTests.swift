@@ -29,7 +29,7 @@ import Testing
         #expect(round.resources.bootTime.map { $0.milliseconds > 1_000_000_000_000 } == true)
     }
 
-    @Test func `The processors' usage is that between two rounds, and absent in the first`() async throws {
+    @Test func `The processors' usage appears in the second round, and outlasts an idle one`() async throws {
         let proc = try ProcFolder()
         let runner = ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(120))
         #expect(await runner.measure().resources.cpuUsageMillionths == nil)
@@ -38,8 +38,9 @@ import Testing
         let second = await runner.measure()
         #expect(second.resources.cpuUsageMillionths == 400_000)
         #expect(second.results.first?.success == true)
+        try proc.write("stat", "cpu  110 20 40 940 70 10 0 10 0 0\nbtime 1700000000\n")
         let third = await runner.measure()
-        #expect(third.resources.cpuUsageMillionths == nil, "no tick has passed")
+        #expect(third.resources.cpuUsageMillionths == 200_000)
         #expect(third.results.first?.success == true)
     }
 
@@ -48,7 +49,7 @@ import Testing
             // Idle and disk-wait counters fall by a little on real machines.
             ("cpu  200 20 30 700 40 0 0 0 0 0", 1_000_000), ("cpu  100 20 30 900 50 0 0 0 0 0", 0),
             ("cpu  18446744073709551615 18446744073709551615 0 18446744073709551615 0 0 0 0", 999_999),
-            ("cpu  1 1 1 1", nil),
+            ("cpu  1 1 1 1", nil), ("cpu  100 20 30 800 50 0 0 0 0 0", nil),
         ] as [(String, UInt32?)])
     func `A share is within 0 and 1 whatever the counters do`(line: String, expected: UInt32?) async throws {
         let proc = try ProcFolder()
