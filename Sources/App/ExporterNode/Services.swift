@@ -73,7 +73,10 @@ struct SamplingService: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
+            var clocks: ClockWatch = ClockWatch(interval: interval)
             while !Task.isCancelled {
+                let differing: [Finding] = clocks.findings(in: driver.snapshot.view, at: SystemClock.moment().monotonic)
+                inspection.facts.findings.report(differing, from: "clocks")
                 await driver.perform(.sample(await sample()))
                 do {
                     try await Task.sleep(for: interval)

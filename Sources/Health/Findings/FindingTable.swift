@@ -15,6 +15,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case historyReplaced = "history_replaced"
     case diskLow = "disk_low"
     case memoryLow = "memory_low"
+    case clockDiffers = "clock_differs"
     case recordFailing = "record_failing"
     case proberImpaired = "prober_impaired"
     case proberNotReady = "prober_not_ready"
@@ -115,6 +116,11 @@ extension Finding {
             FindingRow(
                 scope: .member, title: "The \(names.first ?? "machine") of \(subject) has been short of memory for ten minutes.",
                 advice: "Free some memory, because the kernel may kill the node.", settlingSeconds: 600, lingeringSeconds: 60)
+        case .clockDiffers:
+            FindingRow(
+                scope: .member, title: "The clock of \(subject) is over a minute from those of most other members.",
+                advice: "Synchronise the clocks, because the leader's clock begins and ends planned maintenance.", settlingSeconds: 30,
+                lingeringSeconds: 120)
         case .recordFailing:
             FindingRow(
                 scope: .member, title: "The record of events on \(subject) is not written.",

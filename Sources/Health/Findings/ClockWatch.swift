@@ -1,0 +1,51 @@
+public import ClusterHealth
+public import RaftCore
+
+/// Compares the members' wall clocks by the times in their samples.
+///
+/// An old sample looks like a clock that is behind. So a sample counts only when this node sees it replace another one.
+public struct ClockWatch: Sendable {
+    private let limit: Duration
+    private let lifetime: Duration
+    private var clocks: NodeMap<Readings> = NodeMap()
+
+    private struct Readings {
+        var measuredAt: WallTime
+        var seenAt: MonotonicInstant
+        /// How far the last two samples were ahead of this node's monotonic clock when they appeared.
+        var offsets: [Duration] = []
+
+        /// A delay only lowers an offset, so one late sample has no effect.
+        var offset: Duration? { offsets.count == 2 ? offsets.max() : nil }
+    }
+
+    /// - Parameter interval: `--health.interval`. A sample can wait that long for a round, and the round for the next call of `findings`.
+    public init(interval: Duration) {
+        limit = .seconds(60) + interval * 2
+        lifetime = .milliseconds(2 * HealthSample.maximumAgeMilliseconds) + interval * 3
+    }
+
+    /// Names each member whose clock is over a minute from those of most other members. A member without recent samples differs from none.
+    public mutating func findings(in view: ClusterHealthView, at now: MonotonicInstant) -> [Finding] {
+        clocks.keep { id, _ in view.rows[id] != nil }
+        for (id, row) in view.rows {
+            if let sample = row.sample { note(sample.measuredAt, of: id, at: now) }
+        }
+        let offsets: [Duration] = clocks.values.compactMap(\.offset)
+        return view.rows.compactMap { id, row in
+            guard let own = clocks[id]?.offset else { return nil }
+            let differing: Int = offsets.count { max($0, own) - min($0, own) > limit }
+            return 2 * differing > view.rows.count - 1 ? Finding(.clockDiffers, of: row.name) : nil
+        }
+    }
+
+    private mutating func note(_ time: WallTime, of member: NodeID, at now: MonotonicInstant) {
+        var known: Readings = clocks[member] ?? Readings(measuredAt: time, seenAt: now)
+        if now - known.seenAt > lifetime { known.offsets = [] }
+        if time != known.measuredAt {
+            let offset: Duration = .milliseconds(time.milliseconds) - .nanoseconds(now.nanoseconds)
+            known = Readings(measuredAt: time, seenAt: now, offsets: known.offsets.suffix(1) + [offset])
+        }
+        clocks[member] = known
+    }
+}
