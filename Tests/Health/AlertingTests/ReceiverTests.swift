@@ -128,6 +128,26 @@ struct ReceiverTests {
         #expect(all.indices.map { watch.missingPeers(at: $0, instant(15)) } == [[2], [2], [0, 1], []])
     }
 
+    /// Pings succeed from second `pingsFrom` on, and b responds from second `upFrom` on.
+    @Test(arguments: [(0, 0, []), (40, 0, []), (70, 0, [60, 65]), (110, 100, [])])
+    func listedPeersAreMissingWhileNoPingSucceeds(pingsFrom: Int, upFrom: Int, expected: [Int]) throws {
+        var watch = ReceiverWatch(alertmanagers: 2, at: instant(0))
+        var missing: [Int] = []
+        for second in stride(from: 0, to: 200, by: 5) {
+            let now: MonotonicInstant = instant(0) + .seconds(second)
+            let pings: String = second < pingsFrom ? "" : "alertmanager_cluster_pings_seconds_count{peer=\"x\"} \(second)"
+            let metrics: String = "alertmanager_config_hash 1\nalertmanager_cluster_members 2\n" + pings
+            let read: NotificationCounters = try #require(NotificationCounters(metrics: Array(metrics.utf8)))
+            for (position, name) in ["a", "b"].enumerated() {
+                var inspection = Inspection(counters: .success(read), gossip: Gossip(name: name, peers: ["a", "b"]))
+                if name == "b", second < upFrom { inspection = Inspection(counters: .failure(DeliveryFailure(text: "refused"))) }
+                watch.take(inspection, from: position, isSteady: true, at: now)
+            }
+            if watch.missingPeers(at: 0, now) == [1] { missing.append(second) }
+        }
+        #expect(missing == expected)
+    }
+
     @Test func aSuccessBeforeTheTestCanHaveLeftDoesNotPassIt() throws {
         var outcome = TestOutcome([Inspection(counters: .success(try counters(0)), roles: roles)], receivers: [["pager"]])
         for seconds in [1, 6, 7] { outcome.take(try counters(1), from: 0, after: .seconds(seconds)) }

@@ -20,6 +20,9 @@ public struct Gossip: Equatable, Sendable {
 
     public init(name: String, peers: [String]) { (self.name, self.peers) = (name, peers) }
 
+    /// The same Alertmanager without its peers.
+    var alone: Gossip { Gossip(name: name, peers: []) }
+
     public func reaches(_ other: Gossip?) -> Bool { other.map { peers.contains($0.name) } ?? false }
 
     /// The positions of those that want peers, and are not among this one's. Each of them notifies again.

@@ -9,6 +9,8 @@ public struct NotificationCounters: Equatable, Sendable {
     private var loadedAt: Double?
     /// The value of `alertmanager_config_hash`, as it is written.
     private(set) var configurationHash: String?
+    /// How many of its pings, about one a second, its peers have responded to. Nil without gossip.
+    private(set) var gossipPings: Double?
 
     /// What one counter counts: an integration such as `slack`, in one receiver or in all.
     struct Key: Equatable, Sendable {
@@ -56,6 +58,9 @@ public struct NotificationCounters: Equatable, Sendable {
             case "process_start_time_seconds": startedAt = Double(value)
             case "alertmanager_config_last_reload_success_timestamp_seconds": loadedAt = Double(value)
             case "alertmanager_config_hash": configurationHash = value
+            // The series of the pings appear only with the first response.
+            case "alertmanager_cluster_members": gossipPings = gossipPings ?? 0
+            case "alertmanager_cluster_pings_seconds_count": gossipPings = (gossipPings ?? 0) + (Double(value) ?? 0)
             case Self.prefix + "s_total": add(Double(value), labels, to: \.notifications)
             case Self.prefix + "_requests_total": add(Double(value), labels, to: \.requests)
             case Self.prefix + "_requests_failed_total": add(Double(value), labels, to: \.failures)

@@ -5,19 +5,36 @@ import StatusDocuments
 /// Follows the counters and the peers of all Alertmanagers. Every node does, so a new leader knows what the former one knew.
 struct ReceiverWatch: Sendable {
     private(set) var sites: [ReceiverSite]
-    private var peers: [(gossip: Gossip?, lonelySince: MonotonicInstant?)]
+    private var peers: [Peer]
     private let startedAt: MonotonicInstant
     private var hasInherited: Bool = false
 
+    private struct Peer {
+        var gossip: Gossip?
+        var lonelySince: MonotonicInstant?
+        /// Its count of successful pings, and since when that stands still.
+        var pings: (count: Double, since: MonotonicInstant)?
+    }
+
+    /// Alertmanagers that advertise stale addresses still join by name. So they list each other, and only their pings fail.
+    private static let longestWithoutPing: Duration = .seconds(45)
+
     init(alertmanagers: Int, at now: MonotonicInstant) {
         (sites, startedAt) = (Array(repeating: ReceiverSite(at: now), count: alertmanagers), now)
-        peers = Array(repeating: (nil, nil), count: alertmanagers)
+        peers = Array(repeating: Peer(), count: alertmanagers)
     }
 
     /// - Parameter isSteady: whether that Alertmanager has been taking posts, so that a failed read is no restart.
     mutating func take(_ inspection: Inspection, from position: Int, isSteady: Bool, at now: MonotonicInstant) {
         sites[position].take(inspection, isSteady: isSteady, at: now)
-        peers[position].gossip = inspection.gossip
+        switch inspection.counters {
+        case .success(let counters) where counters.gossipPings == peers[position].pings?.count: break
+        case .success(let counters): peers[position].pings = counters.gossipPings.map { ($0, now) }
+        // While one Alertmanager is away, another may have nobody to ping.
+        case .failure: for one in peers.indices { peers[one].pings = nil }
+        }
+        let isCutOff: Bool = peers[position].pings.map { now - $0.since >= Self.longestWithoutPing } ?? false
+        peers[position].gossip = isCutOff ? inspection.gossip?.alone : inspection.gossip
         for one in peers.indices { peers[one].lonelySince = lacking(at: one).isEmpty ? nil : peers[one].lonelySince ?? now }
     }
 
