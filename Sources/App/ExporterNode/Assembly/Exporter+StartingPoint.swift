@@ -19,10 +19,18 @@ extension Exporter {
         throw ConfigurationMistakes(lines: [
             """
             --cluster.initial-members: \(cluster.member) has been a cluster of its own since its first start, and cannot become a member \
-            of another one with its old data. Delete everything in the storage path, or choose another --storage.path. If the other \
-            members run already, also use --cluster.join
+            of another one with its old data. \(growthAdvice(cluster))
             """
         ])
+    }
+
+    private static func growthAdvice(_ cluster: NodeConfiguration.Cluster) -> String {
+        """
+        To grow its cluster and keep the targets, replace --cluster.initial-members by \
+        --cluster.advertise-address=\(cluster.advertiseAddress), and start the others with an empty storage path and \
+        --cluster.join=\(cluster.advertiseAddress) (docs/operating.md#from-one-node-to-three). Only if the others have the data that you \
+        want, give this node an empty --storage.path and --cluster.join instead
+        """
     }
 
     /// Says whether the store or the flags tell who the members are.
@@ -33,11 +41,8 @@ extension Exporter {
         let names = recovered.membership?.members.map(\.name).sorted().joined(separator: ", ") ?? "unknown members"
         logger.info("returns to the cluster of \(names)", metadata: ["cluster_id": "\(clusterID)"])
         if recovered.membership?.members.count == 1, cluster.initialMembers.count > 1 {
-            logger.warning(
-                """
-                this node is the only member of its cluster, and --cluster.initial-members is ignored. To make it a member of another \
-                cluster, empty its storage path first
-                """)
+            let advice: String = growthAdvice(cluster)
+            logger.warning("this node is the only member of its cluster, and --cluster.initial-members is ignored. \(advice)")
         }
         let start = NodeSettings.Start.returning(own.id, to: recovered.membership, mayJoin: !cluster.joinAddresses.isEmpty)
         if start == .joining { return .joining }
