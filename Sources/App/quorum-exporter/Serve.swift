@@ -44,7 +44,7 @@ struct Serve: AsyncParsableCommand {
         let exitStatus: Int32
         do {
             exitStatus = try await Exporter.run { () throws(ConfigurationMistakes) in
-                try NodeConfiguration.load(arguments: flags, environment: environment)
+                try NodeConfiguration.load(arguments: flags, environment: environment, files: .serving)
             }
         } catch {
             StandardError.write(error.description)

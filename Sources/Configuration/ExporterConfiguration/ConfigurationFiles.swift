@@ -29,6 +29,12 @@ public struct ConfigurationFiles: Sendable {
     /// This machine's.
     public static let system = ConfigurationFiles(
         read: SystemFiles.read, folderProblem: SystemFiles.folderProblem, fileProblem: SystemFiles.fileProblem)
+
+    /// This machine's, for a node that runs. A read-only disk is no configuration error there: like a full one, it fails the first write.
+    public static let serving: ConfigurationFiles = ConfigurationFiles(
+        read: SystemFiles.read,
+        folderProblem: { path in SystemFiles.folderProblem(path).flatMap { SystemFiles.isOnReadOnlyDisk(path) ? nil : $0 } },
+        fileProblem: { path, kind in SystemFiles.fileProblem(path, kind).flatMap { SystemFiles.isOnReadOnlyDisk(path) ? nil : $0 } })
 }
 
 /// Why a file cannot be used, such as `cannot be read: No such file or directory`.
@@ -119,6 +125,24 @@ private enum SystemFiles {
         }
         guard status.st_mode & S_IFMT == S_IFDIR else { return "cannot be used: \(folder) is a file" }
         return unsafe access(folder, W_OK | X_OK) == 0 ? nil : "cannot be written: \(folder): \(reason(errno))"
+    }
+
+    /// Whether the file system itself is read-only, and not only its mount, as in a sandbox. Source: mountinfo and fdinfo in proc(5).
+    static func isOnReadOnlyDisk(_ path: String) -> Bool {
+        let descriptor: CInt = unsafe open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        guard descriptor >= 0 else { return errno != EACCES && parent(of: path) != path && isOnReadOnlyDisk(parent(of: path)) }
+        defer { close(descriptor) }
+        guard let mount = lastWord(in: "/proc/self/fdinfo/\(descriptor)", after: "mnt_id:"),
+            let options = lastWord(in: "/proc/self/mountinfo", after: mount)
+        else { return false }
+        return options.split(separator: ",").contains { $0 == "ro" || $0 == "emergency_ro" }
+    }
+
+    /// Of the line that begins with the word `first`.
+    private static func lastWord(in file: String, after first: Substring) -> Substring? {
+        guard case .success(let bytes) = Result(catching: { try read(file) }) else { return nil }
+        let lines: [Substring] = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+        return lines.map { $0.split(whereSeparator: \.isWhitespace) }.first { $0.first == first }?.last
     }
 
     private static func parent(of path: String) -> String {
