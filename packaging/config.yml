@@ -4,7 +4,7 @@
 #
 # Lines that begin with # are examples. After a change, check the file and restart the service:
 #
-#     quorum-exporter check-config --config.file /etc/quorum-exporter/config.yml
+#     quorum-exporter check-config
 #     systemctl restart quorum-exporter
 
 storage:

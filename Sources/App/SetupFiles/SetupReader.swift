@@ -1,4 +1,5 @@
 import DocumentFiles
+import ExporterConfiguration
 
 /// Reads the parts of setup.yml. Each error has its line.
 struct SetupReader {
@@ -81,7 +82,8 @@ struct SetupReader {
     private func settings(_ value: YAMLValue?) throws(SetupError) -> NodeSettings {
         let settings: NodeSettings = try NodeSettings(value ?? .nothing, path: path)
         if let entry = settings.entries.first(where: { NodeSettings.generatedKeys.contains($0.key) }) {
-            throw error(entry.value, "\(entry.key) cannot be set, because init chooses it")
+            let advice: String = entry.key == "storage.path" ? ". " + InstalledService.otherDiskAdvice : ""
+            throw error(entry.value, "\(entry.key) cannot be set, because init chooses it" + advice)
         }
         return settings
     }

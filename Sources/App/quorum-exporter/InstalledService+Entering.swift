@@ -16,7 +16,7 @@ extension InstalledService {
                 let isCreated: Bool = created.map { !path.hasPrefix("/") || (path + "/").hasPrefix($0 + "/") } ?? false
                 return isCreated ? nil : system.folderProblem(path)
             }, fileProblem: system.fileProblem)
-        return (files, try user.flatMap { name throws(ConfigurationMistakes) in try become(name) })
+        return (sandboxing(files, isInside: false), try user.flatMap { name throws(ConfigurationMistakes) in try become(name) })
     }
 
     private func become(_ name: String) throws(ConfigurationMistakes) -> String? {

@@ -44,13 +44,21 @@ struct Serve: AsyncParsableCommand {
         let exitStatus: Int32
         do {
             exitStatus = try await Exporter.run { () throws(ConfigurationMistakes) in
-                try NodeConfiguration.load(arguments: flags, environment: environment, files: .serving)
+                try NodeConfiguration.load(arguments: flags, environment: environment, files: files(environment))
             }
         } catch {
             StandardError.write(error.description)
             exitStatus = ConfigurationMistakes.exitStatus
         }
         guard exitStatus == 0 else { throw ExitCode(exitStatus) }
+    }
+
+    /// systemd sets `STATE_DIRECTORY`, which tells the installed service from a node that was started beside it.
+    private static func files(_ environment: [String: String]) -> ConfigurationFiles {
+        guard let directory = environment["STATE_DIRECTORY"],
+            case .success(let service?) = Result(catching: InstalledService.onThisMachine), service.stateDirectory == directory
+        else { return .serving }
+        return service.sandboxing(.serving, isInside: true)
     }
 }
 

@@ -76,7 +76,7 @@ public struct InstalledService: Sendable {
     /// The directory that systemd creates for the node at its first start.
     public var stateDirectory: String? { all("StateDirectory").last.map { "/var/lib/\($0)" } }
 
-    private func all(_ key: String) -> [String] { settings[key] ?? [] }
+    func all(_ key: String) -> [String] { settings[key] ?? [] }
 
     private mutating func add(unit text: String) {
         // An empty value takes back the earlier ones.
