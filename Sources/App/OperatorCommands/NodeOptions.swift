@@ -54,11 +54,20 @@ struct NodeOptions: ParsableArguments {
         return NodeConfiguration.adminSocketPath(inStorage: isService ? serviceStorage : "data/")
     }
 
+    /// Empty unless a `data/` in the current directory hides the installed service. A command never turns to the service by itself,
+    /// because it may be meant for a stopped test node.
+    private var serviceHint: String {
+        let withoutData: String = Self.socketPath(adminSocket: adminSocket, storagePath: storagePath, ProcessInfo.processInfo.environment) {
+            unsafe $0 == Self.serviceStorage && access($0, F_OK) == 0
+        }
+        return withoutData == socketPath() ? "" : "For the installed service, repeat the command with --storage.path \(Self.serviceStorage)"
+    }
+
     /// The node behind the socket.
     func node() throws -> AskedNode {
         let path = socketPath()
         do {
-            return AskedNode(name: path, endpoint: try HTTPEndpoint.socket(path: path), path: "", isSocket: true)
+            return AskedNode(name: path, endpoint: try HTTPEndpoint.socket(path: path), path: "", isSocket: true, hint: serviceHint)
         } catch {
             throw ValidationError("--admin.socket: \(error)")
         }
@@ -73,6 +82,8 @@ struct AskedNode: Sendable {
     /// What stands before every path; empty, or begins with `/`.
     let path: String
     let isSocket: Bool
+    /// Which other node the user may have meant, or empty.
+    var hint: String = ""
 
     func request(_ path: String, method: String = "GET", body: [UInt8] = []) -> HTTPRequest {
         HTTPRequest(endpoint: endpoint, path: self.path + path, method: method, body: body)
@@ -91,6 +102,7 @@ struct AskedNode: Sendable {
         }
         switch reason {
         case SystemCalls.reason(ENOENT), SystemCalls.reason(ECONNREFUSED):
+            guard hint.isEmpty else { return "\(name): no node listens there. \(hint)" }
             return "\(name): no node listens there; is it running, and are --storage.path or --admin.socket those of 'serve'?"
         case SystemCalls.reason(EACCES): return "\(name): \(reason): only the user that runs the node may use its socket"
         default: return "\(name): \(reason)"

@@ -72,6 +72,7 @@ extension WatchCommand {
                     throw CommandFailure(description: node.explanation(of: SystemCalls.reason(ENOENT)))
                 }
                 WatchCommand.warn("the node does not run, so this list is from its store, which is \(state.age)")
+                if !node.hint.isEmpty { WatchCommand.warn(node.hint) }
                 return (state, nil)
             } catch let error as RecoveryError {
                 let text: String = "\(backup ?? options.storage() ?? options.socketPath()): \(error)"
