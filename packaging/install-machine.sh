@@ -51,6 +51,12 @@ refuse() {
 	exit 1
 }
 
+# Follows each advice to remove a member.
+without_quorum() {
+	echo "A removal needs a quorum. Without one, start the other voters first. If too few of them can run, stop all nodes, and run"
+	echo "'quorum-exporter recover --storage.path $store' on the one with the newest data (docs/recovery.md)."
+}
+
 has_alertmanager() { [ -d "$staged/etc/prometheus" ]; }
 has_list() { [ -e "$staged$targets" ]; }
 is_active() { systemctl --quiet is-active "$1"; }
@@ -321,7 +327,7 @@ check_quorum() {
 	case $verdict in
 	needed | no_quorum)
 		refuse "Restarting $member would end the quorum." "$(value message <"$staged/verdict")." \
-			"Repair that first, or remove a voter that is gone for good: quorum-exporter members remove NAME" \
+			"Repair that first, or remove a voter that is gone for good: quorum-exporter members remove NAME" "$(without_quorum)" \
 			"To restart anyway, without verdicts meanwhile: $0 --force"
 		;;
 	*) refuse "$member runs and does not respond, so a restart might end the quorum." "To restart anyway: $0 --force" ;;
@@ -565,12 +571,15 @@ describe_cluster() {
 	elif waiting_states | grep -qx name_taken; then
 		echo "$member is running, but the cluster still has its former machine. It joins once another machine has run:" \
 			"quorum-exporter members remove $member"
+		without_quorum
 	else
 		echo "$member is running, and waits for the other machines. 'quorum-exporter status' says for which."
 		echo "If they are lost for good, 'quorum-exporter recover --help' has the way back."
 	fi
 	for name in $(member_names); do
-		case " $members " in *" $name "*) ;; *) echo "$name is not in setup.yml. To remove it: quorum-exporter members remove $name" ;; esac
+		case " $members " in *" $name "*) continue ;; esac
+		echo "$name is not in setup.yml. To remove it: quorum-exporter members remove $name"
+		without_quorum
 	done
 }
 

@@ -74,6 +74,7 @@ public struct RecoverCommand: ParsableCommand {
         let kept = try store.replace(with: snapshot, cluster: state.clusterName, member: member)
         print("\nRecovered, with the identity \(clusterID)." + (kept.map { " The old store is in \($0)." } ?? ""))
         print("Start \(name). Then start the others with an empty storage path and --cluster.join \(address)".printable)
+        print("Without TLS between the members, give each of them its vote: quorum-exporter members promote NAME")
         if let problem = recordRecovery(of: name, in: store) { print("The record of events lacks this recovery: \(problem)".printable) }
     }
 

@@ -69,6 +69,11 @@ extension SetupChange {
         var steps: [String] = formerMachines.filter { name in !plan.machines.contains { $0.name == name } }.map { name in
             "On a machine that stays: quorum-exporter members remove \(name)"
         }
+        if !steps.isEmpty {
+            steps[0] +=
+                "\n     Without a quorum, start the other voters first. If too few of them can run, stop all nodes, and run"
+                + "\n     'quorum-exporter recover' on the one with the newest data (docs/recovery.md)."
+        }
         let added: [String] = plan.machines.filter { !formerMachines.contains($0.name) }.map(\.host)
         if occasion == .takeover {
             steps.append("Upgrade the package on one machine at a time: apt install ./quorum-exporter_*.deb")

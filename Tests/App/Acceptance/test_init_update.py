@@ -97,7 +97,7 @@ def test_later_machines_only_join_and_one_that_leaves_is_named(new):
     assert re.search(r"36\d\d days left", new.run("certificates", "show", f"setup/c/{NODE}/member.pem"))
 
     new.edit("setup.yml", "  a: a.example\n", "  d: d.example\n")
-    assert re.search(r"(?s)members remove a.*\./d/install.*\./b/install", new.update())
+    assert re.search(r"(?s)members remove a.*Without a quorum.*recover.*\./d/install.*\./b/install", new.update())
     assert not (new.path / "a").exists() and [path.parts[-4] for path in new.path.rglob("targets.yml")] == ["d"]
 
 

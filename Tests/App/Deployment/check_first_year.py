@@ -114,7 +114,7 @@ def test_the_first_year(start_site, cleanup):
     edit(admin, "Replacing a machine under a new name")
     admin.sh("cd; cp -r setup trial; quorum-exporter init --update --output trial; scp -r trial/a a.example:")
     machines["a"].expect("quorum-exporter members list", r"(?m)^c +voter +down")
-    expect_refusal(machines["a"], "a/install", "would end the quorum.*members remove")
+    expect_refusal(machines["a"], "a/install", "would end the quorum.*members remove.*needs a quorum.*recover")
     machines["a"].sh("cd /var/lib/quorum-exporter; mv admin.sock away.sock")
     expect_refusal(machines["a"], "a/install", "does not respond.*--force")
     machines["a"].sh("cd /var/lib/quorum-exporter; mv away.sock admin.sock")
