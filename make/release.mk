@@ -85,7 +85,7 @@ package-tools:
 # The guide mostly waits, so it runs beside the rest.
 ## runs the packages, the container and the manual's commands (root)
 test-package: $(PROGRAM_READY) package image .build-release/unicode.flags package-tools $(PYTHON_READY) $(FORMER_DEB_READY)
-	FORMER_PACKAGE=$(FORMER_DEB) $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{guide,installer,first_year,team}.py & \
+	FORMER_PACKAGE=$(FORMER_DEB) $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{guide,installer,first_year,team,service_advice}.py & \
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) && \
 	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py; \
 	status=$$?; wait $$! && exit $$status
