@@ -10,6 +10,7 @@ EXPLORER_PATH := .build-explore
 EXPLORER := --scratch-path $(EXPLORER_PATH) -c release -debug-info-format none $(addprefix -Xswiftc ,-enable-testing $(LEAN_SWIFTC))
 
 explorer:
+	@$(call require,$(BUILD_PACKAGES))
 	@export QUORUM_TESTS=RaftCoreTests QUORUM_EXPLORE=1; $(call build,--product quorum-exporterPackageTests $(EXPLORER))
 
 ## runs RaftCore under random schedules: SEED=FIRST EXPLORE_SECONDS=60

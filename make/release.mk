@@ -4,7 +4,7 @@
 .PHONY: fresh-tools test-fresh deploy-tools test-deploy
 
 # These would prove nothing if they skipped what root may not do.
-test-package test-deploy test-nights test-page-waits test-large test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
+test-repairs test-package test-deploy test-nights test-page-waits test-large test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
 
 # By default those of Tests/Laboratory/Release/suites.py.
 SUITES ?=

@@ -34,7 +34,7 @@ EMBEDDED: str = "docs/runbooks.md"
 # A suite that does not name the manifest depends on it without its test targets.
 MANIFEST: str = "Package.swift"
 # The pages whose commands run on real machines.
-GUIDES: tuple[str, ...] = ("docs/changing.md", "docs/getting-started.md", "docs/git.md")
+GUIDES: tuple[str, ...] = ("docs/changing.md", "docs/getting-started.md", "docs/git.md", "docs/installing.md")
 
 
 def python(names: str) -> tuple[str, ...]:
@@ -45,7 +45,8 @@ def python(names: str) -> tuple[str, ...]:
 SUITES: dict[str, Suite] = {
     "test-nights": Suite(0.8, (NIGHTS,)),
     "test-package": Suite(
-        0.5, (*GUIDES, *MACHINES, PACKAGE_TESTS, *python("check_guide check_installer check_first_year check_team check_packages"))),
+        0.5, (*GUIDES, *MACHINES, PACKAGE_TESTS,
+              *python("check_guide check_installer check_first_year check_team check_service_advice check_packages"))),
     "test-stores": Suite(0.17, (STORES, "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
     "test-fallbacks": Suite(0.15, python("check_mdns check_fallbacks")),
     "test-receiver-faults-newest": Suite(
