@@ -8,13 +8,13 @@ import RaftCore
 import Synchronization
 
 extension NodeDriver {
-    /// This store may be the only one with the entries that the next write replaces, so it is saved as a backup first.
+    /// This store may be the only one with the entries that the leader will replace, so it is saved as a backup first.
     func keepReplacedHistory() {
         let now: WallTime = SystemClock.wall()
         historyReplacedAt.withLock { $0 = now }
-        let summary: String = "the leader's history has replaced committed changes of \(node.own.name)"
+        let summary: String = "the leader's history lacks committed changes of \(node.own.name)"
         events?.add([RecordedEvent(.node, summary, at: now.milliseconds)])
-        store.export(to: "replaced-\(now.milliseconds / 1_000).backup") { cluster, member, stored in
+        store.export(prefix: "replaced") { cluster, member, stored in
             BackupFile.encode(try SavedState(clusterName: cluster, memberName: member, stored: stored))
         } completion: { [logger] result in
             switch result {

@@ -28,7 +28,8 @@ public struct HealingDocument: Codable, Equatable, Sendable {
             return "Wait a few seconds, and do not empty a storage path. If this lasts, run 'quorum-exporter status' on the other nodes."
         }
         let gone: String = Words.list(awaited, joinedBy: "or")
-        return "Start \(Words.list(awaited)), or repair the network, and do not empty a storage path. If \(gone) cannot run again with its "
-            + "store, and no node has a leader, stop all nodes and run 'quorum-exporter recover' on \(newest ?? "the one with the newest data")."
+        return "Start \(Words.list(awaited)), or repair the network, and do not empty a storage path. "
+            + "If \(gone) cannot run again with its store, and no node has a leader, stop all nodes and run "
+            + "'quorum-exporter recover' on \(newest ?? "the one with the newest data")."
     }
 }

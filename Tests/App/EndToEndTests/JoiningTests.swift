@@ -26,7 +26,7 @@ extension EndToEnd {
                 }
                 leader.signal(SIGCONT)
                 _ = try await eventually("the undone change", within: .hangLimit) {
-                    leader.log.contains("log replaced uncommitted entries") ? true : nil
+                    leader.log.contains("log replaced the entries") ? true : nil
                 }
                 try await others[0].waitForVote(of: "d")
                 #expect(newcomer.isRunning && !newcomer.log.contains("was removed"), "\(newcomer.lastLogLines)")

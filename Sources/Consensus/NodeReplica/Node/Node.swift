@@ -240,6 +240,7 @@ public struct Node: Sendable {
         case .log(let fact):
             emit(.log(fact))
             if case .logTruncated(let index) = fact { noteTruncation(from: index) }
+            if case .forked = fact { emit(.keepReplacedHistory) }
         case .transition(let transition): tell(transition)
         case .unwatched(let gap): emit(.unwatched(gap))
         case .rosterEvent(let event): emit(.rosterEvent(event))

@@ -158,7 +158,7 @@ public enum NodeEffect: Equatable, Sendable {
     case tell(Urgency, String)
     /// The nodes' views differ, and no majority shows which one is right.
     case divergenceSuspected(String)
-    /// The next write replaces committed entries, because stores went back unnoticed. Save what the store holds before it.
+    /// The leader lacks entries that are committed here, because stores went back unnoticed. Save the store before its next write.
     case keepReplacedHistory
 
     /// The node cannot go on. Nothing behind this effect may be carried out.
