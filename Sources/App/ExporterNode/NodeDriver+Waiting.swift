@@ -7,6 +7,8 @@ import StatusDocuments
 import ViewDocuments
 
 extension NodeDriver {
+    var emptiedMembers: [NodeID] { node.membersWithoutTheirStore }
+
     /// Adds to a peer what is wrong with its store or its connections.
     func diagnose(_ peers: [PeerDocument]) -> [PeerDocument] {
         let emptied: [String] = node.membersWithoutTheirStore.map(\.description)

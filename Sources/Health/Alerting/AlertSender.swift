@@ -138,7 +138,7 @@ extension AlertSender {
             : "\(member) does not reach \(Words.list(unreached))."
         let cause: String = reachesMajority ? "\(member) reaches a majority, but nothing is committed" : "\(member) reaches no majority"
         let step: String =
-            unreached.isEmpty ? "Run `quorum-exporter status` on each node." : "Start the missing nodes, or restore the network."
+            reachesMajority ? "Run `quorum-exporter status` on each node." : "Start the missing nodes, or restore the network."
         return alert(
             .noLeader, ["severity": "critical"],
             texts: [

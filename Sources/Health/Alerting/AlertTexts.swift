@@ -55,13 +55,18 @@ extension AlertSender {
         }
         let advice: String =
             switch standing?[member.name]?.remedy {
-            case .wait:
+            case .wait where isBack:
                 """
                 It runs, and counts as up once it has responded for long enough.
                 `journalctl -u quorum-exporter` on its machine says whether the process has exited. If not, check its network.
                 """
             case .connect(let others): "It runs, but cannot reach \(Words.list(others)).\n\(Words.connectionAdvice)"
-            case .start, .rejoin, .heal, .promote, nil:
+            case .rejoin:
+                """
+                It runs, but its disk was emptied or replaced. `quorum-exporter members remove \(member.name)` lets it join again with \
+                --cluster.join. Without a quorum, follow `quorum-exporter status` first.
+                """
+            case .start, .wait, .heal, .promote, nil:
                 """
                 If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
                 `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.

@@ -30,9 +30,14 @@ package struct Documents: Sendable {
     }
 
     /// Its cost does not grow with the targets.
-    package func standing(_ snapshot: ReplicaSnapshot, at moment: Moment) -> ClusterStanding {
-        ClusterStanding(
-            statusOfMembers(snapshot, versions: [:], isReady: snapshot.caughtUp, isServing: false), replicatedView(snapshot, at: moment))
+    ///
+    /// - Parameter emptied: the members in whose place a node with another store responds.
+    package func standing(_ snapshot: ReplicaSnapshot, emptied: [NodeID] = [], at moment: Moment) -> ClusterStanding {
+        var status: StatusDocument = statusOfMembers(snapshot, versions: [:], isReady: snapshot.caughtUp, isServing: false)
+        for position in status.peers.indices where emptied.map(\.description).contains(status.peers[position].id) {
+            status.peers[position].hasLostStore = true
+        }
+        return ClusterStanding(status, replicatedView(snapshot, at: moment))
     }
 
     private func statusOfMembers(_ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool) -> StatusDocument

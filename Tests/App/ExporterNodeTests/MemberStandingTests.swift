@@ -74,6 +74,15 @@ import ViewDocuments
         #expect(alert.annotations["summary"].contains("no majority") == (!reachesMajority && condition != .healing))
     }
 
+    @Test func theAlertDoesNotAdviseRestartingANodeThatRunsOnAnEmptiedDisk() throws {
+        var scene: Scene = Scene(.dead, nodes: 3)
+        scene.emptied = [NodeID(3)]
+        var rules: AlertRules = AlertRules(scene.sender)
+        rules.evaluate(scene.snapshot.view, titles: [], standing: scene.standing)
+        let alert: Alert = try #require(rules.firing.first { $0.name == .nodeDown })
+        #expect(alert.annotations["description"].contains("members remove c") && !alert.annotations["description"].contains("systemctl"))
+    }
+
     @Test func aFrozenMemberStaysSilentWhileTheObserverWithdrawsItsOpinion() {
         var scene: Scene = Scene(.frozen, nodes: 5, killed: ["d", "e"])
         scene.snapshot.observations[NodeID(3)] = .noOpinion
@@ -90,6 +99,7 @@ extension MemberStandingTests.Condition {
 private struct Scene {
     var snapshot: ReplicaSnapshot
     var sender: AlertSender = AlertSender(clusterName: "test", clusterID: "1f", member: "a", url: "")
+    var emptied: [NodeID] = []
     private let documents: Documents
     private let now: Moment
 
@@ -128,7 +138,7 @@ private struct Scene {
         sender.isImmediate = true
     }
 
-    var standing: ClusterStanding { documents.standing(snapshot, at: now) }
+    var standing: ClusterStanding { documents.standing(snapshot, emptied: emptied, at: now) }
     var view: ViewDocument { documents.replicatedView(snapshot, at: now) }
 
     var status: StatusDocument {
