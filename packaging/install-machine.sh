@@ -579,7 +579,7 @@ describe_cluster() {
 	for name in $(member_names); do
 		case " $members " in *" $name "*) continue ;; esac
 		echo "$name is not in setup.yml. To remove it: quorum-exporter members remove $name"
-		without_quorum
+		is_back || without_quorum
 	done
 }
 

@@ -186,7 +186,7 @@ extension Finding {
                 alert: "QuorumAlertsUnconfirmed", lingeringSeconds: 30, explainedBy: [.alertmanagerFailing])
         case .alertmanagerPeers:
             FindingRow(
-                scope: .cluster, title: "The Alertmanagers do not reach each other, so they repeat notifications.",
+                scope: .cluster, title: "The Alertmanagers do not reach each other, so they may repeat notifications.",
                 advice: "If 'init' set them up and an IP address has changed, run each machine's 'install' again.", inquiry: askFirstName,
                 holdSeconds: 900, lingeringSeconds: 120, explainedBy: [.alertmanagerFailing, .linkBroken])
         case .outagesInhibited:
