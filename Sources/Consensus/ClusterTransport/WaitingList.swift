@@ -77,7 +77,8 @@ package struct WaitingList {
     private func adviceAfterMove(in membership: Membership) -> String? {
         guard let stored = membership.member(own.id)?.address, stored != own.address, !keepsStoredAddress else { return nil }
         return "\(own.name) has moved from \(stored) to \(own.address). If the others have moved too, the members cannot find each other: "
-            + "give one of them its old address again, or see docs/membership.md. Otherwise start them."
+            + "give one of them its old address again. Without TLS, all members but one need their old addresses (docs/membership.md). "
+            + "If the others have not moved, start them."
     }
 
     /// Debian and Ubuntu resolve a machine's own name to 127.0.1.1.

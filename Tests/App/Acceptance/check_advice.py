@@ -198,10 +198,11 @@ def test_members_that_have_all_moved(cluster: Restorable) -> None:
     for step in [cluster.kill, cluster.start]:
         for name in "abc":
             step(name)
-    cluster.says("a", "give one of them its old address again")
-    cluster.kill("a")
-    cluster.peers["a"] = former["a"]
-    cluster.start("a")
+    cluster.says("a", "Without TLS, all members but one need their old addresses")
+    for name in "ab":
+        cluster.kill(name)
+        cluster.peers[name] = former[name]
+        cluster.start(name)
     cluster.expect_whole()
 
 

@@ -72,6 +72,7 @@ class Restorable(Cluster):
             assert self.status(self.leader())["failure_tolerance"] == 1
             for name in "abc":
                 assert self.status(name)["ready"] and sorted(self.targets(name)) == (self.listed if targets is None else targets), name
+                assert all(peer["link_up"] for peer in self.status(name)["peers"]), name
         eventually(check, seconds=60, pause=0.2)
 
     def join_empty(self, name, through="a"):
