@@ -162,6 +162,36 @@ def test_a_removed_member_comes_back(cluster: Restorable, is_away: bool) -> None
     cluster.expect_whole()
 
 
+def test_two_members_that_have_bootstrapped_another_cluster(cluster: Restorable) -> None:
+    wipe(cluster, "bc")
+    cluster.kill("a")
+    for name in "bc":
+        start_with(cluster, name, *identity(cluster, name), f"--cluster.initial-members=b={cluster.peers['b']},c={cluster.peers['c']}")
+    cluster.pass_rounds()
+    cluster.start("a")
+    logged(cluster, "a", "keep the side that has your history. Stop the nodes of the other side, and start them with --cluster.join")
+    wipe(cluster, "bc")
+    for name in "bc":
+        cluster.start(name, f"--cluster.join={cluster.peers['a']}")
+    cluster.says("a", "run 'quorum-exporter recover' on one that has the data")
+    cluster.recover("a")
+    cluster.expect_whole()
+
+
+def test_a_refused_replacement_of_a_healthy_voter(cluster: Restorable) -> None:
+    cluster.web["d"], cluster.peers["d"] = free_addresses(2)
+    start_with(cluster, "d", *identity(cluster, "d"), f"--cluster.join={cluster.peers['a']}")
+    cluster.pass_rounds()
+    refusal = cluster.run("members", "replace", "c", cluster.peers["d"], "--with=d").stderr
+    commands = re.findall(r"members \w+ \w", refusal)
+    assert commands == ["members promote d", "members remove c"], refusal
+    for command in commands:
+        cluster.succeed(*command.split())
+    assert exit_status(cluster, "c") == 3
+    cluster.web["c"] = cluster.web["d"]
+    cluster.expect_whole()
+
+
 def test_a_learner_gets_its_vote(cluster: Restorable) -> None:
     cluster.succeed("members", "demote", "c")
     cluster.pass_rounds()
