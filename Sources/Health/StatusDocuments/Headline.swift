@@ -187,14 +187,16 @@ public struct Headline {
         }
     }
 
-    /// Only a notice, because a learner can be deliberate.
+    /// Only a notice, because a learner can be deliberate. It begins with no name, because scripts find a row of `members list` by that.
     private var promotions: [FindingDocument] {
         let names: [String] = standing.members.filter { $0.remedy == .promote }.map(\.name)
         guard !names.isEmpty else { return [] }
         let commands: String = Words.list(names.map { "'quorum-exporter members promote \($0)'" })
         return [
             FindingDocument(
-                level: "notice", title: "\(Words.list(names)) \(names.count == 1 ? "is a learner" : "are learners") without a vote.",
+                level: "notice",
+                title:
+                    "\(names.count == 1 ? "One member is a learner" : "Some members are learners") without a vote: \(Words.list(names)).",
                 detail: "It takes three voters to survive a failure, and the cluster has \(standing.voters.count). Run \(commands).")
         ]
     }

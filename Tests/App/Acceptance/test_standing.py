@@ -47,6 +47,6 @@ def test_the_headline_advises_promoting_the_learners_of_a_small_cluster(start_cl
     cluster.succeed("transfer-leadership", "--to=a")
     for name in "bc":
         cluster.succeed("members", "demote", name)
-    for command in re.findall(r"'quorum-exporter (.*?)'", says(cluster, "b and c are learners without a vote.")):
+    for command in re.findall(r"'quorum-exporter (.*?)'", says(cluster, "learners without a vote: b and c.")):
         cluster.succeed(*command.split())
     assert "promote" not in says(cluster, "All 3 members are up. 1 of them may fail")
