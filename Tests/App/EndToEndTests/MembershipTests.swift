@@ -257,6 +257,8 @@ extension EndToEnd {
                 let (asked, learner) = (cluster.nodes(except: leader)[0], cluster.nodes(except: leader)[1])
                 // Without a vote it cannot lead.
                 try await expect(0, "is a learner", at: asked, ["members", "demote", learner.name], within: .hangLimit)
+                // It may still campaign until it knows that its demotion is committed.
+                await [learner].expectInLog("\(learner.name) is made a learner")
                 leader.signal(SIGSTOP)
                 try await expect(1, "change may still happen", at: asked, ["transfer-leadership", "--to", learner.name])
             }
