@@ -61,7 +61,7 @@ def test_pages_and_headings_that_any_file_names_exist() -> None:
     mention = re.compile(r'(?:"([^"\\]{1,80})\\?"\s+in\s+`?)?\b(docs/[\w-]+\.md)(?:#([\w-]+))?')
     found = [(path, ROOT / page, fragment or anchor(heading))
              for path in files_with("docs/") for heading, page, fragment in mention.findall(re.sub(r"https://\S+", "", path.read_text()))]
-    assert (RUNBOOKS, ROOT / "docs/operating.md", "when-a-disk-fails") in found
+    assert (RUNBOOKS, ROOT / "docs/recovery.md", "a-lost-disk") in found
     assert [(path, *link) for path, *link in found if not exists(*link)] == []
 
 
