@@ -29,7 +29,15 @@ def matches(path: str, patterns: tuple[str, ...]) -> bool:
 
 
 def counts(path: str, name: str) -> bool:
-    return path == EMBEDDED or not matches(path, PRIVATE) or matches(path, suite(name).reads)
+    return path == EMBEDDED or not matches(path, PRIVATE) or matches(path, suite(name).reads + suite(name).examples)
+
+
+def without_prose(page: bytes) -> bytes:
+    """The code blocks and tables, and what a test finds them by: the headings, and a comment directly above a block."""
+    fenced_block = rb"(?:<!--.*-->\n)?^ *```(?s:.*?)```"
+    indented_block = rb"(?:^    .*\n)+"
+    heading_or_row = rb"^[#|].*"
+    return b"\n".join(re.findall(b"|".join([fenced_block, indented_block, heading_or_row]), page, re.MULTILINE))
 
 
 def files(name: str) -> Files:
@@ -38,6 +46,8 @@ def files(name: str) -> Files:
         content = Path(path).read_bytes()
         if path == MANIFEST and not matches(path, suite(name).reads):
             content = re.sub(rb"\s*\.testTarget\([^()]*\),", b"", content)
+        if matches(path, suite(name).examples):
+            content = without_prose(content)
         return hashlib.sha256(content).digest()
 
     paths = os.fsdecode(subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"])).split("\0")

@@ -14,6 +14,8 @@ class Suite(NamedTuple):
     cores: float = ALONE
     # Patterns of those PRIVATE files that it reads. A star also matches a slash.
     reads: tuple[str, ...] = ("*",)
+    # The pages of which it reads only code blocks and tables, so that their prose does not count.
+    examples: tuple[str, ...] = ()
 
 
 # These files count only for the suites that name them. Every other file counts for all suites, and so does the embedded page.
@@ -25,11 +27,12 @@ LAB: str = "Tests/Laboratory/quorum-lab/*"
 SIMULATOR: str = "Tests/Laboratory/ClusterSimulator/*"
 MACHINES: tuple[str, ...] = tuple(f"Tests/App/Deployment/{name}.py" for name in ["conftest", "containers", "guided_site", "machines"])
 PACKAGE_TESTS: str = "packaging/tests/*"
+PLANTED_BUGS: str = "Tests/Laboratory/Mutants/*.patch"
 # An edit of this file changes a result only by changing which files count for it.
 SCHEDULE: str = "Tests/Laboratory/Release/suites.py"
 PRIVATE: tuple[str, ...] = (
     "*.md", "Tests/*/test_*.py", "Tests/*/check_*.py", "Tests/*/bench_*.py", *SWIFT_TESTS, NIGHTS, FUZZERS, STORES, LAB, SIMULATOR,
-    *MACHINES, PACKAGE_TESTS, SCHEDULE)
+    *MACHINES, PACKAGE_TESTS, PLANTED_BUGS, SCHEDULE)
 EMBEDDED: str = "docs/runbooks.md"
 # A suite that does not name the manifest depends on it without its test targets.
 MANIFEST: str = "Package.swift"
@@ -45,9 +48,10 @@ def python(names: str) -> tuple[str, ...]:
 SUITES: dict[str, Suite] = {
     "test-nights": Suite(0.8, (NIGHTS,)),
     "test-package": Suite(
-        0.5, (*GUIDES, *MACHINES, PACKAGE_TESTS,
-              *python("check_guide check_installer check_first_year check_team check_service_advice check_packages"))),
-    "test-stores": Suite(0.17, (STORES, "README.md", "docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
+        0.5, (*MACHINES, PACKAGE_TESTS,
+              *python("check_guide check_installer check_first_year check_team check_service_advice check_packages")),
+        examples=GUIDES),
+    "test-stores": Suite(0.17, (STORES,), examples=("docs/node-down.md", "docs/prometheus.md")),
     "test-fallbacks": Suite(0.15, python("check_mdns check_fallbacks")),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
@@ -62,20 +66,20 @@ SUITES: dict[str, Suite] = {
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
     "test-deploy": Suite(
-        0.5, ("docs/containers.md", "docs/watching.md", *MACHINES,
-              *python("check_kubernetes check_operator check_pod_updates check_compose check_pings"))),
+        0.5, ("docs/watching.md", *MACHINES, *python("check_kubernetes check_operator check_pod_updates check_compose check_pings")),
+        examples=("docs/containers.md",)),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.5, python("check_conditions")),
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),
     "lint-workflows": Suite(0.1, ()),
-    "test-patches": Suite(0.1),
+    "test-patches": Suite(0.1, ("Tests/Laboratory/Mutants/*",)),
     "explore": Suite(IDLE, (MANIFEST, "Tests/Consensus/RaftCoreTests/RandomSchedules/*")),
     "simulate": Suite(IDLE, (SIMULATOR,)),
     "test-fuzzers": Suite(IDLE, (FUZZERS,)),
     "test-prometheus3-rules": Suite(IDLE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
     "test-rolling-upgrade": Suite(ALONE, (LAB,)),
     "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
-    "test-fresh": Suite(ALONE, ("README.md", PACKAGE_TESTS, MANIFEST, *SWIFT_TESTS, *python("test_*"))),
+    "test-fresh": Suite(ALONE, (PACKAGE_TESTS, MANIFEST, *SWIFT_TESTS, *python("test_*")), examples=("README.md",)),
     # Last, because a fix for any other suite voids its result.
     "test-all": Suite(),
 }

@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import results
 from jobs import phony_targets
 from programs import ROOT, eventually
 from results import counts
@@ -91,6 +92,31 @@ def test_an_edit_repeats_only_the_suites_that_read_the_file(clone: Path) -> None
         (clone / path).write_text(text)
         assert check(clone, *names)[0] == 0
         assert set(runs(clone)) == readers | {"test-all"}, path
+
+
+def test_a_planted_bug_counts_only_for_the_suites_that_read_it() -> None:
+    assert {name for name in SUITES if counts("Tests/Laboratory/Mutants/01-bug.patch", name)} == {"test-patches", "test-all"}
+
+
+@pytest.mark.parametrize(("page", "old", "new", "readers"), [
+    ("changing", "Before.", "Other\n\nwords.", set()), ("node-down", "Between.", "", set()), ("containers", "After.", "", set()),
+    ("changing", "first", "other", {"test-package"}), ("changing", "Task", "Other", {"test-package"}),
+    ("changing", "run on a", "run on b", {"test-package"}), ("changing", "-->\n", "-->\nWords.\n", {"test-package"}),
+    ("node-down", "second", "other", {"test-stores"}), ("watching", "Between.", "", {"test-deploy"}),
+    ("node-down", "After.", "| Panel |", {"test-stores"}), ("../README", "After.", "", set()),
+    ("../README", "After.", "    make demo", {"test-fresh"}),
+])
+def test_prose_does_not_count_for_a_suite_that_runs_only_code_blocks(
+    clone: Path, monkeypatch: pytest.MonkeyPatch, page: str, old: str, new: str, readers: set[str],
+) -> None:
+    text = "## Task\n\nBefore.\n\n<!-- run on a -->\n```sh\nfirst\n```\n\nBetween.\n\n   ```yaml\n   second\n   ```\n\nAfter.\n"
+    monkeypatch.chdir(clone)
+    path = clone / "docs" / f"{page}.md"
+    (clone / "docs").mkdir()
+    path.write_text(text)
+    before = {name: results.files(name) for name in SUITES}
+    path.write_text(text.replace(old, new))
+    assert {name for name in SUITES if results.files(name) != before[name]} == readers | {"test-all"}
 
 
 def write_suites(clone: Path, names: list[str], recipe: str, build: str = "echo build >>.build-runs") -> None:
