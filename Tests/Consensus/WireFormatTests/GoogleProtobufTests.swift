@@ -11,7 +11,7 @@ import Testing
     /// Every other type is part of one of these.
     private static let roots: [String: any ProtobufMessage.Type] = [
         "Frame": WireFrame.self, "Command": WireCommand.self, "ViewSnapshot": WireViewSnapshot.self,
-        "CommandLevel": WireCommandLevel.self, "SnapshotLevel": WireSnapshotLevel.self,
+        "CommandLevel": WireCommandLevel.self, "SnapshotLevel": WireSnapshotLevel.self, "CommandFloors": WireCommandFloors.self,
     ]
 
     @Test(.needs("protoc", python))
