@@ -99,7 +99,7 @@ struct Progress: Equatable, Sendable {
         match = max(match, index)
         next = max(next, match.next)
         switch mode {
-        case .probe: mode = .replicate(inflight: [])
+        case .probe: (next, mode) = (match.next, .replicate(inflight: []))
         case .replicate(let inflight): mode = .replicate(inflight: inflight.filter { $0.last > match })
         case .snapshot(let transfer):
             if match >= transfer.snapshot.position.index { mode = .replicate(inflight: []) }

@@ -87,6 +87,14 @@ import Testing
         #expect(progress.maySend(limits: RaftConfiguration.Limits()) && progress.trustedMatch == index(5))
     }
 
+    /// Nothing is in flight then, so only a further proposal would show that the peer lacks entries.
+    @Test func anOlderAcknowledgementThatEndsTheProbingSkipsNoEntry() {
+        var progress = Progress(next: index(8))
+        progress.sent(through: index(7), bytes: 0, now: .start)
+        _ = progress.acknowledged(through: index(6))
+        #expect(progress.next == index(7))
+    }
+
     @Test func aLateDenialIsForgottenOnceTheMemberShowsThatItHasTheEntry() throws {
         var bench = try leaderOfAMemberThatWentBack()
         let late = Message.Body.appendReply(.rejected(rejected: index(22), hint: index(1), hintTerm: term(1)))
