@@ -142,7 +142,8 @@ def test_recover_and_a_former_member_that_returns(cluster: Restorable, binary: P
 def test_a_member_that_has_bootstrapped_a_cluster_of_its_own(cluster: Restorable) -> None:
     wipe(cluster, "c")
     start_with(cluster, "c", *identity(cluster, "c"))
-    logged(cluster, "c", 'stop "c", and start it with --cluster.join and an empty')
+    # A peer that dials before the first entry is written gets the general wording, because the node names no voters yet.
+    logged(cluster, "c", '(stop "c", and start it|the other side, and start them) with --cluster.join and an empty')
     wipe(cluster, "c")
     cluster.start("c", f"--cluster.join={cluster.peers['a']}")
     cluster.succeed(*logged(cluster, "c", r"'quorum-exporter (members remove c)'")[1].split())
