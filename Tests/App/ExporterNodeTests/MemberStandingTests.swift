@@ -162,7 +162,7 @@ private struct Scene {
     /// The members that it calls not reached.
     var timeline: [String] {
         var missing: MissingVoters = MissingVoters()
-        return (missing.events(of: snapshot, at: 0) + missing.due(at: 60_000)).flatMap(\.subjects)
+        return (missing.events(of: snapshot, standing: standing, at: 0) + missing.due(at: 60_000)).flatMap(\.subjects)
     }
 
     func stop(_ member: String) -> StopVerdict { StopCheck(status: status, view: view).verdict(on: member) }

@@ -75,8 +75,8 @@ struct NodeParts {
             silences: silences?.board, holds: configuration.holds)
         thresholds = try ThresholdCheck(configuration.watch)
 
-        record = driver.events.map { [findings] inbox in
-            EventRecorder(configuration, inbox: inbox, logger: logger) { problem in
+        record = driver.events.map { [documents, findings] inbox in
+            EventRecorder(configuration, inbox: inbox, documents: documents, logger: logger) { problem in
                 findings.report([problem.map { Finding(.recordFailing, of: member, cause: $0) }], from: "record")
             }
         }

@@ -5,10 +5,12 @@ import Lifecycle
 import Logging
 import NodeReplica
 import RaftCore
+import ViewDocuments
 
 /// Once a second, turns the inbox into events, summarises them, and hands them to the log and the disk.
 actor EventRecorder: Service {
     private let inbox: EventInbox
+    private let documents: Documents
     private let disk: RecordDisk
     private let problemChanged: @Sendable (String?) -> Void
     private var problem: String?
@@ -23,8 +25,12 @@ actor EventRecorder: Service {
     private static let upkeepSeconds: Int = 10
 
     /// - Parameter problemChanged: gets why nothing is recorded, and nil when that is over.
-    init(_ configuration: NodeConfiguration, inbox: EventInbox, logger: Logger, problemChanged: @escaping @Sendable (String?) -> Void) {
+    init(
+        _ configuration: NodeConfiguration, inbox: EventInbox, documents: Documents, logger: Logger,
+        problemChanged: @escaping @Sendable (String?) -> Void
+    ) {
         self.inbox = inbox
+        self.documents = documents
         self.problemChanged = problemChanged
         disk = RecordDisk(
             configuration.events, directory: configuration.storagePath, member: configuration.cluster.member,
@@ -71,7 +77,10 @@ actor EventRecorder: Service {
         guard applied != nil else { return }
         let (content, now): (EventInbox.Content, Int64) = (inbox.take(), SystemClock.steadyMilliseconds)
         var events: [RecordedEvent] = content.probes.map { RecordedEvent($0.result, of: $0.target, by: $0.way) } + content.events
-        for step in content.steps { events += (applied?.events(of: step) ?? []) + missing.events(of: step.snapshot, at: step.at) }
+        for step in content.steps {
+            events += applied?.events(of: step) ?? []
+            events += missing.events(of: step.snapshot, standing: documents.standing(step.snapshot, at: SystemClock.moment()), at: step.at)
+        }
         events += missing.due(at: SystemClock.wall().milliseconds)
         if let roster = applied?.story.last?.view.roster { events = parents.marking(events, in: roster) }
         record(events.filter { damper.admits($0, at: now) }, lost: content.dropped)

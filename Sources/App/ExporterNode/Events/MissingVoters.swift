@@ -33,7 +33,9 @@ struct MissingVoters {
     private static let waitMilliseconds: Int64 = 3_000
 
     /// Takes the node's next state.
-    mutating func events(of snapshot: ReplicaSnapshot, at now: Int64) -> [RecordedEvent] {
+    ///
+    /// - Parameter standing: of that state. It is computed only while there is no leader.
+    mutating func events(of snapshot: ReplicaSnapshot, standing: @autoclosure () -> ClusterStanding, at now: Int64) -> [RecordedEvent] {
         var events: [RecordedEvent] = due(at: now)
         let status: RaftStatus = snapshot.status
         guard let membership = status.membership, let own = membership.member(status.id) else { return events }
@@ -46,8 +48,7 @@ struct MissingVoters {
                 events.append(RecordedEvent(.node, of: [voter.name], "reached by \(own.name) again", detail: length, at: now))
             }
         }
-        let voters: Int = membership.voters.count
-        let isAlone: Bool = status.leader == nil && voters - absences.values.count < Quorum.majority(of: voters)
+        let isAlone: Bool = status.leader == nil && standing().shortfall > 0
         // A voter that is still away at the next loss of the quorum is a cause of that one too.
         if isAlone, aloneSince == nil { absences.updateEach { _, absence in absence.isTold = false } }
         if isAlone {
