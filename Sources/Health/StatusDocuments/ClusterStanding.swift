@@ -40,6 +40,17 @@ public struct ClusterStanding: Sendable {
         min(max(0, voters.count(where: \.counts) - majority), status.tolerance?.quorum ?? status.failureTolerance ?? .max)
     }
 
+    /// The view for the status page, with the contact of each member whose verdict is not current.
+    public var viewWithContacts: ViewDocument {
+        var result: ViewDocument = view
+        for (position, row) in view.members.enumerated() {
+            // The view keeps a member until its removal is committed.
+            let member: MemberStanding? = members.first { $0.id == row.id }
+            if currentVerdict(on: row.id) == nil { result.members[position].contact = (member?.contact ?? .disconnected).rawValue }
+        }
+        return result
+    }
+
     var majority: Int { voters.count / 2 + 1 }
 
     /// Whether a member is up and lacks much of the log, by its own last report.
@@ -57,13 +68,15 @@ public struct ClusterStanding: Sendable {
     private func standing(of member: MemberDocument, undialled: [String]) -> MemberStanding {
         let peer: PeerDocument? = status.peers.first { $0.id == member.id }
         let contact: MemberStanding.Contact = peer?.contact ?? .responds
-        let verdict: MemberStateDocument? = view.isStale == true ? nil : view.members.first { $0.id == member.id }
+        let verdict: MemberStateDocument? = currentVerdict(on: member.id)
         let isVoter: Bool = member.role == "voter"
         return MemberStanding(
             name: member.member, id: member.id, isVoter: isVoter, contact: contact,
             counts: isVoter && counts(member.member, contact, verdict), verdict: verdict,
             remedy: peer?.hasLostStore == true ? .rejoin : remedy(for: member, contact, verdict, undialled: undialled))
     }
+
+    private func currentVerdict(on id: String) -> MemberStateDocument? { view.isStale == true ? nil : view.members.first { $0.id == id } }
 
     private func counts(_ voter: String, _ contact: MemberStanding.Contact, _ verdict: MemberStateDocument?) -> Bool {
         guard status.leader != nil else { return contact == .responds && !isHealing(voter) }

@@ -12,7 +12,7 @@ public struct MemberStanding: Equatable, Sendable {
     public let remedy: Remedy?
 
     /// Whether a member responds to this node.
-    public enum Contact: Equatable, Sendable {
+    public enum Contact: String, Equatable, Sendable {
         case responds
         /// A connection is open, and nothing arrives. The kernel keeps the connections of a frozen process.
         case silent

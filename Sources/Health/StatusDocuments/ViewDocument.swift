@@ -62,6 +62,8 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var downReason: String?
     /// True while it counts as down only because it has not responded for long enough; absent otherwise.
     public var respondsAgain: Bool?
+    /// A `MemberStanding.Contact`. Present only while the verdict is not current, because a node can then tell nothing else.
+    public var contact: String?
     public var isFlapping: Bool
     /// Other observers that had contact with it in the last round.
     public var observersReaching: UInt32
@@ -83,7 +85,7 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case member, id, role, address, state, since, transitions, sample, maintenance, page
+        case member, id, role, address, state, since, transitions, sample, maintenance, page, contact
         case matchIndex = "match_index"
         case lagEntries = "lag_entries"
         case lagSeconds = "lag_seconds"

@@ -35,7 +35,7 @@ import ViewDocuments
         #expect(text.contains("c 250 µs") == condition.responds && scene.unresponsive == (condition.responds ? [] : ["c"]))
         #expect(text.contains("members promote c") == (condition == .unpromoted && nodes == 3))
         #expect((scene.status.headline?.level == "ok") == (condition == .healthy || nodes == 5 && condition.looksWell))
-        #expect(scene.timeline == [])
+        #expect(scene.timeline == [] && scene.standing.viewWithContacts == scene.view)
 
         var rules: AlertRules = AlertRules(scene.sender)
         rules.evaluate(scene.snapshot.view, titles: [], standing: scene.standing)
@@ -66,6 +66,7 @@ import ViewDocuments
         for claim in ["NAT", "No alert yet", "promote", "may fail"] { #expect(!text.contains(claim), "\(text)") }
         #expect(scene.view.members.allSatisfy { $0.page?.text == nil } && scene.standing.members.allSatisfy { $0.verdict == nil })
         #expect(scene.stop("c").reason == .noQuorum)
+        #expect(scene.standing.viewWithContacts.members.filter { $0.contact != "responds" }.map(\.member) == missing)
 
         let alert: Alert = scene.sender.noLeader(
             unreached: scene.standing.unreached.map(\.name), reachesMajority: scene.standing.shortfall == 0, healing: scene.status.healing,
@@ -156,7 +157,6 @@ private struct Scene {
         ClusterText(status: status, view: view, colour: TextColour(isOn: false), nowMilliseconds: 0).summary.joined(separator: "\n")
     }
 
-    /// By the key that the status page words.
     var unresponsive: [String] { status.peers.filter { $0.responds != true }.map(\.member) }
 
     /// The members that it calls not reached.

@@ -212,7 +212,7 @@ struct WebRoutes: Sendable {
     private func view(_ request: WebRequest) async throws -> WebResponse {
         switch request.queryValue("proven") {
         case nil, "true": break
-        case "false": return try json(documents.replicatedView(driver.snapshot, at: SystemClock.moment()))
+        case "false": return try json(documents.standing(driver.snapshot, at: SystemClock.moment()).viewWithContacts)
         case let other?:
             return try json(ErrorDocument(error: "bad_request", message: "proven is \"\(other)\"; allowed are true and false"), status: 400)
         }

@@ -3,6 +3,8 @@
 
 const rows = new Map();
 const stateWords = { suspect: "may be down", maintenance: "in maintenance" };
+// A member has a `contact` while its verdict is not current.
+const contactWords = { responds: "responds", silent: "no response", disconnected: "no response" };
 
 function memberRow() {
   const row = { item: el("li", "member"), name: el("span", "name"), tags: el("span", "tags"), state: el("a", "state"),
@@ -21,23 +23,23 @@ function showMembers({ status, view, record }, now, seen) {
   const items = members.map(member => {
     if (!rows.has(member.id)) rows.set(member.id, memberRow());
     const row = rows.get(member.id);
-    showMember(row, member, concerns[order.get(member.id)], { status, view, record }, now, seen);
+    showMember(row, member, concerns[order.get(member.id)], { status, record }, now, seen);
     return row.item;
   });
   for (const id of rows.keys()) if (!members.some(member => member.id === id)) rows.delete(id);
   arrange($("members"), items);
 }
 
-function showMember(row, member, concern, { status, view, record }, now, seen) {
-  row.item.dataset.level = concern ? concern.level : view.stale ? "unknown" : "ok";
+function showMember(row, member, concern, { status, record }, now, seen) {
+  row.item.dataset.level = concern ? concern.level : member.contact ? "unknown" : "ok";
   nameAndLink(row.name, member);
   row.state.href = targetAddress(member.member);
   row.state.title = `Uptime of ${member.member}`;
   say(row.tags, [
     status.leader?.id === member.id && "leader", member.role === "learner" && "learner", status.node.id === member.id && "this node",
   ].filter(Boolean).join(", "));
-  say(row.state, view.stale ? contact(member, status) : stateWords[member.state] || member.state);
-  say(row.since, view.stale || !member.since ? "" : `for ${span(now - Date.parse(member.since))}`);
+  say(row.state, contactWords[member.contact] || stateWords[member.state] || member.state);
+  say(row.since, member.contact || !member.since ? "" : `for ${span(now - Date.parse(member.since))}`);
   const past = spans(member, record, seen, now);
   paint(row.strip, strip(past, now));
   const downTime = timeDown(past, record, now);
@@ -49,12 +51,7 @@ function showMember(row, member, concern, { status, view, record }, now, seen) {
   const isTrouble = concern && concern.level === "critical";
   const notes = [maintenance(member), concern?.text, member.page?.text, isTrouble && `Address: ${member.address}`];
   say(row.note, notes.filter(Boolean).join(" "));
-  say(row.numbers, member.up && !view.stale ? numbers(member.sample, downTime) : "");
-}
-
-/** Without a present view, a node can only tell who answers it. */
-function contact(member, { node, peers }) {
-  return member.id === node.id || peers.find(peer => peer.id === member.id)?.responds ? "responds" : "no response";
+  say(row.numbers, member.up && !member.contact ? numbers(member.sample, downTime) : "");
 }
 
 function nameAndLink(node, member) {
