@@ -35,6 +35,8 @@ package enum HTTPOutcome: Equatable, Sendable {
 
 /// Fetches some documents at once, with the probes' HTTP client, and waits for them.
 package enum HTTPFetch {
+    static let noResponse: String = "no response"
+
     /// - Parameters:
     ///   - requests: at most a few dozen.
     ///   - seconds: until everything must be there.
@@ -74,7 +76,7 @@ package enum HTTPFetch {
         if let response = result.metrics as? FetchedResponse { return .answered(status: response.status, body: response.body) }
         switch result.outcome {
         case .failure(TargetProblem.refused): return .failed(SystemCalls.reason(ECONNREFUSED))
-        case .failure(TargetProblem.silent), .noResult(.stopped), .noResult(.overloaded): return .failed("no response")
+        case .failure(TargetProblem.silent), .noResult(.stopped), .noResult(.overloaded): return .failed(noResponse)
         case .failure where result.phases.last?.name == "tls": return .failed(result.detail + "; see tls_config in --http.config.file")
         case .failure, .noResult, .success: return .failed(result.detail)
         }

@@ -104,6 +104,7 @@ struct AskedNode: Sendable {
         case SystemCalls.reason(ENOENT), SystemCalls.reason(ECONNREFUSED):
             guard hint.isEmpty else { return "\(name): no node listens there. \(hint)" }
             return "\(name): no node listens there; is it running, and are --storage.path or --admin.socket those of 'serve'?"
+        case HTTPFetch.noResponse: return "\(name): \(reason). The node hangs or is overloaded. Ask another node, or restart this one"
         case SystemCalls.reason(EACCES): return "\(name): \(reason): only the user that runs the node may use its socket"
         default: return "\(name): \(reason)"
         }

@@ -57,17 +57,20 @@ package struct WaitingList {
 
     /// Of a member: the voters that it has no working connection with, when the others are too few to elect a leader.
     ///
-    /// - Parameter emptied: the members in whose place a node with another store answers.
-    package func quorum(of membership: Membership, emptied: [NodeID] = []) -> [WaitingDocument] {
+    /// - Parameters:
+    ///   - emptied: the members in whose place a node with another store answers.
+    ///   - unreached: the members that do not respond. A frozen one keeps its connections.
+    package func quorum(of membership: Membership, emptied: [NodeID] = [], unreached: [NodeID] = []) -> [WaitingDocument] {
         let voters = membership.members.filter { $0.role == .voter }
         let absent = voters.filter { voter in
             guard voter.id != own.id else { return false }
-            return !peers.contains { $0.endpoint.id == voter.id && $0.outboundOpen && $0.inboundOpen }
+            return unreached.contains(voter.id) || !peers.contains { $0.endpoint.id == voter.id && $0.outboundOpen && $0.inboundOpen }
         }
         guard (voters.count - absent.count) * 2 <= voters.count else { return [] }
         return absent.sorted { $0.name < $1.name }.map { voter in
-            var waiting: WaitingDocument = document(PeerEndpoint(id: voter.id, name: voter.name, address: voter.address)) { _ in
-                emptied.contains(voter.id) ? "its disk was emptied or replaced" : oneWay
+            var waiting: WaitingDocument = document(PeerEndpoint(id: voter.id, name: voter.name, address: voter.address)) { peer in
+                if emptied.contains(voter.id) { return "its disk was emptied or replaced" }
+                return peer.inboundOpen ? "connected, but it does not respond" : oneWay
             }
             if waiting.advice == nil, waiting.state == "unreachable" { waiting.advice = adviceAfterMove(in: membership) }
             return waiting

@@ -47,7 +47,8 @@ struct MissingConnections {
     }
 
     /// Whether this node has dialled all others, and none has dialled back. If only some have not, they more likely hang.
-    var isUndialled: Bool { status.peers.allSatisfy { $0.lacksInbound == true } }
+    /// So does a process that has responded before.
+    var isUndialled: Bool { status.peers.allSatisfy { $0.lacksInbound == true && $0.roundTripSeconds == nil } }
 
     var topics: [HeadlineTopic] { pairs.map { .brokenLink([$0.from, $0.to].sorted()) } }
 

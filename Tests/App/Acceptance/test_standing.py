@@ -42,6 +42,24 @@ def test_two_dead_nodes_and_a_frozen_one_are_all_named(start_cluster: Callable, 
     says(cluster, "2 of 5 members are down: d, e.")
 
 
+def test_a_node_whose_peers_are_all_frozen_does_not_blame_its_own_port(start_cluster: Callable) -> None:
+    cluster = start_cluster()
+
+    def all_peers_have(key: str) -> None:
+        assert [key in peer for peer in json.loads(cluster.get("/api/v1/status"))["peers"]] == [True, True]
+    says(cluster, "All 3 members are up")
+    eventually(lambda: all_peers_have("rtt_seconds"))
+    for name in "bc":
+        cluster.running[name].send_signal(signal.SIGSTOP)
+    assert "The node hangs" in cluster.run("status", name="b").stderr
+    eventually(lambda: all_peers_have("no_inbound"))
+    assert "NAT" not in says(cluster, "There is no leader: a does not reach b and c.")
+    assert "b (connected, but it does not respond)" in cluster.log("a")
+    cluster.kill("b")
+    cluster.start("b")
+    says(cluster, "1 of 3 members is down: c.")
+
+
 def test_the_headline_advises_promoting_the_learners_of_a_small_cluster(start_cluster: Callable) -> None:
     cluster = start_cluster()
     cluster.succeed("transfer-leadership", "--to=a")

@@ -42,7 +42,10 @@ extension NodeDriver {
         if node.keepsStoredAddress, let stored = status.membership?.member(status.id) {
             waiting.keepsStoredAddress = !transport.isNameDenied(in: stored.address)
         }
-        if let membership = status.membership { return waiting.quorum(of: membership, emptied: node.membersWithoutTheirStore) }
+        if let membership = status.membership {
+            let unreached: [NodeID] = membership.voters.filter { !snapshot.reaches($0) }
+            return waiting.quorum(of: membership, emptied: node.membersWithoutTheirStore, unreached: unreached)
+        }
         switch node.waiting {
         case .founding(let bootstrap): return waiting.founding(bootstrap, others: node.firstPeers)
         case .joining(let refusal): return waiting.joining(through: node.firstPeers, refusal: refusal)
