@@ -65,7 +65,9 @@ struct StopCheck {
             verdict.warning = ProberTolerance(status, view).warning(stopping: member)
             return verdict
         }
-        let faults: String = Words.faults(lagging: lagging, brokenLinks: standing.brokenLinks) ?? "too few voters keep up"
+        let faults: String =
+            Words.faults(lagging: lagging, unreached: standing.unreached.map(\.name), brokenLinks: standing.brokenLinks)
+            ?? "too few voters keep up"
         if isStale, !reach.survives(losing: []) { return refusal(.noQuorum, "the quorum is lost already, because \(faults)") }
         guard Quorum.tolerance(of: voters.count) > 0 else {
             return refusal(.tooFewVoters, "a cluster with fewer than three voters needs all of them for its quorum")

@@ -252,7 +252,7 @@ public struct Headline {
     private var faults: String? {
         guard status.tolerance?.lagging != nil else { return nil }
         let lagging: [String] = standing.voters.filter { !$0.counts && $0.verdict?.isUp != false }.map(\.name)
-        return Words.faults(lagging: lagging, brokenLinks: standing.brokenLinks)
+        return Words.faults(lagging: lagging, unreached: standing.unreached.map(\.name), brokenLinks: standing.brokenLinks)
     }
 
     private var dependence: String? { status.dependence }

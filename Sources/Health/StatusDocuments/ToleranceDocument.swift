@@ -26,8 +26,12 @@ public struct ToleranceDocument: Codable, Equatable, Sendable {
 
 extension Words {
     /// Such as `d does not keep up, and b and c cannot reach each other`; nil without any fault.
-    public static func faults(lagging: [String], brokenLinks: [[String]]) -> String? {
-        let voters: [String] = lagging.isEmpty ? [] : ["\(list(lagging)) \(lagging.count == 1 ? "does" : "do") not keep up"]
+    public static func faults(lagging: [String], unreached: [String], brokenLinks: [[String]]) -> String? {
+        func clause(_ names: [String], _ verb: String) -> [String] {
+            names.isEmpty ? [] : ["\(list(names)) \(names.count == 1 ? "does" : "do") not \(verb)"]
+        }
+        let voters: [String] =
+            clause(lagging.filter(unreached.contains), "respond") + clause(lagging.filter { !unreached.contains($0) }, "keep up")
         let pairs: [String] = brokenLinks.map { list($0) }
         let links: [String] = pairs.prefix(1).map { "\($0) cannot reach each other" + pairs.dropFirst().map { ", nor can \($0)" }.joined() }
         return voters.isEmpty && links.isEmpty ? nil : (voters + links).joined(separator: ", and ")

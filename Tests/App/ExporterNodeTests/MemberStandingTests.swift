@@ -31,6 +31,7 @@ import ViewDocuments
             tolerance == 0 ? ["o failure tolerance"] : ["\(tolerance) more voter", "\(tolerance) of them may fail"]
         #expect(figures.contains { text.contains($0) }, "\(text)")
         #expect(scene.stop("b").canStop == (tolerance > 0) && scene.stop("c").canStop)
+        #expect(scene.stop("b").message.contains("c does not respond") == (tolerance == 0 && !condition.responds))
         #expect(text.contains("is down: c.") == condition.isDown && text.contains("No alert yet") == condition.isDown)
         #expect(text.contains("c 250 µs") == condition.responds && scene.unresponsive == (condition.responds ? [] : ["c"]))
         #expect(text.contains("members promote c") == (condition == .unpromoted && nodes == 3))

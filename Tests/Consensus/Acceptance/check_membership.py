@@ -93,7 +93,7 @@ def test_replace_removes_only_a_voter_that_has_failed(start_led_by_a, former, su
     assert "members remove c" in refusal(cluster, "replace", "c", cluster.peers["b"], "--with=b")
     assert "nothing to replace" in refusal(cluster, "replace", "c", cluster.peers["c"])
     cluster.kill("c")
-    assert "c does not keep up" in refusal(cluster, "can-stop", "b")
+    assert "c does not respond" in refusal(cluster, "can-stop", "b")
     expect_stoppable(cluster, "c")
     # For an election timeout, the leader still counts c.
     time.sleep(1)
@@ -142,7 +142,7 @@ def test_the_installer_takes_no_silence_for_permission(start_led_by_a):
     assert check("a") == "passed yes"
     cluster.kill("c")
     assert (check("c"), check("a", "force=yes;")) == ("passed", "passed yes")
-    assert "c does not keep up" in (said := check("a")) and "passed" not in said
+    assert "c does not respond" in (said := check("a")) and "passed" not in said
     cluster.running["b"].send_signal(signal.SIGSTOP)
     assert "does not respond" in (said := check("b")) and "--force" in said and "passed" not in said
     assert (check("b", "force=yes;"), check("a")) == ("passed", "passed")

@@ -32,7 +32,7 @@ def test_each_election_has_its_cause_and_only_failovers_count(start_cluster):
     assert count == 1
 
     refusal = cluster.run("members", "can-stop", leader, name=leader)
-    assert refusal.returncode == 1 and f"{killed} does not keep up" in refusal.stderr
+    assert refusal.returncode == 1 and f"{killed} does not respond" in refusal.stderr
     for member, asked, reason in [(killed, leader, "quorum_holds"), (leader, killed, "no_response"), ("x", leader, "no_such_member")]:
         result = cluster.run("members", "can-stop", member, "--json", name=asked)
         assert (result.returncode, json.loads(result.stdout)["reason"]) == (reason != "quorum_holds", reason)
