@@ -22,10 +22,10 @@ import Testing
     @Test func onlyAReplicaThatDifferedLeavesAMark() throws {
         try inFolder {
             DivergenceMark.leave(after: NodeFailure.removed, in: folder, logger: logger)
-            #expect(DivergenceMark.found(in: folder, logger: logger) == nil)
+            #expect(DivergenceMark.found(in: folder, of: "a", logger: logger) == nil)
             let before = Date().timeIntervalSince1970
-            DivergenceMark.leave(after: NodeFailure.diverged("entry 7: c is up\nnot down"), in: folder, logger: logger)
-            let mark = try #require(DivergenceMark.found(in: folder, logger: logger))
+            DivergenceMark.leave(after: NodeFailure.diverged("entry 7: c is up\nnot down", member: "a"), in: folder, logger: logger)
+            let mark = try #require(DivergenceMark.found(in: folder, of: "a", logger: logger))
             #expect(mark.reason == "entry 7: c is up\nnot down")
             #expect(abs(Double(mark.at.milliseconds) / 1_000 - before) < 60)
             #expect(lines.all.count == 1 && lines.all[0].hasPrefix("warning this replica stopped at 20"), "\(lines.all)")
@@ -36,8 +36,8 @@ import Testing
         try inFolder {
             try DivergenceMark(at: WallTime(milliseconds: 1_000), reason: "entry 7: c is up").write(in: folder)
             #expect(DivergenceMark.read(in: folder) == DivergenceMark(at: WallTime(milliseconds: 1_000), reason: "entry 7: c is up"))
-            DivergenceMark.leave(after: NodeFailure.diverged("entry 9"), in: folder, logger: logger)
-            let mark = try #require(DivergenceMark.found(in: folder, logger: logger))
+            DivergenceMark.leave(after: NodeFailure.diverged("entry 9", member: "a"), in: folder, logger: logger)
+            let mark = try #require(DivergenceMark.found(in: folder, of: "a", logger: logger))
             #expect(mark.reason == "entry 9" && mark.at.milliseconds > 1_600_000_000_000)
             // Any other end leaves it as it is.
             DivergenceMark.leave(after: NodeFailure.removed, in: folder, logger: logger)
@@ -49,9 +49,9 @@ import Testing
     /// Services wrap the error that ended them, so that it is logged once.
     @Test func aFailureThatAServiceHasReportedLeavesAMark() throws {
         try inFolder {
-            let reported = ReportedFailure(NodeFailure.diverged("entry 7"), logger)
+            let reported = ReportedFailure(NodeFailure.diverged("entry 7", member: "a"), logger)
             DivergenceMark.leave(after: ReportedFailure(reported, logger).cause, in: folder, logger: logger)
-            #expect(DivergenceMark.found(in: folder, logger: logger)?.reason == "entry 7")
+            #expect(DivergenceMark.found(in: folder, of: "a", logger: logger)?.reason == "entry 7")
         }
     }
 
@@ -66,7 +66,7 @@ import Testing
     }
 
     @Test func aFolderThatCannotBeWrittenEndsNothing() {
-        DivergenceMark.leave(after: NodeFailure.diverged("entry 7"), in: folder + "/none", logger: logger)
+        DivergenceMark.leave(after: NodeFailure.diverged("entry 7", member: "a"), in: folder + "/none", logger: logger)
         #expect(DivergenceMark.read(in: folder + "/none") == nil)
         #expect(lines.all.first?.hasPrefix("error \(folder)/none/diverged cannot be written: ") == true)
     }

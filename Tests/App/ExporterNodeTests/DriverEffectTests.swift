@@ -105,7 +105,7 @@ import WireFormat
     @Test func nothingIsDoneBehindTheEndOfANode() async throws {
         let lines = LogLines()
         try await withDriver(logger: lines.logger) { driver, _ in
-            await driver.carryOut([.tell(.error, "before"), .end(.removed), .tell(.error, "after"), .end(.diverged("x"))])
+            await driver.carryOut([.tell(.error, "before"), .end(.removed), .tell(.error, "after"), .end(.diverged("x", member: "a"))])
             #expect(lines.all == ["error before"])
             await driver.waitForEnd()
             #expect(await driver.failure as? NodeFailure == .removed)

@@ -150,7 +150,7 @@ import WireFormat
         let failures: [(any Error, status: Int32, lines: Int)] = [
             (ConfigurationMistakes(lines: ["one", "two"]), 2, 2), (NodeFailure.removed, 3, 1),
             (NodeFailure.storeWentBack("a", .leaderWorks), 3, 1),
-            (NodeFailure.diverged("x"), 1, 1), (OtherError(), 1, 1),
+            (NodeFailure.diverged("x", member: "a"), 1, 1), (OtherError(), 1, 1),
         ]
         for (error, status, count) in failures {
             let lines = LogLines()

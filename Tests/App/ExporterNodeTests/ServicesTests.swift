@@ -107,8 +107,8 @@ import Testing
     @Test func theDriverEndsWithTheFailureOfItsNode() async throws {
         try await withDriver { driver, store in
             let task = Task { try await DriverService(driver: driver, store: store, recorder: nil).run() }
-            await driver.carryOut([.end(.diverged("x"))])
-            await #expect(throws: NodeFailure.diverged("x")) { try await task.value }
+            await driver.carryOut([.end(.diverged("x", member: "a"))])
+            await #expect(throws: NodeFailure.diverged("x", member: "a")) { try await task.value }
         }
     }
 

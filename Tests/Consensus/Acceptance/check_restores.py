@@ -203,7 +203,8 @@ def test_a_follower_with_another_history_ends_and_its_advice_works(cleanup, tmp_
     if is_compacted:
         assert cluster.running.pop("a").wait(60) == 1
         assert len(list((tmp_path / "a").glob("replaced-*.backup"))) == 1
-        cluster.succeed("members", "remove", "a", name="b")
+        (command,) = set(re.findall(r"members remove \w+", cluster.log("a")))
+        cluster.succeed(*command.split(), name="b")
         cluster.join_empty("a", through="b")
         cluster.expect_whole(targets=[])
     else:

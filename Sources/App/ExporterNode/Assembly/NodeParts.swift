@@ -65,7 +65,8 @@ struct NodeParts {
             store: core.store, transport: core.transport,
             security: security, telemetry: NodeTelemetry(), probes: ProbeBoard(), log: log.output, reloader: reloader, member: member,
             isStopping: StopFlag(), watcher: core.watcher, ownList: ownList,
-            divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at, modules: core.modules, windows: windows,
+            divergedAt: DivergenceMark.found(in: configuration.storagePath, of: member, logger: logger)?.at, modules: core.modules,
+            windows: windows,
             servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board, sendsWarnings: alerts?.settings.sendsWarnings,
             setup: setup, findings: findings)
         webRoutes = WebRoutes(

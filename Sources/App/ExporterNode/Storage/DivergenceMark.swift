@@ -16,7 +16,7 @@ struct DivergenceMark: Equatable {
 
     /// Writes the mark when that is why the node ended.
     static func leave(after error: any Error, in storagePath: String, logger: Logger) {
-        guard case NodeFailure.diverged(let reason)? = error as? NodeFailure else { return }
+        guard case NodeFailure.diverged(let reason, _)? = error as? NodeFailure else { return }
         let mark = DivergenceMark(at: SystemClock.moment().wall, reason: reason)
         do {
             try mark.write(in: storagePath)
@@ -26,13 +26,13 @@ struct DivergenceMark: Equatable {
     }
 
     /// The mark of an earlier process, named in the log; nil when there is none.
-    static func found(in storagePath: String, logger: Logger) -> DivergenceMark? {
+    static func found(in storagePath: String, of member: String, logger: Logger) -> DivergenceMark? {
         guard let mark = read(in: storagePath) else { return nil }
         logger.warning(
             """
             this replica stopped at \(Timestamp(milliseconds: mark.at.milliseconds)) because it differed from the cluster: \
             \(mark.reason.printable). Unless a store was restored, check the machine's memory and disk. To start from the others' \
-            state, \(RepairAdvice.newStore(for: "NAME"))
+            state, \(RepairAdvice.newStore(for: member))
             """)
         return mark
     }

@@ -251,7 +251,7 @@ public struct Node: Sendable {
         case .run(let job): emit(.run(job))
         case .removed: emit(.end(.removed))
         case .divergenceSuspected(let reason): emit(.divergenceSuspected(reason))
-        case .diverged(let reason): emit(.end(.diverged(reason)))
+        case .diverged(let reason): emit(.end(.diverged(reason, member: own.name)))
         }
     }
 

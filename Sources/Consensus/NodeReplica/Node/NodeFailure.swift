@@ -3,7 +3,7 @@ public import RaftCore
 /// The reason why a node stops by itself.
 public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
     /// A replica of the same rule version would have decided otherwise, or the leader has another history.
-    case diverged(String)
+    case diverged(String, member: String)
     /// A committed change removed this node.
     case removed
     /// The store of the member with this name is an older copy, or has lost confirmed writes, and it cannot heal.
@@ -27,9 +27,9 @@ public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
             "the data of this node are older than it once was: an older copy was put back, or the disk lost confirmed writes. It "
                 + "stops, because \(obstacle.words). If this is a clone and \(name) still runs elsewhere, do not remove \(name): leave the "
                 + "clone stopped. Otherwise \(RepairAdvice.newStore(for: name, withoutQuorum: obstacle.remedyWithoutQuorum))"
-        case .diverged(let reason):
+        case .diverged(let reason, let member):
             "this replica differs from the cluster and stops: \(reason). Start it again. If it then stops again, "
-                + RepairAdvice.newStore(for: "NAME")
+                + RepairAdvice.newStore(for: member)
         }
     }
 }

@@ -247,7 +247,7 @@ extension Simulator {
             // With one view changed by hand, nodes may differ before a majority has told which one is right.
             if planted == nil { try checkers.peerCorrectness.diverged(identity.id, reason) }
         case .keepReplacedHistory: throw Violation("commit-agreement", "\(identity.id) says that committed entries are replaced")
-        case .end(.diverged(let reason)): try diverged(slot, reason)
+        case .end(.diverged(let reason, _)): try diverged(slot, reason)
         case .end(.removed): try removed(slot)
         case .end(.storeWentBack(_, let obstacle)): try wentBack(slot, obstacle)
         case .tell(_, let line):
