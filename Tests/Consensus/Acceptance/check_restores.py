@@ -37,6 +37,10 @@ def take_replaced_targets(cluster):
     export = [cluster.command[0], "watch", "export", "--backup", backup, "--output", "lost.yml"]
     subprocess.run(export, cwd=cluster.directory, check=True, timeout=150)
     cluster.succeed("watch", "apply", "lost.yml")
+    cluster.kill("a")
+    cluster.start("a")
+    cluster.pass_rounds()
+    cluster.says("a", "Committed changes that a had were lost")
 
 
 @pytest.mark.parametrize("order", ORDERS)

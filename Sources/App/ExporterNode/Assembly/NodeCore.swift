@@ -57,6 +57,7 @@ struct NodeCore {
         // The driver comes first, because it handles the events of the transport and the reports of the probes.
         let driver = NodeDriver(executor: executor, node: node, store: store, recorder: recorder, events: events, logger: logger)
         self.driver = driver
+        driver.recallReplacedHistory(in: configuration.storagePath)
         transport = try ClusterTransport(
             configuration: try Exporter.transportConfiguration(configuration, own: own), hello: hello, executor: executor, logger: logger,
             onEvent: { driver.handle($0) })

@@ -1,6 +1,7 @@
 import ClusterHealth
 import ClusterRecovery
 import EventRecord
+import Foundation
 import LogStorage
 import Logging
 import NodeReplica
@@ -8,13 +9,25 @@ import RaftCore
 import Synchronization
 
 extension NodeDriver {
+    private static let backupPrefix: String = "replaced"
+
+    /// A restart must not end the finding before anybody has seen it, so the newest backup dates the loss.
+    nonisolated func recallReplacedHistory(in storagePath: String) {
+        let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: storagePath)) ?? []
+        let times: [Date] = names.filter { $0.hasPrefix(Self.backupPrefix + "-") && $0.hasSuffix(".backup") }.compactMap { name in
+            (try? FileManager.default.attributesOfItem(atPath: storagePath + "/" + name))?[.modificationDate] as? Date
+        }
+        let newest: Int64? = times.max().flatMap { Int64(exactly: ($0.timeIntervalSince1970 * 1_000).rounded()) }
+        historyReplacedAt.withLock { $0 = newest.map { WallTime(milliseconds: $0) } }
+    }
+
     /// This store may be the only one with the entries that the leader will replace, so it is saved as a backup first.
     func keepReplacedHistory() {
         let now: WallTime = SystemClock.wall()
         historyReplacedAt.withLock { $0 = now }
         let summary: String = "the leader's history lacks committed changes of \(node.own.name)"
         events?.add([RecordedEvent(.node, summary, at: now.milliseconds)])
-        store.export(prefix: "replaced") { cluster, member, stored in
+        store.export(prefix: Self.backupPrefix) { cluster, member, stored in
             BackupFile.encode(try SavedState(clusterName: cluster, memberName: member, stored: stored))
         } completion: { [logger] result in
             switch result {

@@ -39,7 +39,7 @@ actor NodeDriver {
     private var sleep: SleepWatch = SleepWatch()
     private(set) var askers = Askers()
     private let published: Mutex<ReplicaSnapshot>
-    /// When a leader last replaced committed entries of this process.
+    /// When a leader last replaced committed entries of this store.
     nonisolated let historyReplacedAt: Mutex<WallTime?> = Mutex(nil)
     /// Why the node could not go on; nil while it runs, and after a shutdown.
     private(set) var failure: (any Error)?
