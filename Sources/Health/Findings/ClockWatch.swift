@@ -8,6 +8,7 @@ public struct ClockWatch: Sendable {
     private let limit: Duration
     private let lifetime: Duration
     private var clocks: NodeMap<Readings> = NodeMap()
+    private var named: [NodeID] = []
 
     private struct Readings {
         var measuredAt: WallTime
@@ -26,17 +27,20 @@ public struct ClockWatch: Sendable {
     }
 
     /// Names each member whose clock is over a minute from those of most other members. A member without recent samples differs from none.
+    /// But its absence does not clear a member that is named already.
     public mutating func findings(in view: ClusterHealthView, at now: MonotonicInstant) -> [Finding] {
         clocks.keep { id, _ in view.rows[id] != nil }
         for (id, row) in view.rows {
             if let sample = row.sample { note(sample.measuredAt, of: id, at: now) }
         }
         let offsets: [Duration] = clocks.values.compactMap(\.offset)
-        return view.rows.compactMap { id, row in
+        named = view.rows.compactMap { id, _ in
             guard let own = clocks[id]?.offset else { return nil }
             let differing: Int = offsets.count { max($0, own) - min($0, own) > limit }
-            return 2 * differing > view.rows.count - 1 ? Finding(.clockDiffers, of: row.name) : nil
+            let others: Int = (named.contains(id) ? offsets.count : view.rows.count) - 1
+            return 2 * differing > others ? id : nil
         }
+        return named.compactMap { view.rows[$0] }.map { Finding(.clockDiffers, of: $0.name) }
     }
 
     private mutating func note(_ time: WallTime, of member: NodeID, at now: MonotonicInstant) {

@@ -5,7 +5,9 @@ import Testing
 
 @Suite struct ClockWatchTests {
     /// The members that are named at any time in ten minutes. `clock` gives the time in a member's sample at each second.
-    private func named(among count: Int = 3, interval: Int = 1, clock: (_ member: Int, _ second: Int) -> Int) -> Set<String> {
+    private func named(among count: Int = 3, interval: Int = 1, from start: Int = 0, clock: (_ member: Int, _ second: Int) -> Int) -> Set<
+        String
+    > {
         var watch: ClockWatch = ClockWatch(interval: .seconds(interval))
         var names: Set<String> = []
         for second in stride(from: 0, to: 600, by: interval) {
@@ -19,6 +21,7 @@ import Testing
             let view: ClusterHealthView = ClusterHealthView(
                 membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: members), rows: rows,
                 clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), transitions: [])
+            if second == start { names = [] }
             names.formUnion(watch.findings(in: view, at: MonotonicInstant(nanoseconds: Int64(second) * 1_000_000_000)).map(\.subject))
         }
         return names
@@ -38,6 +41,15 @@ import Testing
         let late: Set<String> = named { member, second in member == 0 && (100..<400).contains(second) ? 100 + second / 300 : second }
         let slow: Set<String> = named(interval: 60) { member, second in member == 0 ? second - 110 : second }
         #expect([stored, frozen, late, slow] == [[], [], [], []])
+    }
+
+    @Test(arguments: [(600, ["m0"]), (400, [])]) func `While a member is away, only a repair ends the finding`(
+        repair: Int, expected: [String]
+    ) {
+        let found: Set<String> = named(from: 500) { member, second in
+            [second + (second < repair ? 7_200 : 0), second, min(second, 100)][member]
+        }
+        #expect(found == Set(expected))
     }
 
     @Test func `The loss of a member does not put the blame on the right clock`() {
