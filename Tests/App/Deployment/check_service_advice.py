@@ -111,6 +111,7 @@ def test_new_addresses_and_new_disks_after_init(start_site: Callable) -> None:
         assert len(json.loads(a.sh("amtool cluster show --output=json"))["peers"]) == 3
         assert "run each machine's 'install' again" in a.sh("quorum-exporter status --json")
     eventually(advises_although_all_are_listed)
+    a.expect("quorum-exporter alerts test || true", "Alertmanagers are no peers")
     for name, machine in site.machines.items():
         machine.sh(f"~/{name}/install")
     a.expect("amtool cluster show --output=json", r"(?s)(\.20:9094.*){3}")

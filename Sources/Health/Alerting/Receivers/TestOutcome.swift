@@ -94,7 +94,7 @@ public struct TestOutcome: Sendable {
         for position in document.alertmanagers.indices {
             let missing: [Int] = before[position].gossip?.missing(among: before.map(\.gossip)) ?? []
             var one: AlertingDocument.Alertmanager = document.alertmanagers[position]
-            one.missingPeers = missing.isEmpty ? nil : missing.map { document.alertmanagers[$0].url }
+            if !missing.isEmpty { one.missingPeers = missing.map { document.alertmanagers[$0].url } }
             if case .failure(let cause) = before[position].counters, one.error == nil { one.countersError = cause.text }
             if let site = sites[position] {
                 let isLeftToPeer: Bool = !site.hasResult && peer(of: position) != nil
