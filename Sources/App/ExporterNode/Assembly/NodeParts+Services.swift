@@ -14,6 +14,7 @@ extension NodeParts {
             TransportService(transport: core.transport),
             WatcherService(watcher: core.watcher),
             WaitingService(driver: driver, logger: logger),
+            driver.events.map { LostStoreService(driver: driver, inbox: $0) },
             sampling(),
             try ports.webServer(),
             try ports.adminServer(),

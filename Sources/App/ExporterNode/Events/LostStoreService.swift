@@ -1,0 +1,32 @@
+import ClusterHealth
+import EventRecord
+import Lifecycle
+import NodeReplica
+import RaftCore
+import ViewDocuments
+
+/// Records that a member runs with another store. The cluster refuses that node, so no verdict tells of it.
+struct LostStoreService: Service {
+    let driver: NodeDriver
+    let inbox: EventInbox
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var told: [NodeID] = []
+            while !Task.isCancelled {
+                do { try await Task.sleep(for: .seconds(1)) } catch { return }
+                let snapshot: ReplicaSnapshot = driver.snapshot
+                let absent: [Membership.Member] = (snapshot.status.membership?.members ?? []).filter {
+                    $0.id != snapshot.status.id && !snapshot.reaches($0.id)
+                }
+                told = told.filter(absent.map(\.id).contains)
+                for member in absent where !told.contains(member.id) {
+                    guard await driver.emptiedMembers.contains(member.id) else { continue }
+                    told.append(member.id)
+                    let now: Int64 = SystemClock.wall().milliseconds
+                    inbox.add([RecordedEvent(.node, of: [member.name], "runs, but its disk was emptied or replaced", at: now)])
+                }
+            }
+        }
+    }
+}
