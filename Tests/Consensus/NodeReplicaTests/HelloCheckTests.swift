@@ -126,7 +126,8 @@ struct HelloCheckTests {
     @Test(
         arguments: [
             ([1], [1, 2, 3], #"Stop the former members, such as "b""#), ([1, 4, 5], [1, 2, 3], #"Keep "a""#),
-            ([1], [2, 3, 9], #"keep "b", stop "a""#), ([1], [2], "the other side"), ([1, 3, 4], [2, 3, 9], "the other side"),
+            ([1], [2, 3, 9], #"keep "b": run 'quorum-exporter members remove a' there if it lists that member, then stop "a""#),
+            ([1], [2], "the other side"), ([1, 3, 4], [2, 3, 9], "the other side"),
             ([], [], "the other side"),
         ] as [([UInt64], [UInt64], String)])
     func bothSidesNameTheSameOneToWipe(votersOfA: [UInt64], votersOfB: [UInt64], advice: String) {

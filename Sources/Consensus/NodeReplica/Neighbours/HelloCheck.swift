@@ -66,7 +66,8 @@ struct HelloCheck {
         }
         for (one, other) in sides where one.voters == [one.incarnation] && other.voters.count > 1 {
             return "\"\(one.memberName)\" is its cluster's only voter. Unless you have recovered it or it has your history, keep "
-                + "\"\(other.memberName)\", stop \"\(one.memberName)\", and start it"
+                + "\"\(other.memberName)\": run 'quorum-exporter members remove \(one.memberName)' there if it lists that member, "
+                + "then stop \"\(one.memberName)\", and start it"
         }
         return "After 'recover', keep the recovered node and those that have joined it. Otherwise keep the side that has your history. "
             + "Stop the nodes of the other side, and start them"

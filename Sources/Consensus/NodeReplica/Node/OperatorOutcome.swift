@@ -132,7 +132,8 @@ public struct OperatorWords: Equatable, Sendable {
         let (former, joined): (String, String) = (name(of: old), "\(new.name) at \(new.address) is a member already")
         switch refusal {
         case .noSuchMember: return "the member that \(new.name) was to replace is gone already"
-        case .alreadyMember: return "\(joined), and has its store: nothing to replace"
+        case .alreadyMember:
+            return "\(joined), and has its store: nothing to replace. To change its address, see docs/recovery.md"
         case .behind: return "\(joined), and does not keep up, so it replaces nobody. To remove \(former) anyway: members remove \(former)"
         case .needlessReplacement:
             let advice: String = membership?.member(new.id)?.role == .voter ? "" : ", and needs a vote first: members promote \(new.name)"
