@@ -689,7 +689,7 @@ groups:
             {{- end }}
             {{ end -}}
             {{ if match "responds again" $words -}}
-            It runs, and counts as up once it has responded for long enough.
+            It runs, and will soon count as up, unless it fails again.
             `journalctl -u quorum-exporter` on its machine says whether the process has exited. If not, check its network.
             {{- else -}}
             If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.

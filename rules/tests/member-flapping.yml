@@ -42,6 +42,6 @@ tests:
                 Member c of cluster demo is down: it is flapping, and responds again.
                 Its address is 10.0.0.3:10311.
                 1 more voter may fail before the quorum is lost.
-                It runs, and counts as up once it has responded for long enough.
+                It runs, and will soon count as up, unless it fails again.
                 `journalctl -u quorum-exporter` on its machine says whether the process has exited. If not, check its network.
               runbook_url: http://a.example:10310/runbooks#quorumnodedown

@@ -57,14 +57,14 @@ extension AlertSender {
             switch standing?[member.name]?.remedy {
             case .wait where isBack:
                 """
-                It runs, and counts as up once it has responded for long enough.
+                It runs, and will soon count as up, unless it fails again.
                 `journalctl -u quorum-exporter` on its machine says whether the process has exited. If not, check its network.
                 """
             case .connect(let others): "It runs, but cannot reach \(Words.list(others)).\n\(Words.connectionAdvice)"
             case .rejoin:
                 """
-                It runs, but its disk was emptied or replaced. `quorum-exporter members remove \(member.name)` lets it join again with \
-                --cluster.join. Without a quorum, follow `quorum-exporter status` first.
+                It runs, but its disk was emptied or replaced. Run `quorum-exporter members remove \(member.name)`. It then joins again, \
+                if it has --cluster.join. Without a quorum, follow `quorum-exporter status` first.
                 """
             case .start, .wait, .heal, .promote, nil:
                 """

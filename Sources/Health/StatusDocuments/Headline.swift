@@ -143,9 +143,9 @@ public struct Headline {
         guard needed > 0 else { return nil }
         if let addressAdvice { return addressAdvice }
         let lastResort: String = "If too few can run again, see 'quorum-exporter recover --help'."
-        if missing.count == 1 { return "Start it, or restart it if it hangs. If it runs well, \(own) is cut off. \(lastResort)" }
+        if missing.count == 1 { return "Start it, or restart it if it hangs. If it works, check the network of \(own). \(lastResort)" }
         let which = missing.count > needed ? needed == 1 && missing.count == 2 ? "either" : "any \(needed)" : needed == 2 ? "both" : "all"
-        return "Start \(which) of them, or restart those that hang. If they run well, \(own) is cut off. \(lastResort)"
+        return "Start \(which) of them, or restart those that hang. If they work, check the network of \(own). \(lastResort)"
     }
 
     private var unreached: [ConcernDocument] {
@@ -178,8 +178,8 @@ public struct Headline {
                 switch (trouble, standing[member.member]?.remedy) {
                 case (.down, .connect(let others)): "It runs, but cannot reach \(Words.list(others))."
                 case (.down, .rejoin):
-                    "It runs, but its disk was emptied or replaced. 'quorum-exporter members remove \(member.member)' lets it join again "
-                        + "with --cluster.join."
+                    "It runs, but its disk was emptied or replaced. Run 'quorum-exporter members remove \(member.member)'. "
+                        + "It then joins again, if it has --cluster.join."
                 default:
                     trouble.explanation(of: member, others: view.members.count - 1, hasNamedProbers: status.targets?.namedProbers != nil)
                 }

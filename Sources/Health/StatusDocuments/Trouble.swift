@@ -103,7 +103,7 @@ enum Trouble: Int, CaseIterable {
         switch member.downReason {
         case _ where member.respondsAgain == true:
             Words.sentence(CauseRow.ofReturn(isFlapping: member.isFlapping))
-                + " It counts as up once it has responded for long enough."
+                + " It will soon count as up, unless it fails again."
         case "refused": "Its machine responds, the process does not."
         case "closed": "Its connections closed, and it has not come back."
         case "stopped": "It was stopped on purpose."

@@ -29,7 +29,7 @@ extension Documents {
             case .hold where outage?.isUnconfirmed == true: "it is being probed after its maintenance"
             case .hold: "it has not been down for long enough"
             case .flapping: "a flapping target waits five minutes"
-            case .recovering: "it responds again"
+            case .recovering: "it is recovering"
             case .dependency: "it depends on \(parent ?? "another target")"
             case .stopped: "it may be rebooting"
             case .duplicate: "it alerts under its former name"

@@ -89,8 +89,8 @@ import Testing
         let concern = HeadlineDocument(one.status, one.view).concerns.first
         #expect(
             concern?.text
-                == "It runs, but its disk was emptied or replaced. 'quorum-exporter members remove c' lets it join again with "
-                + "--cluster.join.")
+                == "It runs, but its disk was emptied or replaced. Run 'quorum-exporter members remove c'. It then joins again, "
+                + "if it has --cluster.join.")
         one.set("b", "down", reason: "stopped")
         #expect(HeadlineDocument(one.status, one.view).concerns.first?.text == "It was stopped on purpose.")
         var all = Situation()
@@ -98,8 +98,8 @@ import Testing
         all.status.peers[1].hasLostStore = true
         all.expect(
             "critical",
-            "There is no leader: a does not reach b and c. Start either of them, or restart those that hang. If they run well, a is cut "
-                + "off. If too few can run again, see 'quorum-exporter recover --help'.")
+            "There is no leader: a does not reach b and c. Start either of them, or restart those that hang. "
+                + "If they work, check the network of a. If too few can run again, see 'quorum-exporter recover --help'.")
         all.status.peers[0].hasLostStore = true
         all.expect(
             "critical",
@@ -151,7 +151,7 @@ import Testing
         situation.expect(
             "critical",
             "There is no leader: a does not reach b and c. Start either of them, or restart those that hang. "
-                + "If they run well, a is cut off. "
+                + "If they work, check the network of a. "
                 + "If too few can run again, see 'quorum-exporter recover --help'.")
         situation.status.waitingFor = [WaitingDocument(member: "b", address: "b:1", reason: "connection refused")]
         #expect(
@@ -163,13 +163,13 @@ import Testing
         seven.expect(
             "critical",
             "There is no leader: a does not reach b, c, d, e and f. Start any 2 of them, or restart those that hang. "
-                + "If they run well, a is cut off. "
+                + "If they work, check the network of a. "
                 + "If too few can run again, see 'quorum-exporter recover --help'.")
         var two = Situation(2)
         two.lose(["b"])
         two.expect(
             "critical",
-            "There is no leader: a does not reach b. Start it, or restart it if it hangs. If it runs well, a is cut off. "
+            "There is no leader: a does not reach b. Start it, or restart it if it hangs. If it works, check the network of a. "
                 + "If too few can run again, see 'quorum-exporter recover --help'.")
         var three = Situation()
         three.lose(["b"])
@@ -225,7 +225,8 @@ import Testing
         leader.lose(["b", "c"], leader: LeaderDocument(member: "a", id: "a", webURL: nil))
         leader.expect(
             "critical",
-            "a leads, but no majority confirms it. Start either of them, or restart those that hang. If they run well, a is cut off. "
+            "a leads, but no majority confirms it. Start either of them, or restart those that hang. "
+                + "If they work, check the network of a. "
                 + "If too few can run again, see 'quorum-exporter recover --help'.")
     }
 
