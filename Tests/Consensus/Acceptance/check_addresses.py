@@ -1,6 +1,7 @@
 """Machines join with wrong addresses, are renamed or reinstalled, and the advice is followed. For `make test-repairs`."""
 
 import json
+import re
 import shutil
 import subprocess
 from collections.abc import Callable
@@ -9,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from alertmanagers import Alertmanager
-from network import Host, Network
+from network import Host, Network, ip
 from programs import Cluster, eventually, start
 
 TARGET = "127.0.0.1:9"
@@ -20,11 +21,12 @@ class Machines(Cluster):
     """Three machines with their own host names, which only a shared hosts file resolves. `a` runs, and has a target."""
 
     def __init__(self, stack: ExitStack, directory: Path, binary: Path, has_tls: bool, *flags: str) -> None:
-        super().__init__(stack, directory, binary, "--cluster.listen-address=:10311", "--web.listen-address=:10310", names="")
+        super().__init__(stack, directory, binary, "--web.listen-address=:10310", names="")
         network = Network(stack, directory)
         self.has_tls: bool = has_tls
         self.hosts: dict[str, Host] = {name: Host(stack, network, number) for number, name in enumerate("abc", 1)}
         self.host_names: dict[str, str] = {name: name for name in "abc"}
+        self.listening: dict[str, str] = dict.fromkeys("abc", ":10311")
         self.web = {name: f"{host.address}:10310" for name, host in self.hosts.items()}
         (directory / "nsswitch.conf").write_text("hosts: files\n")
         for words in [["create-authority"], *(["issue", name] for name in "abc")]:
@@ -46,7 +48,7 @@ class Machines(Cluster):
         self.running[name] = start(
             self.stack, self.directory, name, *self.hosts[name].launcher, "unshare", "--uts", "sh", "-c", script, self.host_names[name],
             *self.command, f"--cluster.member={name}", f"--storage.path={name}", f"--admin.socket={name}.socket", *flags,
-            *(tls if self.has_tls else ["--cluster.allow-plaintext"]))
+            f"--cluster.listen-address={self.listening[name]}", *(tls if self.has_tls else ["--cluster.allow-plaintext"]))
 
     def status(self, name: str = "a") -> dict:
         return json.loads(self.get("/api/v1/status", name))
@@ -170,6 +172,42 @@ def test_renamed_machines_restart_together(machines: Callable) -> None:
     site.resolve("a", "a2", "b2", "c2")
     site.says("a", "The stored address of b does not resolve")
     site.advertise_in_turn()
+    site.expect_whole()
+
+
+def test_a_listen_address_whose_name_is_a_loopback_address(machines: Callable) -> None:
+    site = machines(True)
+    site.join("bc")
+    site.expect_whole()
+    with open(site.directory / "hosts", "a") as hosts:
+        hosts.write("127.0.1.1 a.example\n")
+    # Only a node without a quorum gives these hints.
+    site.kill("c")
+    site.listening["a"] = "a.example:10311"
+    site.start("a", "--cluster.advertise-address=a:10311")
+    assert "may resolve to 127.0.1.1 on its own machine" in site.says("b", "a runs, but refuses connections at a:10311")
+    site.listening["a"] = re.search(r"an IP address, such as (\S+:\d+)", site.says("a", "a listens only on 127.0.1.1"))[1]
+    site.start("a", "--cluster.advertise-address=a:10311")
+    site.start("c")
+    site.expect_whole()
+
+
+def test_listen_addresses_of_ipv4_on_machines_with_names_of_ipv6(machines: Callable) -> None:
+    site = machines(True)
+    site.join("bc")
+    site.expect_whole()
+    Path("/proc/sys/net/ipv6/conf/all/forwarding").write_text("1")
+    for number, (name, host) in enumerate(site.hosts.items(), 1):
+        ip(f"address add fd00:{name}::1/64 dev host{number} nodad")
+        host.ip(f"address add fd00:{name}::2/64 dev uplink nodad", f"route add ::/0 via fd00:{name}::1")
+    (site.directory / "hosts").write_text("".join(f"fd00:{name}::2 {name}\n" for name in "abc"))
+    site.restart_together()
+    site.listening["a"] = re.search('Set --cluster.listen-address to "(.*?)" on each node', site.says("a", "a listens only on IPv4"))[1]
+    site.start("a")
+    advised = re.search('For IPv6, that option must be "(.*?)"', site.says("a", "runs, but refuses connections"))[1]
+    for name in "bc":
+        site.listening[name] = advised
+        site.start(name)
     site.expect_whole()
 
 
