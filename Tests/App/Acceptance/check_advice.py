@@ -197,6 +197,57 @@ def test_a_refused_replacement_of_a_healthy_voter(cluster: Restorable) -> None:
     cluster.expect_whole()
 
 
+def refused_addition(cluster: Restorable, name: str, address: str, pattern: str) -> re.Match:
+    def check() -> re.Match:
+        result = cluster.run("members", "add", name, address)
+        assert (found := re.search(pattern, result.stderr)) and result.returncode == 1, result
+        return found
+    return eventually(check, seconds=60, pause=0.2)
+
+
+def start_waiting(cluster: Restorable, name: str) -> None:
+    """The node reaches no member, so it cannot join without `members add`."""
+    start_with(cluster, name, *identity(cluster, name), f"--cluster.join={free_addresses(1)[0]}")
+
+
+def add(cluster: Restorable, name: str) -> None:
+    cluster.succeed("members", "add", name, cluster.peers[name])
+    cluster.succeed("members", "promote", name)
+
+
+def test_refused_additions_to_a_single_node(cluster: Restorable) -> None:
+    wipe(cluster, "abc")
+    start_with(cluster, "a", "--cluster.member=a")
+    cluster.apply()
+    flag = refused_addition(cluster, "b", cluster.peers["b"], r"Start it again with (\S+), and try again")[1]
+    cluster.kill("a")
+    start_with(cluster, "a", "--cluster.member=a", f"{flag}={cluster.peers['a']}")
+
+    advice = "The new node must run there, with an empty storage path and --cluster.join"
+    refused_addition(cluster, "b", cluster.peers["b"], f"no process listens there. {advice}")
+    start_waiting(cluster, "b")
+    refused_addition(cluster, "b", cluster.web["b"], "members connect to the port of --cluster.listen-address")
+    add(cluster, "b")
+
+    start_with(cluster, "c", *identity(cluster, "c"))
+    eventually(lambda: cluster.get("/-/ready", "c"), pause=0.1)
+    refused_addition(cluster, "c", cluster.peers["c"], f"it belongs to .*{advice}")
+    wipe(cluster, "c")
+    start_waiting(cluster, "c")
+    add(cluster, "c")
+    cluster.expect_whole()
+
+
+def test_a_refused_addition_under_the_name_of_a_lost_member(cluster: Restorable) -> None:
+    wipe(cluster, "c")
+    cluster.peers["c"] = free_addresses(1)[0]
+    start_waiting(cluster, "c")
+    removal = refused_addition(cluster, "c", cluster.peers["c"], "another node is the member c: 'quorum-exporter (.*?)' first")[1]
+    cluster.succeed(*removal.split())
+    add(cluster, "c")
+    cluster.expect_whole()
+
+
 def test_a_learner_gets_its_vote(cluster: Restorable) -> None:
     cluster.succeed("members", "demote", "c")
     cluster.pass_rounds()
