@@ -91,7 +91,7 @@ def test_the_service_outlasts_a_read_only_disk_and_a_stray_data_directory(start_
     assert "installed service" not in a.sh("cd; ! quorum-exporter members list --storage.path data 2>&1")
 
 
-def test_new_addresses_and_new_disks_after_init(start_site: Callable) -> None:
+def test_new_addresses_disks_and_cas_after_init(start_site: Callable) -> None:
     def is_quiet() -> None:
         assert "alertmanager_peers" not in a.sh("quorum-exporter status --json")
     site = start_site("a", "b", "c")
@@ -128,4 +128,43 @@ def test_new_addresses_and_new_disks_after_init(start_site: Callable) -> None:
     a.sh("systemctl stop quorum-exporter; " + re.search("'(quorum-exporter recover --storage.*?)'", said)[1], input="y\n")
     for machine in site.machines.values():
         machine.sh("systemctl start quorum-exporter")
+    expect_whole(site)
+
+    # These share the site, because three machines take long to install.
+    return_to_the_ca_of_the_store(site)
+    remove_the_machines_that_are_not_listed(site)
+    start_again_with_another_ca(site)
+
+
+def return_to_the_ca_of_the_store(site: Site) -> None:
+    a = site.machines["a"]
+    a.sh(re.search("in this cluster: (.*)", a.sh("rm /etc/quorum-exporter/authority.pem; ! ~/a/install 2>&1"))[1])
+    assert "a is up to date" in a.sh("~/a/install")
+
+    said = a.sh("""cd; mv setup former; mkdir setup; cp -r former/setup.yml former/secrets setup
+        quorum-exporter init --update; ! setup/a/install 2>&1""")
+    stale, update = re.search(r"another CA.\n.*Fetch the former ca, put it beside\ssetup.yml, delete (\S+), and run '(.*?)'", said).groups()
+    a.sh(f"cd; rm -r setup/ca; cp -r former/ca setup; rm setup/{stale}; {update}")
+    # Only new connections show that the others accept the new certificate.
+    a.sh("~/setup/a/install; systemctl restart quorum-exporter")
+    expect_whole(site)
+
+
+def remove_the_machines_that_are_not_listed(site: Site) -> None:
+    a = site.machines["a"]
+    said = a.sh("cd; sed -i '/^  [bc]: /d' setup/setup.yml; quorum-exporter init --update; setup/a/install")
+    for name in "bc":
+        removal = re.search(f"{name} is not in setup.yml. To remove it: (.*)", said)[1]
+        eventually(lambda removal=removal: a.sh(removal))
+        site.destroy(name)
+    expect_whole(site)
+
+
+def start_again_with_another_ca(site: Site) -> None:
+    """The new cluster reads the targets from the machine's file."""
+    a = site.machines["a"]
+    said = a.sh("cd; quorum-exporter init a.example --output other; ! other/a/install 2>&1")
+    store = re.search(r"(?s)has a store in (\S+), of a cluster with another CA.*stop quorum-exporter and delete that directory", said)[1]
+    a.sh(f"systemctl stop quorum-exporter; rm -r {store}")
+    a.sh("~/other/a/install")
     expect_whole(site)
