@@ -97,6 +97,14 @@ def test_an_emptied_disk(cluster: Restorable) -> None:
     cluster.expect_whole()
 
 
+def test_an_emptied_disk_of_a_node_that_joins_by_itself(cluster: Restorable) -> None:
+    wipe(cluster, "c")
+    cluster.start("c", f"--cluster.join={cluster.peers['a']}")
+    cluster.succeed(*logged(cluster, "c", r"'quorum-exporter (members remove c)'.* then does not join by itself")[1].split())
+    promote_as_told(cluster, "c")
+    cluster.expect_whole()
+
+
 def test_an_emptied_disk_while_another_voter_is_off(cluster: Restorable) -> None:
     wipe(cluster, "c")
     cluster.start("c", f"--cluster.join={cluster.peers['a']}")

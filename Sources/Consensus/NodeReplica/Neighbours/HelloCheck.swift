@@ -105,9 +105,9 @@ struct HelloCheck {
                 cause: .incarnation,
                 text:
                     "\"\(hello.memberName)\" is known as incarnation \(known), this one is \(hello.incarnation): its store was wiped or is "
-                    + "another one. To add it again: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster, "
-                    + "then start \"\(hello.memberName)\" with --cluster.join and an empty --storage.path. Without a quorum, "
-                    + RepairAdvice.withoutQuorum)
+                    + "another one. To add it again: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster. "
+                    + "If \"\(hello.memberName)\" then does not join by itself, start it with --cluster.join and an empty --storage.path. "
+                    + "Without a quorum, " + RepairAdvice.withoutQuorum)
         }
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {
             return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" shows the incarnation of member \"\(other)\"")
