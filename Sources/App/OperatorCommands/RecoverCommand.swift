@@ -66,6 +66,7 @@ public struct RecoverCommand: ParsableCommand {
         try confirm(
             TextColumns.lines(state.summary + (old.map { [["replaces", $0.text.printable]] } ?? [])) + [
                 "", "\(name) at \(address) becomes the only voter of a cluster with a new identity.".printable,
+                "If that address has changed, give the new one with --cluster.advertise-address.",
                 "The latest commits may be lost, if they are not in this copy.",
                 "Former members\(members.count > 1 ? " (\(others))" : "") must stay off until their storage paths are empty.",
             ])

@@ -80,7 +80,7 @@ package struct WaitingList {
     private func adviceAfterMove(in membership: Membership) -> String? {
         guard let stored = membership.member(own.id)?.address, stored != own.address, !keepsStoredAddress else { return nil }
         return "\(own.name) has moved from \(stored) to \(own.address). If the others have moved too, the members cannot find each other: "
-            + "give one of them its old address again. Without TLS, all members but one need their old addresses (docs/membership.md). "
+            + "give one of them its old address again. Without TLS, all members but one need their old addresses (docs/recovery.md). "
             + "If the others have not moved, start them."
     }
 

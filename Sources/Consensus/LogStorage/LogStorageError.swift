@@ -26,7 +26,7 @@ extension LogStorageError: CustomStringConvertible {
         case .locked(let folder): return "\(folder): in use by another process"
         case .cannotOpen(let file, let reason): return "\(file): cannot be opened: \(reason)"
         case .cannotWrite(let file, let reason): return "\(file): cannot be written: \(reason)"
-        case .damaged(let file, let reason): return "\(file): damaged, not used and not changed: \(reason)"
+        case .damaged(let file, let reason): return "\(file): damaged, not used and not changed: \(reason). See docs/recovery.md"
         case .otherCluster(let file, let found, let expected):
             return "\(file): contains data of the cluster \"\(found)\", not of \"\(expected)\". \(wayOut("--cluster.name", found))"
         case .otherMember(let file, let found, let expected):

@@ -159,7 +159,7 @@ struct AdminRoutes: Sendable {
     func named(_ name: String?) -> Result<Membership.Member, HTTPError> {
         guard let name, !name.isEmpty else { return .failure(refusal(400, "bad_request", "the name of a member is missing")) }
         guard let membership = driver.snapshot.status.membership else {
-            return .failure(refusal(503, "no_membership", "this node belongs to no cluster yet"))
+            return .failure(refusal(503, "no_membership", "this node belongs to no cluster yet. Run the command on a member"))
         }
         if let member = membership.members.first(where: { $0.name == name }) { return .success(member) }
         let known = membership.members.map(\.name).sorted().joined(separator: ", ")
