@@ -327,7 +327,8 @@ check_quorum() {
 	case $verdict in
 	needed | no_quorum)
 		refuse "Restarting $member would end the quorum." "$(value message <"$staged/verdict")." \
-			"Repair that first, or remove a voter that is gone for good: quorum-exporter members remove NAME" "$(without_quorum)" \
+			"Repair that first, or remove a voter that is gone for good: quorum-exporter members remove NAME" \
+			"If a voter has a new address, install on that machine first." "$(without_quorum)" \
 			"To restart anyway, without verdicts meanwhile: $0 --force"
 		;;
 	*) refuse "$member runs and does not respond, so a restart might end the quorum." "To restart anyway: $0 --force" ;;

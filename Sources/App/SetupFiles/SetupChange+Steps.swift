@@ -31,10 +31,11 @@ extension SetupChange {
 
     private func hasChanged(_ name: String) -> Bool { (written.map(\.path) + removed).contains { $0.hasPrefix(name + "/") } }
 
-    /// New machines come first, so that the restarts of the others keep the quorum.
+    /// New and moved machines come first, so that the restarts of the others keep the quorum.
     private var changedMachines: [Machine] {
         let changed: [Machine] = plan.machines.filter { hasChanged($0.name) }
-        return changed.filter { !formerMachines.contains($0.name) } + changed.filter { formerMachines.contains($0.name) }
+        let staying: [String] = formerMachines.filter { !movedMachines.contains($0) }
+        return changed.filter { !staying.contains($0.name) } + changed.filter { staying.contains($0.name) }
     }
 
     private var heading: String {

@@ -17,6 +17,8 @@ public struct SetupChange {
     let generator: SetupGenerator
     /// The names of the machines that had a directory.
     let formerMachines: [String]
+    /// The names of those among them whose address changes.
+    let movedMachines: [String]
     /// The paths of the files that are not what the last update wrote, whether or not the directory has those.
     let differing: [String]
     let ignore: GitIgnore
@@ -57,6 +59,7 @@ public struct SetupChange {
         let signs: [String] = directory.matches("*/install") + directory.matches("*\(SetupPlan.nodeDirectory)/member.pem")
         formerMachines = Set(signs.map { String($0.prefix { $0 != "/" }) }).sorted()
             .filter { recorded.isEmpty || recorded[$0 + "/install"] != nil }
+        movedMachines = plan.machines.filter { SetupChange.hasMoved($0, in: plan, from: stored) }.map(\.name)
         let knowsMachines: Bool = !directory.isOnlyChecked || !formerMachines.isEmpty
         if knowsMachines, let only = plan.machines.first, plan.machines.count == 1,
             !(plan.initialMembers + formerMachines).contains(only.name)
@@ -95,6 +98,13 @@ public struct SetupChange {
         lostModes = modes.filter { path, mode in stored.mode(path).map { $0 & 0o507 != mode & 0o507 } ?? false }
         amtoolCheck = try AmtoolCheck(of: files, plan: plan)
         (self.occasion, self.generator) = (occasion, generator)
+    }
+
+    /// False for a configuration that cannot be read, which `refuseEdits` reports.
+    private static func hasMoved(_ machine: Machine, in plan: SetupPlan, from directory: SetupDirectory) -> Bool {
+        let path: String = machine.name + SetupPlan.nodeDirectory + "/config.yml"
+        guard let former = try? NodeSettings(directory.yaml(path) ?? .nothing, path: path).texts("cluster.join") else { return false }
+        return !former.isEmpty && !former.contains(plan.clusterAddress(machine))
     }
 
     /// Fingerprints by path.

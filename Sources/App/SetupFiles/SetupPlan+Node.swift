@@ -47,7 +47,7 @@ extension SetupPlan {
     }
 
     /// Where the others dial a node. The host stays, because its certificate names it.
-    private func clusterAddress(_ machine: Machine) -> String {
+    func clusterAddress(_ machine: Machine) -> String {
         let own: NodeSettings? = settings[machine.name]
         return machine.address(port: own?.port("cluster.advertise-address") ?? own?.port("cluster.listen-address") ?? Port.cluster.rawValue)
     }

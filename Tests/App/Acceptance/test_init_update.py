@@ -219,3 +219,12 @@ def test_without_its_record_an_update_overwrites_nothing(new):
     (new.path / ".generated").unlink()
     new.edit(f"a/{ROUTES}", "group_wait: 22s", "group_wait: 2s")
     assert f"a/{ROUTES}" in new.refusal()
+
+
+def test_a_moved_machine_is_installed_first(binary, tmp_path):
+    setup = Setup(binary, tmp_path)
+    setup.run("init", "a.example", "b.example", "c.example")
+    setup.edit("setup.yml", "c.example", "moved.example")
+    assert re.findall(r"ssh root@(\w+)", setup.update()) == ["moved", "a", "b"]
+    setup.edit("setup.yml", "\nsettings:\n", "\nsettings:\n  log.level: debug\n")
+    assert re.findall(r"ssh root@(\w+)", setup.update()) == ["a", "b", "moved"]
