@@ -24,8 +24,9 @@ extension PeerLink {
 
     private func found(_ answer: NameBook.Answer, of place: HostPort) {
         guard answer.addresses.isEmpty else { return connect(to: answer.addresses, of: place) }
-        // A peer that has connected to this node is most likely where its connection comes from.
-        guard let source = core.sourceAddress(of: id) else {
+        // A peer that has connected to this node is most likely where its connection comes from. But if it is reached at another
+        // address already, this name must not seem to work, or the cluster would keep it.
+        guard id.flatMap(core.link(to:))?.openHello == nil, let source = core.sourceAddress(of: id) else {
             return brokeOff("\(answer.failure ?? .notFound)")
         }
         connect(to: [source], of: place, isGuess: true)

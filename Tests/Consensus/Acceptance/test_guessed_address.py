@@ -49,9 +49,7 @@ def test_only_a_reached_ip_address_replaces_the_stored(start_cluster: Callable, 
     for leader in "ba":
         cluster.succeed("transfer-leadership", "--to", leader)
         outlast_a_check()
-        # The leader dials both addresses, and can reach the guess first while it adds the member.
-        address, is_reached = stored(), f'"connected to a peer" address=127.0.0.1:{port}' in cluster.log("a")
-        assert address == f"localhost:{port}" or is_reached and address == f"127.0.0.1:{port}"
+        assert stored() == f"localhost:{port}"
 
     b.kill()
     b.wait()

@@ -176,6 +176,19 @@ import WireFormat
         await TestNode.shutdown([a])
     }
 
+    @Test func `a name that is gone fails while its peer is reached at another address`() async throws {
+        let a = try node(TestNames())
+        let b = try TestNode(hello: TestNode.hello("b", incarnation: 2))
+        let (own, working) = (try await a.start(), try await b.start())
+        b.transport.setPeers([own])
+        a.transport.setPeers([working])
+        _ = try await a.awaitOpen(.inbound, to: b)
+        _ = try await a.awaitOpen(.outbound, to: b)
+        a.transport.setPeers([working, PeerEndpoint(id: NodeID(2), name: "b", address: "b.test:9")])
+        try await a.events.await("the failed lookup", where: failure(with: "\(HostLookupFailure.notFound)"))
+        await TestNode.shutdown([a, b])
+    }
+
     /// Another machine may have the address by now.
     @Test func `a refusal where only the peer's own connection comes from proves nothing`() async throws {
         let a = try node(TestNames())

@@ -85,6 +85,34 @@ import WireFormat
         #expect(isLost == true && addresses() == ["b:1", "c:1", "new:1"])
     }
 
+    /// Member c, stored as `c:1`, has dialled and has been reached at its guess.
+    private func reachedAtGuess(_ address: String) -> (Neighbours, Hello) {
+        var neighbours = neighbours()
+        var hello = Guests.hello("c", incarnation: 3)
+        (hello.listenAddress, hello.isAddressGuessed) = (address, true)
+        _ = neighbours.accept(ConnectionID(1), Guests.inbound(hello), at: now)
+        _ = neighbours.accept(
+            ConnectionID(2), Greeting(hello: hello, dialled: PeerEndpoint(name: "c", address: address), host: ""), at: now)
+        return (neighbours, hello)
+    }
+
+    @Test func aStoredAddressThatWorksWinsOverAGuessThatRespondsFirst() {
+        var (neighbours, hello) = reachedAtGuess("10.0.0.3:1")
+        #expect(neighbours.endpoints(looks: []).map(\.address) == ["b:1", "c:1", "10.0.0.3:1"])
+        _ = neighbours.accept(ConnectionID(3), Greeting(hello: hello, dialled: PeerEndpoint(name: "c", address: "c:1"), host: ""), at: now)
+        #expect(neighbours.endpoints(looks: []).map(\.address) == ["b:1", "c:1"])
+    }
+
+    @Test func aGuessCountsOnceTheStoredAddressHasFailedTwice() {
+        var (neighbours, _) = reachedAtGuess("10.0.0.3:1")
+        for address in ["b:1", "b:1", "c:1", "c:1"] {
+            #expect(!neighbours.hasSettled(on: "10.0.0.3:1", for: NodeID(3)))
+            _ = neighbours.failed(at: address)
+        }
+        #expect(neighbours.hasSettled(on: "10.0.0.3:1", for: NodeID(3)))
+        #expect(neighbours.endpoints(looks: []).map(\.address) == ["b:1", "10.0.0.3:1"])
+    }
+
     /// A node that joins hears from the leader before it has a configuration, and the first one that it gets may be old.
     @Test func aGuestThatBecomesAMemberIsDialledWhereItSaysToo() {
         var neighbours = Neighbours(hello: Guests.hello("a", incarnation: 1), firstPeers: [], maximumGuests: 256)

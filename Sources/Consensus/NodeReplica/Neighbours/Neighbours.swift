@@ -35,6 +35,8 @@ struct Neighbours: Equatable, Sendable {
         var greeting: Greeting
         /// Whether frames of full size are taken from it.
         var isTrusted: Bool
+        /// How often the member's stored address has failed while this connection `isProvisional`.
+        var failuresAtStoredAddress: Int = 0
 
         var id: NodeID { greeting.hello.incarnation }
         var name: String { greeting.hello.memberName }
@@ -97,12 +99,29 @@ struct Neighbours: Equatable, Sendable {
         let peers = candidates.filter { peer in
             // A member that has moved is dialled at its old and at its new address until one of them answers.
             let reached = connections.first { neighbour in
-                neighbour.id == peer.id && candidates.contains { $0.id == peer.id && $0.address == neighbour.greeting.dialled?.address }
+                neighbour.id == peer.id && !isProvisional(neighbour)
+                    && candidates.contains { $0.id == peer.id && $0.address == neighbour.greeting.dialled?.address }
             }
             return reached == nil || reached?.greeting.dialled?.address == peer.address
         }
         return (hasMembership ? [] : firstPeers) + peers.map { PeerEndpoint(id: $0.id, name: $0.name, address: $0.address) }
             + looks.sorted { $0.address < $1.address }
+    }
+
+    /// Whether a member responds at an address, and its stored address has had its chance.
+    func hasSettled(on address: String, for member: NodeID) -> Bool {
+        connections.contains { $0.id == member && $0.greeting.dialled?.address == address && !isProvisional($0) }
+    }
+
+    /// Whether a connection leads to a guess that could replace the member's stored address, although that address may work too.
+    ///
+    /// It takes two failures, because the first dial may have begun before the member ran.
+    private func isProvisional(_ neighbour: Neighbour) -> Bool {
+        let hello: Hello = neighbour.greeting.hello
+        guard hello.isAddressGuessed, neighbour.failuresAtStoredAddress < 2, let dialled = neighbour.greeting.dialled,
+            let stored = policy.governing?.member(neighbour.id)?.address, stored != dialled.address
+        else { return false }
+        return !hello.guessesAnotherName(than: stored) && policy.peers.contains { $0.id == neighbour.id && $0.address == stored }
     }
 
     /// The reason to refuse a new connection; nil when it is welcome.
@@ -214,6 +233,17 @@ struct Neighbours: Equatable, Sendable {
     /// - Returns: whether this node should dial other endpoints now.
     mutating func heard(_ request: JoinRequest) -> Bool {
         policy.heard(of: PeerPolicy.Peer(id: request.incarnation, name: request.name, address: request.address))
+    }
+
+    /// A dial has failed, or one side has refused the other.
+    ///
+    /// - Returns: whether this node may have to dial other endpoints now.
+    mutating func failed(at address: String) -> Bool {
+        let waiting: [Int] = connections.indices.filter {
+            isProvisional(connections[$0]) && policy.governing?.member(connections[$0].id)?.address == address
+        }
+        for position in waiting { connections[position].failuresAtStoredAddress += 1 }
+        return !waiting.isEmpty
     }
 
     /// A connection has ended.

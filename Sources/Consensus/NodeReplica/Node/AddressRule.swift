@@ -10,7 +10,7 @@ struct AddressRule {
     let isAlone: Bool
     /// Whether a member is stored with the address in the hello.
     let isTaken: Bool
-    /// Whether the leader has reached the member at the address in the hello.
+    /// Whether the leader has reached the member at the address in the hello, and not at the stored one.
     let isReached: Bool
 
     func address(stored: String, hello: Hello) -> String {

@@ -48,7 +48,7 @@ extension Node {
         let rule: AddressRule = AddressRule(
             provesNames: admission.provesNames, isAlone: membership.members.count == 1,
             isTaken: membership.members.contains { $0.address == hello.listenAddress },
-            isReached: neighbours.hello(at: hello.listenAddress)?.incarnation == member.id)
+            isReached: neighbours.hasSettled(on: hello.listenAddress, for: member.id))
         let address: String = rule.address(stored: member.address, hello: hello)
         guard address != member.address || hello.webURL != member.webURL else { return nil }
         return .relocate(member.id, address: address, webURL: hello.webURL)

@@ -29,6 +29,7 @@ extension Node {
             if let part { watchLeadersLink(part, from: hello.incarnation, on: connection) }
         case .dialFailed(let peer, _, let isRefused):
             if isRefused, let id = peer.id { hand(.dialRefused(id)) }
+            if neighbours.failed(at: peer.address) { refreshPeers() }
         case .refusedByPeer(let peer, let rejection): refused(by: peer, rejection)
         }
     }
