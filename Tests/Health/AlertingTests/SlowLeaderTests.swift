@@ -32,4 +32,33 @@ struct SlowLeaderTests {
         }
         #expect(posts > 0 && evaluations > 2)
     }
+
+    /// The first Alertmanager never responds.
+    @Test(arguments: [(600, 1, true), (600, 2, false), (3, 1, false)])
+    func evaluationsAreRareOnlyWhileEveryAlertmanagerHasManyPagesToTake(targets: Int, alertmanagers: Int, areRare: Bool) {
+        let names = (0..<targets).map { "t\(1_000 + $0)" }
+        var world = OutageWorld()
+        world.edit(names.map { Target($0) })
+        world.decide(nil, names)
+        world.decide(.silent, names)
+        world.wait(until: 40)
+        let view = world.view
+        var delivery = Delivery(alertmanagers: alertmanagers, at: MonotonicInstant(nanoseconds: 0))
+        var evaluations = 0
+        for second: UInt64 in 1...40 {
+            let now = MonotonicInstant(nanoseconds: 0) + .seconds(second)
+            delivery.observe(
+                .init(sender: OutageWorld.sender, isLeader: true, hasView: true, unreachedWithoutView: nil, lastView: view), at: now)
+            delivery.lead(LeadershipCheck(term: Term(1), index: LogIndex(second), startedAt: now), at: now) { rules in
+                if rules.firing.isEmpty { rules.evaluate(view, titles: view.roster.targets.map(\.name)) }
+                if second > 30 { evaluations += 1 }
+            }
+            for request in delivery.requests(at: now) where request.alertmanager == 1 {
+                guard case .post = request.action else { continue }
+                let wall = WallTime(milliseconds: now.nanoseconds / 1_000_000)
+                delivery.finish(request, .accepted(date: wall), at: now, wall: wall)
+            }
+        }
+        #expect(evaluations == (areRare ? 2 : 10))
+    }
 }

@@ -110,7 +110,8 @@ public struct Delivery: Sendable {
             }
         }
         let findings: ReceiverFindings = findings(at: now)
-        guard let decision = leader?.confirm(check, findings, at: now, evaluate: evaluate), let leader,
+        let isBacklogged: Bool = couriers.allSatisfy(\.poster.outbox.isBacklogged)
+        guard let decision = leader?.confirm(check, findings, isBacklogged: isBacklogged, at: now, evaluate: evaluate), let leader,
             let firing = leader.firing
         else {
             return

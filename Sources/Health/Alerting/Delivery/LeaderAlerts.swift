@@ -14,7 +14,7 @@ struct LeaderAlerts: Sendable {
     private var found: [Found] = []
     private var unread: [Int]
     private var waitsUntil: MonotonicInstant
-    private var evaluated: LogIndex?
+    private var evaluated: (index: LogIndex, at: MonotonicInstant)?
     private var past: PastOutages?
     /// Nothing is posted during an evaluation, nor once its confirmation has expired. With thousands of alerts on an overloaded machine,
     /// that could be all the time. So a slow evaluation is followed by a rest, in which checks only confirm. It begins with the next check.
@@ -23,6 +23,7 @@ struct LeaderAlerts: Sendable {
 
     private static let slowEvaluation: Duration = .seconds(1)
     private static let longestRest: Duration = .seconds(10)
+    private static let restDuringBacklog: Duration = .seconds(5)
 
     /// Alerts that an Alertmanager lists, and that this leader has not sent there.
     struct Found: Sendable {
@@ -65,20 +66,23 @@ struct LeaderAlerts: Sendable {
     ///
     /// What was read after the check began waits for the next one, because it may be a successor's alert that this view does not support.
     ///
+    /// - Parameter isBacklogged: whether every outbox is. A further page would only queue up then, and its evaluation would hold up the
+    ///   posts, which must arrive within one `group_wait` to be one notification.
     /// - Returns: nil if it has evaluated no view.
     mutating func confirm(
-        _ check: LeadershipCheck, _ findings: ReceiverFindings, at now: MonotonicInstant,
+        _ check: LeadershipCheck, _ findings: ReceiverFindings, isBacklogged: Bool, at now: MonotonicInstant,
         evaluate: (inout AlertRules) -> Void
     ) -> Decision? {
         confirmedAt = now
         if let rest = owedRest.take() { restsUntil = now + rest }
         guard now >= restsUntil else { return nil }
+        if isBacklogged, let evaluated, now < evaluated.at + Self.restDuringBacklog { return nil }
         let ripe: [Found] = found.filter { $0.readAt <= check.startedAt }
         if firing == nil, now < waitsUntil, !unread.isEmpty { return nil }
         if firing == nil, now < waitsUntil + .seconds(5), ripe.count < found.count { return nil }
-        guard evaluated != check.index || !ripe.isEmpty else { return nil }
+        guard evaluated?.index != check.index || !ripe.isEmpty else { return nil }
         found.removeAll { $0.readAt <= check.startedAt }
-        evaluated = check.index
+        evaluated = (check.index, now)
         let others: [Alert] = ripe.flatMap(\.alerts)
         if !others.isEmpty {
             let latest: [Alert] = Self.latestOfEachSubject(others)

@@ -130,6 +130,9 @@ struct Outbox: Sendable {
 
     var hasUndecided: Bool { records.contains(where: \.isUndecided) }
 
+    /// Whether more new pages wait than one request takes.
+    var isBacklogged: Bool { records.count { $0.need == .news && $0.isFiring && $0.isCritical } > Self.batchSize }
+
     /// Neither sends nor resolves these any more.
     mutating func forget(where isForgotten: (Alert) -> Bool) { records.removeAll { isForgotten($0.alert) } }
 
