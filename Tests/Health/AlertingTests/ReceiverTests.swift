@@ -141,6 +141,7 @@ struct ReceiverTests {
             for (position, name) in ["a", "b"].enumerated() {
                 var inspection = Inspection(counters: .success(read), gossip: Gossip(name: name, peers: ["a", "b"]))
                 if name == "b", second < upFrom { inspection = Inspection(counters: .failure(DeliveryFailure(text: "refused"))) }
+                if name == "a" { #expect(watch.hasNewPings(inspection, at: position) == (second >= max(1, pingsFrom))) }
                 watch.take(inspection, from: position, isSteady: true, at: now)
             }
             if watch.missingPeers(at: 0, now) == [1] { missing.append(second) }

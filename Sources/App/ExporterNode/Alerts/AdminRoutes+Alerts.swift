@@ -23,7 +23,8 @@ extension AdminRoutes {
             var result: AlertingDocument.Alertmanager = found
             if result.error == nil {
                 // Peers with stale addresses still list each other, so one inspection does not show that they are cut off.
-                result.missingPeers = standing.missingPeers
+                let isRepaired: Bool = alerts.board.with { delivery, _ in delivery.hasNewPings(before[position], at: position) }
+                result.missingPeers = isRepaired ? nil : standing.missingPeers
                 // A test alert may arrive where others are dropped.
                 let others: [String] = (standing.failingReceivers ?? []).filter {
                     Set($0.receivers).isDisjoint(with: result.testReceivers ?? [])

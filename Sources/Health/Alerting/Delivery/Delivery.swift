@@ -195,6 +195,9 @@ public struct Delivery: Sendable {
         couriers.indices.map { DeliveryReport(couriers[$0], sender: unconfirmed, receivers, position: $0, at: now) }
     }
 
+    /// Whether an inspection shows that an Alertmanager has reached a peer since its report was made.
+    public func hasNewPings(_ inspection: Inspection, at position: Int) -> Bool { receivers.hasNewPings(inspection, at: position) }
+
     /// Whether every page fails at the receivers of every Alertmanager that takes this node's posts.
     public func doPagesFail(at now: MonotonicInstant) -> Bool {
         findings(at: now).doAllPagesFail || listed.contains { $0.name == .pagesFailing }

@@ -61,6 +61,12 @@ struct ReceiverWatch: Sendable {
         }
     }
 
+    /// A restart sets the count back.
+    func hasNewPings(_ inspection: Inspection, at position: Int) -> Bool {
+        guard case .success(let counters) = inspection.counters, let count = counters.gossipPings else { return false }
+        return count > 0 && count != peers[position].pings?.count
+    }
+
     func missingPeers(at position: Int, _ now: MonotonicInstant) -> [Int] {
         peers[position].lonelySince.map { $0 + Trouble.tolerated <= now } == true ? lacking(at: position) : []
     }
