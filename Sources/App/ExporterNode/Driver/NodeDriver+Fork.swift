@@ -13,12 +13,16 @@ extension NodeDriver {
 
     /// A restart must not end the finding before anybody has seen it, so the newest backup dates the loss.
     nonisolated func recallReplacedHistory(in storagePath: String) {
-        let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: storagePath)) ?? []
-        let times: [Date] = names.filter { $0.hasPrefix(Self.backupPrefix + "-") && $0.hasSuffix(".backup") }.compactMap { name in
-            (try? FileManager.default.attributesOfItem(atPath: storagePath + "/" + name))?[.modificationDate] as? Date
+        do {
+            let names: [String] = try FileManager.default.contentsOfDirectory(atPath: storagePath)
+            let times: [Date] = try names.filter { $0.hasPrefix(Self.backupPrefix + "-") && $0.hasSuffix(".backup") }.compactMap { name in
+                try FileManager.default.attributesOfItem(atPath: storagePath + "/" + name)[.modificationDate] as? Date
+            }
+            let newest: Int64? = times.max().flatMap { Int64(exactly: ($0.timeIntervalSince1970 * 1_000).rounded()) }
+            historyReplacedAt.withLock { $0 = newest.map { WallTime(milliseconds: $0) } }
+        } catch {
+            logger.warning("\(storagePath) cannot be searched for the backup of a replaced history: \(error)")
         }
-        let newest: Int64? = times.max().flatMap { Int64(exactly: ($0.timeIntervalSince1970 * 1_000).rounded()) }
-        historyReplacedAt.withLock { $0 = newest.map { WallTime(milliseconds: $0) } }
     }
 
     /// This store may be the only one with the entries that the leader will replace, so it is saved as a backup first.
