@@ -76,6 +76,7 @@ public struct RecoverCommand: ParsableCommand {
         print("\nRecovered, with the identity \(clusterID)." + (kept.map { " The old store is in \($0)." } ?? ""))
         print("Start \(name). Then start the others with an empty storage path and --cluster.join \(address)".printable)
         print("Without TLS between the members, give each of them its vote: quorum-exporter members promote NAME")
+        print("If you used 'init', the nodes need no further flag and no promotion.")
         if let problem = recordRecovery(of: name, in: store) { print("The record of events lacks this recovery: \(problem)".printable) }
     }
 
@@ -117,6 +118,8 @@ public struct RecoverCommand: ParsableCommand {
             member = old.member
             let state = try SavedState(clusterName: old.cluster, memberName: old.member, stored: old.state)
             return (member, "the store of \(old.member) in \(old.cluster): \(state.age)")
+        } catch let error as RecoveryError where error == .neverJoined {
+            return (member, "an empty store")
         } catch {
             return (member, "an unusable store (\(error))")
         }

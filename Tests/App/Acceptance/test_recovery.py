@@ -15,7 +15,7 @@ from collections import Counter
 
 import pytest
 from abilities import need_programs
-from programs import ROOT, Cluster, Prometheus, eventually, request, serve
+from programs import ROOT, Cluster, Prometheus, eventually, fetch, free_addresses, request, serve, start
 
 RACK = [f"127.0.26.{host}:9" for host in range(1, 5)]
 DEAD = "127.0.26.9:9"
@@ -186,6 +186,16 @@ def test_a_backup_of_another_member_keeps_the_member_of_the_store(saved, binary,
     path = shutil.copytree(saved / "b", tmp_path / "b", ignore=shutil.ignore_patterns("*.sock"))
     assert "Start b." in recover(binary, path, "--from", saved / "backup", "--yes").stdout
     start_cluster(names="b").wait_for(dict.fromkeys(RACK, "maintenance"), "b")
+
+
+def test_a_backup_replaces_the_store_of_a_node_that_never_joined(saved, binary, tmp_path, cleanup):
+    web, own, nobody = free_addresses(3)
+    node = start(cleanup, tmp_path, "a", binary, "serve", "--cluster.member=a", "--storage.path=a", f"--web.listen-address={web}",
+                 f"--cluster.listen-address={own}", f"--cluster.join={nobody}")
+    eventually(lambda: fetch(f"http://{web}/api/v1/status"))
+    node.terminate()
+    node.wait(30)
+    assert re.search("replaces +an empty store", recover(binary, tmp_path / "a", "--from", saved / "backup", "--yes").stdout)
 
 
 def test_a_backup_goes_through_pipes(start_cluster, binary, tmp_path):
