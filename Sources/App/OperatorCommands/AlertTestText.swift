@@ -41,7 +41,7 @@ struct AlertTestText {
         if listing.contains(where: { $0.heartbeatReceivers == nil }) {
             return notes + ["Where the heartbeat is missing, no leader posts: there is none, or it lacks the flag or a connection."]
         }
-        return notes + (document.settingsDiffer ? ["The leader does not send alerts with this node's settings."] : [])
+        return notes + (document.settingsDiffer ? ["The leader sends no alerts, or its alert settings differ from this node's."] : [])
     }
 
     private static func failure(of one: AlertingDocument.Alertmanager) -> String? {

@@ -196,7 +196,7 @@ extension Finding {
                 lingeringSeconds: 120)
         case .alertSettingsDiffer:
             FindingRow(
-                scope: .cluster, title: "The leader does not send alerts with the settings of \(Words.list(names)).",
+                scope: .cluster, title: "The leader sends no alerts, or its alert settings differ from those of \(Words.list(names)).",
                 advice: "All nodes need the same --alert flags, and must reach the Alertmanagers.", alert: "QuorumAlertSettingsDiffer",
                 holdSeconds: 900, lingeringSeconds: 60, explainedBy: [.alertmanagerFailing])
         case .alertmanagersDiffer:
