@@ -321,7 +321,7 @@ check_quorum() {
 	looks=0
 	# A member that was restarted just now takes a moment to keep up.
 	if within 20 may_restart || [ -n "$force" ]; then
-		value warning <"$staged/verdict" | sed 's/.*/Warning: &./' >&2
+		value warning <"$staged/verdict" | sed 's/.*/Warning: &. After this restart, check: quorum-exporter status/' >&2
 		return 0
 	fi
 	case $verdict in
