@@ -66,7 +66,7 @@ struct StopCheck {
             return verdict
         }
         let faults: String =
-            Words.faults(lagging: lagging, unreached: standing.unreached.map(\.name), brokenLinks: standing.brokenLinks)
+            Words.faults(lagging: lagging, unreached: standing.unheard, brokenLinks: standing.brokenLinks)
             ?? "too few voters keep up"
         if isStale, !reach.survives(losing: []) { return refusal(.noQuorum, "the quorum is lost already, because \(faults)") }
         guard Quorum.tolerance(of: voters.count) > 0 else {

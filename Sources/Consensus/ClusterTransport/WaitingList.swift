@@ -16,8 +16,8 @@ package struct WaitingList {
 
     private static let untried = "not reached yet"
     static let founds =
-        "it bootstraps the cluster when all of its --cluster.initial-members have responded. Its status names those that it lacks. "
-        + "Check that this node is among them"
+        "it bootstraps the cluster when all of its --cluster.initial-members have responded. "
+        + "That member's status names those that it lacks. Check that this node is among them"
     private static let elsewhere =
         "it belongs to a cluster without this node: --cluster.initial-members is not the same everywhere, or --cluster.join is missing here"
 

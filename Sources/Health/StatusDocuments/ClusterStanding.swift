@@ -32,6 +32,11 @@ public struct ClusterStanding: Sendable {
     /// The members that do not respond to this node.
     public var unreached: [MemberStanding] { members.filter { !$0.responds } }
 
+    /// Their names, without those that still send to this node, as a member does whose new address is not known.
+    public var unheard: [String] {
+        unreached.filter { member in !status.peers.contains { $0.id == member.id && $0.dialError != nil } }.map(\.name)
+    }
+
     /// How many more voters must respond before this node reaches a majority.
     public var shortfall: Int { max(0, majority - voters.count(where: \.responds)) }
 

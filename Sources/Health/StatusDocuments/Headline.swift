@@ -62,16 +62,23 @@ public struct Headline {
     // MARK: Without a view
 
     private var waiting: HeadlineDocument {
-        HeadlineDocument(level: "unknown", title: "\(own) waits for \(waitedFor ?? "its cluster").", detail: addressAdvice)
+        HeadlineDocument(level: "unknown", title: "\(own) waits for \(waitedFor ?? "its cluster").", detail: waitingAdvice)
     }
 
     /// A normal start passes through this, so it is no reason to worry yet.
     private var starting: HeadlineDocument {
         HeadlineDocument(
-            level: "unknown", title: "\(own) has started and waits for \(waitedFor ?? "the election of a leader").", detail: addressAdvice)
+            level: "unknown", title: "\(own) has started and waits for \(waitedFor ?? "the election of a leader").", detail: waitingAdvice)
     }
 
     private var addressAdvice: String? { status.waitingFor?.compactMap(\.advice).first }
+
+    /// A reason's sentences after its first say what to do, and are too long for a title.
+    private var waitingAdvice: String? {
+        let rest: String? = status.waitingFor?.compactMap { Words.firstSentence(of: $0.reason).rest }.first
+        let parts: [String] = [addressAdvice, rest].compactMap(\.self)
+        return parts.isEmpty ? nil : parts.joined(separator: " ")
+    }
 
     /// The nodes that this one waits for, with reasons; nil when there are none. A long reason would otherwise be repeated for each node.
     private var waitedFor: String? {
@@ -79,7 +86,9 @@ public struct Headline {
         var reasons: [String] = []
         for node in nodes where !reasons.contains(node.reason) { reasons.append(node.reason) }
         return Words.list(
-            reasons.map { reason in "\(Words.list(nodes.filter { $0.reason == reason }.map(\.member))) (\(reason))" })
+            reasons.map { reason in
+                "\(Words.list(nodes.filter { $0.reason == reason }.map(\.member))) (\(Words.firstSentence(of: reason).phrase))"
+            })
     }
 
     private func waitingToHeal(_ healing: HealingDocument) -> HeadlineDocument {
@@ -111,7 +120,7 @@ public struct Headline {
         guard let advice else {
             return HeadlineDocument(
                 level: "critical", title: "There is no leader, although \(own) reaches enough members.",
-                detail: "Their logs say why no election succeeds.", concerns: unreached,
+                detail: "An election takes a few seconds. If none succeeds, their logs say why.", concerns: unreached,
                 runbook: "QuorumNoLeader")
         }
         return HeadlineDocument(
@@ -143,9 +152,10 @@ public struct Headline {
         guard needed > 0 else { return nil }
         if let addressAdvice { return addressAdvice }
         let lastResort: String = "If too few can run again, see 'quorum-exporter recover --help'."
-        if missing.count == 1 { return "Start it, or restart it if it hangs. If it works, check the network of \(own). \(lastResort)" }
+        let check: String = "check the network of \(own), and its firewall for \(status.node.address)."
+        if missing.count == 1 { return "Start it, or restart it if it hangs. If it works, \(check) \(lastResort)" }
         let which = missing.count > needed ? needed == 1 && missing.count == 2 ? "either" : "any \(needed)" : needed == 2 ? "both" : "all"
-        return "Start \(which) of them, or restart those that hang. If they work, check the network of \(own). \(lastResort)"
+        return "Start \(which) of them, or restart those that hang. If they work, \(check) \(lastResort)"
     }
 
     private var unreached: [ConcernDocument] {
@@ -158,8 +168,8 @@ public struct Headline {
             member.contact == .silent
             ? "it is connected, but does not respond: it hangs, or cannot reach \(own) at \(status.node.address)"
             : status.waitingFor?.first { $0.member == member.name }?.reason
-        let state: String = view.members.first { $0.id == member.id }?.state ?? "unknown"
-        return (reason.map { Words.sentence($0) + " " } ?? "") + "Its last known state is \(state)."
+        let state: String? = view.members.first { $0.id == member.id && $0.state != "unknown" }?.state
+        return [reason.map(Words.sentence), state.map { "Its last known state is \($0)." }].compactMap(\.self).joined(separator: " ")
     }
 
     // MARK: With a view
@@ -180,6 +190,8 @@ public struct Headline {
                 case (.down, .rejoin):
                     "It runs, but its disk was emptied or replaced. Run 'quorum-exporter members remove \(member.member)'. "
                         + "It then joins again, if it has --cluster.join."
+                case (.down, .wait) where standing[member.member]?.counts == true:
+                    Trouble.explanation(ofDown: member) + " It already counts for the quorum."
                 default:
                     trouble.explanation(of: member, others: view.members.count - 1, hasNamedProbers: status.targets?.namedProbers != nil)
                 }
@@ -252,7 +264,7 @@ public struct Headline {
     private var faults: String? {
         guard status.tolerance?.lagging != nil else { return nil }
         let lagging: [String] = standing.voters.filter { !$0.counts && $0.verdict?.isUp != false }.map(\.name)
-        return Words.faults(lagging: lagging, unreached: standing.unreached.map(\.name), brokenLinks: standing.brokenLinks)
+        return Words.faults(lagging: lagging, unreached: standing.unheard, brokenLinks: standing.brokenLinks)
     }
 
     private var dependence: String? { status.dependence }

@@ -87,6 +87,7 @@ enum Trouble: Int, CaseIterable {
         switch self {
         case .down: Trouble.explanation(ofDown: member)
         case .unknown: "It has not reported yet."
+        case .suspect where member.observersReaching == 0: "No other member reaches it."
         case .suspect: "Only \(member.observersReaching) of \(others) other members reach it."
         case .flapping: "It has gone up and down too often to be trusted yet."
         case .isolated where hasNamedProbers: "Of some targets with the same probers it reaches almost none, so it has no vote on those."
@@ -99,14 +100,14 @@ enum Trouble: Int, CaseIterable {
         }
     }
 
-    private static func explanation(ofDown member: MemberStateDocument) -> String {
+    static func explanation(ofDown member: MemberStateDocument) -> String {
         switch member.downReason {
         case _ where member.respondsAgain == true:
             Words.sentence(CauseRow.ofReturn(isFlapping: member.isFlapping))
                 + " It will soon count as up, unless it fails again."
         case "refused": "Its machine responds, the process does not."
         case "closed": "Its connections closed, and it has not come back."
-        case "stopped": "It was stopped on purpose."
+        case "stopped": "It was stopped on purpose. If it was started since, see its log."
         default: "It does not respond: its machine is off or cut off, its process hangs, or the log shows a refusal."
         }
     }

@@ -39,6 +39,12 @@ public enum Words {
     /// A phrase with a capital letter and a full stop.
     public static func sentence(_ phrase: String) -> String { phrase.prefix(1).uppercased() + phrase.dropFirst() + "." }
 
+    /// Splits a text into its first sentence, without the full stop, and the further ones.
+    static func firstSentence(of text: String) -> (phrase: String, rest: String?) {
+        guard let end = text.indices.first(where: { text[$0...].hasPrefix(". ") }) else { return (text, nil) }
+        return (String(text[..<end]), text[end...].dropFirst(2) + (text.hasSuffix(".") ? "" : "."))
+    }
+
     /// A number with a comma before each three digits, such as `10,000`.
     public static func number(_ count: Int) -> String {
         let digits = String(count)

@@ -31,7 +31,7 @@ extension Documents {
             case .flapping: "a flapping target waits five minutes"
             case .recovering: "it is recovering"
             case .dependency: "it depends on \(parent ?? "another target")"
-            case .stopped: "it may be rebooting"
+            case .stopped: "after a clean shutdown, a member gets time to return"
             case .duplicate: "it alerts under its former name"
             }
         let state: String = outage?.hasWaitedLong == true ? "Only a warning so far" : "No alert yet"

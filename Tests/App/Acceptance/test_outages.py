@@ -87,7 +87,7 @@ def test_a_renamed_gateway_keeps_its_alert_and_what_stays_dead_behind_it_pages(s
 
 def test_a_clean_shutdown_does_not_page(site):
     site.cluster.running["c"].terminate()
-    site.expect_status("No alert yet: it may be rebooting.")
+    site.expect_status("No alert yet: after a clean shutdown, a member gets time to return.")
     members = json.loads(fetch(f"http://{site.cluster.web['a']}/api/v1/status"))["members"]
     assert [member["page"]["reason"] for member in members if "page" in member] == ["stopped"]
     assert site.alertmanager.alerts("QuorumNodeDown") == []

@@ -92,7 +92,7 @@ import Testing
                     + "Address: c.example:10311\u{1B}[0m",
                 "\u{1B}[33mb       suspect                    voter, leads  Only 2 of 2 other members reach it.\u{1B}[0m",
                 "\u{1B}[34ma       maintenance for 1 min 5 s  voter         Until 1970-01-01T00:00:00.000Z: new disk. It is down. "
-                    + "It was stopped on purpose.\u{1B}[0m",
+                    + "It was stopped on purpose. If it was started since, see its log.\u{1B}[0m",
             ])
     }
 

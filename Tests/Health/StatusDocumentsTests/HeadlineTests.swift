@@ -92,14 +92,17 @@ import Testing
                 == "It runs, but its disk was emptied or replaced. Run 'quorum-exporter members remove c'. It then joins again, "
                 + "if it has --cluster.join.")
         one.set("b", "down", reason: "stopped")
-        #expect(HeadlineDocument(one.status, one.view).concerns.first?.text == "It was stopped on purpose.")
+        #expect(
+            HeadlineDocument(one.status, one.view).concerns.first?.text
+                == "It was stopped on purpose. If it was started since, see its log.")
         var all = Situation()
         all.lose(["b", "c"])
         all.status.peers[1].hasLostStore = true
         all.expect(
             "critical",
             "There is no leader: a does not reach b and c. Start either of them, or restart those that hang. "
-                + "If they work, check the network of a. If too few can run again, see 'quorum-exporter recover --help'.")
+                + "If they work, check the network of a, and its firewall for a:1. "
+                + "If too few can run again, see 'quorum-exporter recover --help'.")
         all.status.peers[0].hasLostStore = true
         all.expect(
             "critical",
@@ -151,7 +154,7 @@ import Testing
         situation.expect(
             "critical",
             "There is no leader: a does not reach b and c. Start either of them, or restart those that hang. "
-                + "If they work, check the network of a. "
+                + "If they work, check the network of a, and its firewall for a:1. "
                 + "If too few can run again, see 'quorum-exporter recover --help'.")
         situation.status.waitingFor = [WaitingDocument(member: "b", address: "b:1", reason: "connection refused")]
         #expect(
@@ -163,18 +166,21 @@ import Testing
         seven.expect(
             "critical",
             "There is no leader: a does not reach b, c, d, e and f. Start any 2 of them, or restart those that hang. "
-                + "If they work, check the network of a. "
+                + "If they work, check the network of a, and its firewall for a:1. "
                 + "If too few can run again, see 'quorum-exporter recover --help'.")
         var two = Situation(2)
         two.lose(["b"])
         two.expect(
             "critical",
-            "There is no leader: a does not reach b. Start it, or restart it if it hangs. If it works, check the network of a. "
+            "There is no leader: a does not reach b. Start it, or restart it if it hangs. "
+                + "If it works, check the network of a, and its firewall for a:1. "
                 + "If too few can run again, see 'quorum-exporter recover --help'.")
         var three = Situation()
         three.lose(["b"])
         three.expect(
-            "critical", "There is no leader, although a reaches enough members. Their logs say why no election succeeds.")
+            "critical",
+            "There is no leader, although a reaches enough members. An election takes a few seconds. "
+                + "If none succeeds, their logs say why.")
     }
 
     @Test func `a member that others hear cannot dial those that have lost it, unless it is dying or returning`() {
@@ -226,7 +232,7 @@ import Testing
         leader.expect(
             "critical",
             "a leads, but no majority confirms it. Start either of them, or restart those that hang. "
-                + "If they work, check the network of a. "
+                + "If they work, check the network of a, and its firewall for a:1. "
                 + "If too few can run again, see 'quorum-exporter recover --help'.")
     }
 
@@ -238,6 +244,43 @@ import Testing
         situation.expect("warning", "a leads, and waits for a majority to confirm it.")
         situation.status.isServing = true
         situation.expect("ok", "All 3 members are up. 1 of them may fail without harm.")
+    }
+
+    @Test func `the advice in a refusal stays out of the title`() {
+        var situation = Situation()
+        situation.status.members = []
+        let reason = "its store at 10.0.0.1 was wiped. Remove it. Then start it"
+        situation.status.waitingFor = ["b", "c"].map { WaitingDocument(member: $0, address: "\($0):1", reason: reason) }
+        situation.expect("unknown", "a waits for b and c (its store at 10.0.0.1 was wiped). Remove it. Then start it.")
+    }
+
+    @Test func `a row claims no observer and no former state that there is not`() {
+        var situation = Situation()
+        situation.set("b", "suspect")
+        situation.view.members[1].observersReaching = 0
+        #expect(HeadlineDocument(situation.status, situation.view).concerns.map(\.text) == ["No other member reaches it."])
+        situation.set("b", "unknown")
+        situation.lose(["b"])
+        #expect(HeadlineDocument(situation.status, situation.view).concerns.map(\.text) == [""])
+    }
+
+    @Test(arguments: [[], ["b"]]) func `a returning voter's row says whether the tolerance includes it`(lagging: [String]) {
+        var situation = Situation()
+        situation.set("b", "down")
+        situation.view.members[1].respondsAgain = true
+        situation.status.tolerance = ToleranceDocument(quorum: 1 - lagging.count)
+        situation.status.tolerance?.lagging = lagging
+        let text = HeadlineDocument(situation.status, situation.view).concerns[0].text
+        #expect(text.hasSuffix("It already counts for the quorum.") == lagging.isEmpty)
+    }
+
+    @Test(arguments: [nil, "connection refused"]) func `a voter that is heard is not said to give no response`(dialError: String?) {
+        var situation = Situation()
+        situation.status.peers[0].isLinkUp = false
+        situation.status.peers[0].dialError = dialError
+        situation.status.tolerance = ToleranceDocument(quorum: 0)
+        situation.status.tolerance?.lagging = ["b"]
+        #expect(HeadlineDocument(situation.status, situation.view).detail?.contains("b does not respond") == (dialError == nil))
     }
 
     @Test func `a node without a cluster says what it waits for`() {
