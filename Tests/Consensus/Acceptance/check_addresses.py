@@ -171,6 +171,9 @@ def test_renamed_machines_restart_together(machines: Callable) -> None:
         assert "give one of them its old address again" in site.says(name, f"{name} has moved from {name}:10311 to {name}2:10311")
     site.resolve("a", "a2", "b2", "c2")
     site.says("a", "The stored address of b does not resolve")
+    # Any member can win the election, and c does not reach b. So docs/recovery.md ends with the transfer to a.
+    for leader in "aca":
+        site.succeed("transfer-leadership", "--to", leader)
     site.advertise_in_turn()
     site.expect_whole()
 
