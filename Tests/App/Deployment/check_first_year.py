@@ -122,12 +122,16 @@ def test_the_first_year(start_site, cleanup):
     check("abd")
     site.check_secrets("a", "b", "d")
 
-    # One page and one resolve for each of the two receivers. Only the machines that died may have paged too.
+    # One page and its resolve for each of the two receivers. Only the machines that died may have paged too.
     serve(cleanup, socketserver.TCPServer((GATEWAY, 5432), socketserver.BaseRequestHandler))
     states[DOWN] = "up"
 
     def is_resolved():
-        assert site.webhook.statuses("QuorumServerDown") == ["firing", "firing", "resolved", "resolved"]
+        for path in ["/pager", "/second"]:
+            told = [alert["status"] for one in list(site.webhook.notifications) if one["path"] == path
+                    for alert in one["alerts"] if alert["labels"]["alertname"] == "QuorumServerDown"]
+            # The Alertmanagers have restarted during the outage: `repeated-resolve` in docs/limits.md.
+            assert told[:1] == ["firing"] and set(told[1:]) == {"resolved"}, told
     eventually(is_resolved, seconds=240)
     assert {one["path"] for one in site.webhook.notifications} == {"/pager", "/second"}
     pages = {(alert["labels"]["alertname"], alert["labels"].get("member"))
