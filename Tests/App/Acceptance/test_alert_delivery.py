@@ -86,8 +86,7 @@ def test_an_alertmanager_that_hangs_is_named_and_the_other_one_pages(cleanup, tm
         states = [metrics[f'quorum_alertmanager_{name}{{alertmanager="{url}"}}'] for url in [hanging, good]
                   for name in ["up", "alerts_queued"]]
         assert (states, metrics["quorum_alerts_delivering"]) == ([0, 1, 1, 0], 1)
-        assert f"Alerts from a fail at Alertmanager {hanging}. " in (said := cluster.run("status").stdout)
-        assert f". {hanging}" not in said
+        assert f"Alerts from a fail at Alertmanager {hanging}. Cause: " in cluster.run("status").stdout
         assert f"alerts from a fail at Alertmanager {hanging}" in cluster.log()
     eventually(is_named)
     result = cluster.run("alerts", "test")
