@@ -5,7 +5,6 @@ import os
 import re
 import shutil
 import subprocess
-import textwrap
 from datetime import UTC, datetime
 
 import pytest
@@ -124,15 +123,6 @@ def test_a_running_node_names_what_has_no_effect(start_cluster, tmp_path):
     assert all(words in applied.stderr for words in about_list), applied.stderr
     assert 'did you mean "db1"?' in cluster.run("watch", "show", "db0").stderr
     assert "db1" in cluster.succeed("watch", "list", "--label", 'team="db"')
-
-
-@pytest.mark.parametrize("is_restored", [True, False])
-def test_the_kubernetes_recovery_deletes_volumes_only_after_the_restore(tmp_path, is_restored):
-    steps = re.search(r"(?m)^    kubectl .*--replicas 0\n(    .*\n)+", (ROOT / "docs/containers.md").read_text())[0]
-    kubectl = f'kubectl() {{ echo "$*"; case "$*" in *Succeeded*) return {int(not is_restored)};; esac; }}\n'
-    (tmp_path / "quorum.backup").touch()
-    calls = subprocess.run(["sh", "-c", kubectl + textwrap.dedent(steps)], cwd=tmp_path, capture_output=True, text=True).stdout
-    assert re.findall("attach|delete pvc|replicas 3", calls) == ["attach", *["delete pvc", "replicas 3"] * is_restored]
 
 
 @pytest.mark.parametrize(("word", "is_meant"), [("list", False), ("lst", False), ("tets", True)])

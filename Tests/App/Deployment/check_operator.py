@@ -49,7 +49,7 @@ def job(monitor, cluster):
 
 def routes(webhook, confined, unconfined):
     """The guide's values over the chart's. The Operator puts each AlertmanagerConfig first, by default with a matcher for its namespace."""
-    guide = bundled("docs/containers.md", {"https://hooks.example/pager": webhook.url})
+    guide = bundled("docs/kubernetes.md", {"https://hooks.example/pager": webhook.url})
     values = re.search(r"```yaml\n(alertmanager:.*?)```", guide, re.DOTALL)[1]
     own = parsed(f"apiVersion: v1\nkind: Values\nspec:\n{textwrap.indent(values, '  ')}")["spec"]["alertmanager"]["config"]
     first = [own["route"]["routes"][-1] | {"receiver": name, "continue": True} for name in ["confined", "unconfined"]]
