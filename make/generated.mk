@@ -2,10 +2,11 @@
 
 .PHONY: docs dashboard kubernetes protobuf scenarios screenshots
 
-# Writes the tables between the markers in docs/options.md and docs/metrics.md.
-## generates the tables of options and metrics
-docs: test-bundle
+# Writes the text between the markers in docs/options.md, docs/metrics.md, docs/commands.md and docs/alerts.md.
+## generates the references of options, metrics, commands and alerts
+docs: test-bundle $(PYTHON_READY)
 	QUORUM_WRITE_DOCS=1 $(RUN_TESTS) '(OptionDocumentationTests|MetricDocumentationTests)'
+	QUORUM_WRITE_DOCS=1 $(CHECK) Tests/App/Acceptance/test_{command,alert}_reference.py
 
 ## generates the dashboards' JSON
 dashboard: $(PYTHON_READY)

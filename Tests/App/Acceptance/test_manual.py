@@ -80,5 +80,16 @@ def test_the_runbooks_have_no_markdown_links() -> None:
     assert links(RUNBOOKS) == []
 
 
+def test_bold_text_in_the_runbooks_is_on_one_line_and_has_no_code() -> None:
+    """Otherwise the node's page would show the words after it in bold."""
+    assert [part for part in re.split(r"[`\n]", RUNBOOKS.read_text()) if part.count("**") % 2] == []
+
+
+def test_the_page_of_concepts_is_short_and_defines_the_words_of_the_manual() -> None:
+    page = (ROOT / "docs/concepts.md").read_text()
+    assert len(page.split()) < 700
+    assert set("member voter target prober view verdict hold finding store".split()) <= set(re.findall(r"\*\*(\w+)\*\*", page))
+
+
 def test_the_link_of_a_dead_node_lands_on_its_steps() -> None:
     assert RUNBOOKS.read_text().split("\n## QuorumNodeDown\n")[1].split("\n#")[0].strip()

@@ -1,0 +1,214 @@
+"""Each alert of the sources and the rule files, and each kind of finding, has a runbook and a row in docs/alerts.md."""
+
+import re
+from dataclasses import dataclass
+from functools import cache
+
+import yaml
+from manual import expect_generated, table
+from programs import ROOT
+
+SHARED = "QuorumFinding"
+NONE = "–"
+HOLD = "`--alert.for`"
+
+CONDITIONS = {
+    "QuorumAlertSettingsDiffer": "The nodes have different alert settings.",
+    "QuorumAlertmanagerFailing": "An Alertmanager does not accept a node's alerts.",
+    "QuorumAlertsUnconfirmed": "A node cannot confirm that an Alertmanager keeps its alerts.",
+    "QuorumAllTargetsGone": "Prometheus reaches no node of the cluster.",
+    "QuorumAtRisk": "The cluster would lose its quorum if one more voter failed.",
+    "QuorumCertificateEnds": "A member's certificate or its CA expires soon.",
+    "QuorumFinding": "The monitoring itself has a problem.",
+    "QuorumLeaderAlive": "Always, for a dead man's switch.",
+    "QuorumLeaderFlapping": "The leader changes more often than restarts explain.",
+    "QuorumLeaderTooOld": "The leader's version is too old for the essential rules.",
+    "QuorumLogLinesDropped": "A node has dropped log lines in the last 15 minutes.",
+    "QuorumMaintenanceFileRefused": "A node's maintenance file has an error.",
+    "QuorumMaintenanceFilesDiffer": "The nodes have different maintenance files.",
+    "QuorumMemberBehind": "A member lags far behind the leader.",
+    "QuorumMemberDegraded": "A member's disk is slow or hangs, or its data is gone.",
+    "QuorumMemberFlapping": "A member goes down and up again and again.",
+    "QuorumMemberStatusUnknown": "The cluster has never heard from a member.",
+    "QuorumMixedClusters": "Different clusters are scraped under the same labels.",
+    "QuorumModuleFileRefused": "A node's module file has an error.",
+    "QuorumModulesDiffer": "The nodes have different module files.",
+    "QuorumMostServersDown": "At least 55 % of the targets are down.",
+    "QuorumNoLeader": "The cluster has lost its quorum.",
+    "QuorumNoSpare": "No voter is down, but the loss of one could end the quorum.",
+    "QuorumNoTargets": "Prometheus has no scrape targets for the cluster.",
+    "QuorumNoView": "The cluster has a leader, but Prometheus does not get its view.",
+    "QuorumNodeDown": "A member is down.",
+    "QuorumNodeNotReady": "A node runs, but has not caught up with the cluster.",
+    "QuorumNodeNotScraped": "Prometheus does not scrape one of the nodes.",
+    "QuorumPagesAtRisk": "A receiver of pages fails at every Alertmanager.",
+    "QuorumPagesFailing": "A page has failed at every pager of every Alertmanager.",
+    "QuorumPlaceUnfit": "A prober is not ready, so the others decide without it.",
+    "QuorumProberImpaired": "A prober is isolated, overloaded or not ready.",
+    "QuorumProberOverloaded": "A prober lacks the CPU or the file descriptors for its probes.",
+    "QuorumProbersMissing": "Too few of the probers that a target names are working.",
+    "QuorumReceiverFailing": "Alertmanager's notifications to a receiver fail or hang.",
+    "QuorumReloadFailed": "A node could not reload its configuration.",
+    "QuorumReplicaDiverged": "A node's copy of the cluster's state has differed from the others in the last day.",
+    "QuorumResolverFailing": "A node's DNS resolver fails.",
+    "QuorumServerCertificateEnds": "A target's certificate expires soon, or has expired.",
+    "QuorumServerDown": "A target is down.",
+    "QuorumServerFallback": "A target is up, but one of its IP addresses fails, or requests for gzip fail.",
+    "QuorumServerFlapping": "A target goes down and up again and again.",
+    "QuorumServerPartial": "A target fails from some probers, and others reach it.",
+    "QuorumServerSlow": "A target responds slowly.",
+    "QuorumServerUnreliable": "Some of a target's probes fail, although it is up.",
+    "QuorumServerWaiting": "A target is down, and does not page because its parent is down.",
+    "QuorumServersNotProbed": "A node cannot probe some targets.",
+    "QuorumServersUnwatched": "The state of most targets is unknown.",
+    "QuorumTargetSourceStale": "No node gets a usable target list from a Prometheus server.",
+    "QuorumTest": "You have run `quorum-exporter alerts test`.",
+    "QuorumTwoLeaders": "Two nodes both claim to be the leader.",
+    "QuorumUnwatched": "The monitoring has had a gap in the last day.",
+    "QuorumViewStale": "A majority of the voters cannot write to disk.",
+    "QuorumWatchListDiffers": "A node's target file differs from the active list.",
+    "QuorumWatchListHeld": "A node has not applied an edit, because its target file was out of date.",
+    "QuorumWatchListRefused": "A node's target file has an error.",
+    "QuorumWatchdog": "Always, for a dead man's switch.",
+    "QuorumWebCertificateEnds": "The certificate of a node's web port expires soon.",
+}
+# The delays of rules that have no `for`, because their expression or the leader does the waiting.
+WITHOUT_FOR = {
+    "essential.yml": {"QuorumNodeDown": HOLD, "QuorumServerDown": HOLD, "QuorumServerWaiting": "5 min"},
+    "quorum.rules.yml": {
+        "QuorumNodeDown": "30 s", "QuorumServerDown": "30 s", "QuorumMostServersDown": "30 s", "QuorumServerWaiting": "5 min",
+        "QuorumNoLeader": "35 s", "QuorumViewStale": "35 s"},
+}
+# The cluster's delays, from `PageRule`, `WarningRules`, `LeaderlessAlarm` and `CounterHistory`.
+POSTED_AFTER = {
+    "QuorumNodeDown": HOLD, "QuorumServerDown": HOLD, "QuorumMostServersDown": HOLD, "QuorumServerWaiting": "5 min",
+    "QuorumServersUnwatched": "2 min", "QuorumProbersMissing": "1 min", "QuorumNoLeader": "about 30 s", "QuorumReceiverFailing": "45 s",
+    "QuorumPagesAtRisk": "45 s", "QuorumPagesFailing": "0 s", "QuorumLeaderAlive": "0 s", "QuorumTest": "0 s",
+}
+WARNING_POSTED_AFTER = "1 min †"
+
+
+@dataclass(frozen=True)
+class Kind:
+    name: str
+    alert: str | None
+    seconds: int
+
+    @property
+    def heading(self) -> str:
+        return self.name if self.alert in (None, SHARED) else self.alert
+
+
+def source(name: str) -> str:
+    (path,) = ROOT.glob(f"Sources/Health/**/{name}.swift")
+    return re.sub(r"(?m)^\s*//.*\n", "", path.read_text())
+
+
+@cache
+def kinds() -> list[Kind]:
+    """Reads each case of the table, then the function that the case calls, and then the defaults of `FindingRow`."""
+    cases, rest = source("FindingTable").split("switch kind {")
+    switch, *functions = rest.split("private func ")
+    rows = dict(re.findall(r"(?s)case \.(\w+):(.*?)(?=\n +case \.|\n +}\n)", switch))
+    defaults = re.sub(r": UInt64 = ", ": ", source("FindingRow"))
+    found = []
+    for case, name in re.findall(r'(?m)^ +case (\w+)(?: = "(\w+)")?$', cases):
+        row = rows.pop(case)
+        row += "".join(text for text in functions if row.lstrip().startswith(text.partition("(")[0] + "(")) + defaults
+        alert = re.search(r'\balert: (?:"(\w+)"|nil)', row)
+        seconds = max(int(re.search(rf"{key}: ([\d_]+)", row)[1]) for key in ("holdSeconds", "settlingSeconds"))
+        found.append(Kind(name or case, alert[1] if alert else SHARED, seconds))
+    assert rows == {}
+    return sorted(found, key=lambda kind: kind.name)
+
+
+@cache
+def rules(file: str) -> dict[str, dict]:
+    groups = yaml.safe_load((ROOT / "rules" / file).read_text())["groups"]
+    return {rule["alert"]: rule for group in groups for rule in group["rules"] if "alert" in rule}
+
+
+@cache
+def posted() -> dict[str, str]:
+    """The cluster's alerts, each with its delay."""
+    names = re.findall(r'case \w+ = "(Quorum\w+)"', source("Alert"))
+    warnings = re.findall(r'alert: "(\w+)"', source("WarningRow"))
+    assert set(POSTED_AFTER) <= {*names, *warnings}
+    return ({name: POSTED_AFTER[name] for name in names} | {name: POSTED_AFTER.get(name, WARNING_POSTED_AFTER) for name in warnings}
+            | {kind.alert: f"{duration(kind.seconds)} †" for kind in kinds() if kind.alert} | {SHARED: "[by kind](#findings) †"})
+
+
+def alerts() -> list[str]:
+    return sorted({*rules("essential.yml"), *rules("quorum.rules.yml"), *posted()})
+
+
+@cache
+def runbooks() -> dict[str, str]:
+    """The text below each heading. Headings that follow each other share a text."""
+    sections = re.findall(r"(?m)((?:^#+ .*\n\n)+)((?:^(?!#).*\n)*)", (ROOT / "docs/runbooks.md").read_text())
+    return {heading: text for headings, text in sections for heading in re.findall(r"#+ (.*)", headings)}
+
+
+def duration(seconds: int) -> str:
+    for unit, size in (("h", 3600), ("min", 60)):
+        if seconds and seconds % size == 0:
+            return f"{seconds // size} {unit}"
+    return f"{seconds} s"
+
+
+def rule_delay(file: str, alert: str) -> str:
+    rule = rules(file).get(alert)
+    if rule is None:
+        return f"as `{SHARED}`" if any(kind.alert == alert for kind in kinds()) else NONE
+    count, unit = re.fullmatch(r"(\d+)([smh])", rule.get("for", "0s")).groups()
+    delay = duration(int(count) * {"s": 1, "m": 60, "h": 3600}[unit])
+    if alert == SHARED:
+        return "[by kind](#findings)" + (f", plus {delay}" if "for" in rule else "")
+    return delay if "for" in rule else WITHOUT_FOR[file].get(alert, delay)
+
+
+def severity(alert: str) -> str:
+    """Of a target without the label. The senders must agree."""
+    labels = [rules(file)[alert].get("labels", {}).get("severity") for file in WITHOUT_FOR if alert in rules(file)]
+    found = {re.findall(r"critical|warning|none", label)[-1] for label in labels if label}
+    for case in re.findall(rf'case (\w+) = "{alert}"', source("Alert")):
+        found |= set(re.findall(rf'\.{case},\s+\["severity": "(\w+)"', source("AlertSender")))
+    (one,) = found
+    return one
+
+
+def test_the_table_of_findings_is_read_with_its_defaults_and_functions() -> None:
+    assert {
+        Kind("advice", None, 300), Kind("history_replaced", SHARED, 0), Kind("memory_low", SHARED, 600), Kind("ipv6_lost", SHARED, 300),
+        Kind("list_refused", "QuorumWatchListRefused", 300), Kind("modules_differ", "QuorumModulesDiffer", 900)} <= set(kinds())
+
+
+def test_every_alert_and_every_kind_has_a_runbook() -> None:
+    """The test alert says itself that nothing is wrong."""
+    headings = {*alerts(), *(kind.heading for kind in kinds())} - {"QuorumTest"}
+    assert {heading for heading, text in runbooks().items() if text.startswith("**")} >= headings
+
+
+def test_the_runbook_of_the_shared_alert_leads_to_every_kind() -> None:
+    """The essential rules send every kind as QuorumFinding, and link to that section."""
+    listed = dict(re.findall(r"(?m)^- `(\w+)`: (\w+)$", runbooks()[SHARED]))
+    assert listed == {kind.name: kind.heading for kind in kinds() if kind.heading != kind.name}
+
+
+def test_the_page_has_every_alert() -> None:
+    assert set(CONDITIONS) == set(alerts())
+    rows = [
+        (f"[`{alert}`]({f'runbooks.md#{alert.lower()}' if alert in runbooks() else 'alerting.md'})", severity(alert),
+         rule_delay("essential.yml", alert), rule_delay("quorum.rules.yml", alert), posted().get(alert, NONE),
+         CONDITIONS[alert])
+        for alert in alerts()]
+    heads = ("alert", "severity", "essential rules", "full rules", "cluster", "condition")
+    expect_generated("docs/alerts.md", "alerts", table(heads, rows))
+
+
+def test_the_page_has_every_kind() -> None:
+    rows = [
+        (f"[`{kind.name}`](runbooks.md#{kind.heading.lower()})", duration(kind.seconds) if kind.alert else "never alerts",
+         f"`{kind.alert}`" if kind.alert else NONE)
+        for kind in kinds()]
+    expect_generated("docs/alerts.md", "findings", table(("kind", "delay", "alert name"), rows))
