@@ -1,4 +1,4 @@
-# The essential alerts for quorum-exporter 1.0.0. Load either this file or quorum.rules.yml; README.md compares the two.
+# The essential alerts for quorum-exporter. Load either this file or quorum.rules.yml; README.md compares the two.
 # Scrape every node of a cluster in one job, at least every 60 s.
 #
 # Only the leader serves the view of the cluster. It decides which alerts should fire, and exports each as quorum_alert_due.
