@@ -16,7 +16,7 @@ public struct DemoCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The port of that Prometheus on 127.0.0.1.", valueName: "port"))
     public var prometheusPort = PrometheusPlan.standardPort
 
-    @Flag(help: "Let the nodes probe 200 targets in ten racks instead, which you break by pressing a key.")
+    @Flag(help: "Let the nodes probe 200 targets in ten racks instead. Pressing a key breaks a rack.")
     public var watch = false
 
     @Flag(help: "Kill, freeze and restart one member after the other.")

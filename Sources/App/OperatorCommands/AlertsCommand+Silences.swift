@@ -9,14 +9,15 @@ extension AlertsCommand {
             abstract: "Silences the alerts that fire now for a member, a target or a group of targets.",
             discussion: """
                 It creates a silence in Alertmanager. The name may also be that of an alert, such as QuorumNoLeader. State and uptime do \
-                not change, and the next outage pages again. Alertmanager sends no resolve for a silenced alert. Given again, the new time \
-                and reason replace the old ones. Run this on any node. Exits with 1 if an Alertmanager fails.
+                not change, and the next outage pages again. Alertmanager sends no resolved notification for a silenced alert. If you \
+                repeat the command, the new time and reason replace the old ones. Run this on any node. Exits with 1 if an Alertmanager \
+                fails.
                 """)
 
         @OptionGroup var silenced: Silenced
         @Option(name: "for", help: ArgumentHelp("How long: 30m, 2h, 1d12h; at most 30d.", valueName: "duration"))
         var duration: String
-        @Option(help: ArgumentHelp("Why, for whoever sees it.", valueName: "text")) var reason: String
+        @Option(help: ArgumentHelp("The reason, which is shown to other people.", valueName: "text")) var reason: String
         @Option(help: ArgumentHelp("Who silences it; by default the user who ran sudo, or this one.", valueName: "name")) var author:
             String?
         @OptionGroup var options: NodeOptions
@@ -35,8 +36,8 @@ extension AlertsCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             abstract: "Ends the silence of a member, a target or a group of targets.",
             discussion: """
-                The other targets of a group stay silenced. A silence that was made in Alertmanager ends only if it names no others. Exits \
-                with 1 if a silence remains, or an Alertmanager fails.
+                The other targets of a group stay silenced. A silence that was made in Alertmanager ends only if it covers no other \
+                targets. Exits with 1 if a silence remains, or an Alertmanager fails.
                 """)
 
         @OptionGroup var silenced: Silenced

@@ -4,7 +4,7 @@ import StatusDocuments
 /// `quorum-exporter alerts`.
 public struct AlertsCommand: ParsableCommand {
     public static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "alerts", abstract: "Silences alerts, and tests their way to the receiver.",
+        commandName: "alerts", abstract: "Silences alerts, and sends test alerts.",
         subcommands: [Silence.self, Unsilence.self, Test.self])
 
     public init() {}
@@ -13,9 +13,10 @@ public struct AlertsCommand: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             abstract: "Sends a test alert to each Alertmanager of the running node.",
             discussion: """
-                The alert is critical, so it pages, and resolves after a minute. Prints where each Alertmanager routes it and the \
-                leader's heartbeat, and waits up to 90 s for the notification. Exits with 1 if one does not list it, would tell nobody, \
-                fails or hangs at the receiver, or lacks the heartbeat.
+                The alert is critical, so it pages, and resolves after a minute. The command prints each Alertmanager's receivers for the \
+                test alert and for the heartbeat, and waits up to 90 s for the notification. It exits with 1 if an Alertmanager does not \
+                list the test alert or the heartbeat, or has no receiver for the test alert. It also exits with 1 if the notification \
+                fails or hangs.
                 """)
 
         @OptionGroup var options: NodeOptions

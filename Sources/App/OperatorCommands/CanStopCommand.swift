@@ -9,8 +9,8 @@ extension MembersCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             commandName: "can-stop", abstract: "Says whether the cluster keeps its quorum if a member stops.",
             discussion: """
-                Exits with 0 if it does. Otherwise it says why not, and exits with 1, also when the node does not respond. It reserves \
-                nothing, so stop one member at a time. If the stop would leave targets without a verdict, it warns, and still exits with 0.
+                Exits with 0 if it does. Otherwise it says why not, and exits with 1, also when the node does not respond. It takes no \
+                lock, so stop one member at a time. If the stop would leave targets without a verdict, it warns, and still exits with 0.
                 """)
 
         @Argument(help: "The member's name.") var member: String

@@ -57,7 +57,7 @@ extension CertificatesCommand {
                 can make a member of the cluster. A new CA invalidates all certificates of the former one.
                 """)
 
-        @Option(name: "cluster.name", help: ArgumentHelp("The cluster, as 'serve' has it.", valueName: "name"))
+        @Option(name: "cluster.name", help: ArgumentHelp("The cluster's name, as in the nodes' --cluster.name.", valueName: "name"))
         var cluster = "default"
 
         @Option(help: ArgumentHelp("How long it is valid.", valueName: "number"))
@@ -90,7 +90,7 @@ extension CertificatesCommand {
                 To renew a certificate, issue it again with --force and copy the two files: a running member picks them up by itself.
                 """)
 
-        @Argument(help: "The member's name, as --cluster.member of 'serve' has it.") var name: String
+        @Argument(help: "The member's name, as in its --cluster.member.") var name: String
 
         @Option(
             help: ArgumentHelp(

@@ -11,10 +11,10 @@ public struct EventsCommand: ParsableCommand {
     public static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "events", abstract: "Shows what happened: what each prober saw, verdicts, alerts and commands.",
         discussion: """
-            Merges the records of all nodes that respond, and needs no quorum. A time is a duration before now, such as 12h or \
-            "2 hours ago", or 03:00, yesterday, "yesterday 22:00", 2027-03-01, "2027-03-01 03:00" or RFC 3339. \
-            A time of day in --until is the first one after --since, or today's if --since is a duration of a day or more. \
-            Local time is that of this machine, or of TZ.
+            Merges the records of all nodes that respond, and needs no quorum. A time is a duration before now, such as 12h or "2 hours \
+            ago", or 03:00, yesterday, "yesterday 22:00", 2027-03-01, "2027-03-01 03:00" or RFC 3339. A time of day in --until means its \
+            first occurrence after --since. If --since is a duration of a day or more, it means that time today. Local time is that of \
+            this machine, or of TZ.
             """)
 
     @Option(help: ArgumentHelp("Only this target or node. A removed target needs its exact name.", valueName: "name")) var target: String?
@@ -24,7 +24,7 @@ public struct EventsCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The most events to show; the newest are kept.", valueName: "number")) var limit: Int = 1_000
     @Flag(name: "responses", help: "Also shows the error responses that this node has kept. Needs its admin socket.") var showsResponses:
         Bool = false
-    @Flag(name: "all", help: "Also shows routine, such as repeated posts of an alert.") var showsRoutine: Bool = false
+    @Flag(name: "all", help: "Also shows routine events, such as repeated posts of an alert.") var showsRoutine: Bool = false
     @OptionGroup var source: DocumentSource
     @OptionGroup var output: OutputOptions
 

@@ -26,17 +26,17 @@ extension MaintenanceCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Puts a member, a target or a group of targets in maintenance for a time.",
             discussion: """
-                It ends by itself, or by 'maintenance off'. Given again, the new time and reason replace the old ones.
+                It ends by itself, or by 'maintenance off'. If you repeat the command, the new time and reason replace the old ones.
 
-                With --at it is planned, and --label chooses the targets at the start. A time without an offset is in this machine's \
-                time zone, or in that of the variable TZ.
+                With --at, the maintenance begins later, and --label selects the targets at that moment. A time without an offset is in \
+                this machine's time zone, or in that of the variable TZ.
                 """)
 
         @OptionGroup var chosen: Chosen
         @Option(name: "for", help: ArgumentHelp("How long: 30m, 2h, 1d12h; at most 30d.", valueName: "duration"))
         var duration: String
         @Option(help: ArgumentHelp("When it begins, if not now: 02:00, '2027-03-01 02:00' or RFC 3339.", valueName: "time")) var at: String?
-        @Option(help: ArgumentHelp("What is done to it, for whoever sees it.", valueName: "text")) var reason: String
+        @Option(help: ArgumentHelp("The reason, which is shown to other people.", valueName: "text")) var reason: String
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 
@@ -83,7 +83,10 @@ extension MaintenanceCommand {
     public struct Off: ParsableCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Ends the maintenance of a member or a target early, or cancels a planned one.",
-            discussion: "It ends a running maintenance, also that of a window. Without one, it cancels those that --at has planned.")
+            discussion: """
+                It ends a running maintenance, even one from a recurring window. If none is running, it cancels the maintenance that was \
+                planned with --at.
+                """)
 
         @OptionGroup var chosen: Chosen
         @Flag(name: "planned", help: "Only cancel what has not begun.") var isPlanned: Bool = false
@@ -102,11 +105,11 @@ extension MaintenanceCommand {
     /// `maintenance list`.
     public struct List: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Lists the members and targets in maintenance, and what is planned, as a node has them.")
+            abstract: "Lists the members and targets in maintenance, and the planned maintenance.")
 
         @OptionGroup var options: NodeOptions
         @OptionGroup var output: OutputOptions
-        @Flag(name: "planned", help: "Only the plans and windows. Without it, --json lists only who is in maintenance.")
+        @Flag(name: "planned", help: "Lists only planned maintenance and windows. Without this flag, --json leaves those out.")
         var isPlanned: Bool = false
 
         public init() {}

@@ -5,7 +5,7 @@ import StatusDocuments
 /// `quorum-exporter members …`.
 public struct MembersCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
-        commandName: "members", abstract: "Lists the cluster's members, and changes who they are.",
+        commandName: "members", abstract: "Lists, adds and removes the cluster's members.",
         discussion: """
             Run this on any node: it passes the command on to the leader. A command returns once its change is committed. It exits \
             with 1 if the change was refused or its outcome is unknown, and says which.
@@ -19,7 +19,7 @@ public struct MembersCommand: ParsableCommand {
 extension MembersCommand {
     /// `members list`.
     public struct List: ParsableCommand {
-        public static let configuration = CommandConfiguration(abstract: "Lists the members as a node has them.")
+        public static let configuration = CommandConfiguration(abstract: "Lists the members, with their roles and states.")
 
         @OptionGroup var options: NodeOptions
 
@@ -42,7 +42,7 @@ extension MembersCommand {
 
     /// `members promote`.
     public struct Promote: ParsableCommand {
-        public static let configuration = CommandConfiguration(abstract: "Makes a learner that has caught up a voter.")
+        public static let configuration = CommandConfiguration(abstract: "Gives a learner a vote, once it has caught up with the leader.")
 
         @Argument(help: "The member's name.") var member: String
         @OptionGroup var options: NodeOptions
@@ -95,13 +95,13 @@ extension MembersCommand {
     /// `members add`.
     public struct Add: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Adds a waiting node as a learner.",
+            abstract: "Adds a node that waits to join, as a learner without a vote.",
             discussion: """
                 Start the node first, with an empty storage path and --cluster.join. If it reaches a member, it joins without this \
                 command. With TLS between the members, it then gets a vote by itself. Without TLS, run 'members promote'.
                 """)
 
-        @Argument(help: "The new member's name, as it has it itself.") var member: String
+        @Argument(help: "The new member's name, as in its --cluster.member.") var member: String
         @Argument(help: "Where the members dial it, host:port.") var address: String
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
@@ -119,12 +119,12 @@ extension MembersCommand {
     /// `members replace`.
     public struct Replace: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Removes a member and adds a waiting node, in one step.",
+            abstract: "Removes a member and adds a node that waits to join, in one step.",
             discussion: "For a member whose disk was lost: start it with an empty storage path and --cluster.join first.")
 
-        @Argument(help: "The name of the member that goes.") var member: String
-        @Argument(help: "Where the new one is dialled, host:port.") var address: String
-        @Option(name: "with", help: ArgumentHelp("The new one's name. Default: the same.", valueName: "name"))
+        @Argument(help: "The name of the member to remove.") var member: String
+        @Argument(help: "The new node's address, as host:port.") var address: String
+        @Option(name: "with", help: ArgumentHelp("The new node's name. Default: that of the removed member.", valueName: "name"))
         var replacement: String?
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
@@ -152,7 +152,7 @@ public struct TransferLeadershipCommand: ParsableCommand {
         discussion: "Run this on any node. It exits with 1 if the chosen voter did not become leader, or if the outcome is unknown.")
 
     @Option(
-        name: "to", help: ArgumentHelp("The voter that is to lead. Default: the one with most of the log.", valueName: "name"))
+        name: "to", help: ArgumentHelp("The voter that is to lead. Default: the most up-to-date one.", valueName: "name"))
     var target: String?
     @OptionGroup var options: NodeOptions
     @OptionGroup var limit: TimeLimit

@@ -21,7 +21,7 @@ extension NoticeCommand {
 
         @Argument(help: "Plain text, in quotes.") var text: String
         @Option(
-            name: "for", help: ArgumentHelp("How long: 30m, 2h; at most 30d. Else until it is ended.", valueName: "duration"))
+            name: "for", help: ArgumentHelp("How long: 30m, 2h; at most 30d. By default, until you end it.", valueName: "duration"))
         var duration: String?
         @Option(help: ArgumentHelp("The public target that it is about. The page shows its title.", valueName: "name")) var target: String?
         @OptionGroup var options: NodeOptions
@@ -38,7 +38,7 @@ extension NoticeCommand {
     }
 
     struct List: ParsableCommand {
-        static let configuration: CommandConfiguration = CommandConfiguration(abstract: "Lists the notices that a node has, newest first.")
+        static let configuration: CommandConfiguration = CommandConfiguration(abstract: "Lists the notices, newest first.")
 
         @OptionGroup var options: NodeOptions
         @OptionGroup var output: OutputOptions
@@ -62,7 +62,7 @@ extension NoticeCommand {
             abstract: "Ends a notice. The public page keeps it among the past ones.")
 
         @Argument(help: "As 'notice list' shows it. Not needed when only one notice is active.") var id: UInt32?
-        @Flag(name: "delete", help: "Takes it off the page altogether, also when it has ended.") var deletes: Bool = false
+        @Flag(name: "delete", help: "Removes the notice from the page altogether, even if it has already ended.") var deletes: Bool = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 

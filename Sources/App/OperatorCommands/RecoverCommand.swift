@@ -24,7 +24,9 @@ public struct RecoverCommand: ParsableCommand {
     var backup: String?
     @Option(
         name: "cluster.member",
-        help: ArgumentHelp("The former member that this machine becomes. Default: the store's, or else the backup's.", valueName: "name"))
+        help: ArgumentHelp(
+            "The former member that this machine becomes. Default: the member that wrote the store, or else the backup.", valueName: "name")
+    )
     var memberName: String?
     @Option(
         name: "cluster.advertise-address",

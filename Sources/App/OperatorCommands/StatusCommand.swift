@@ -6,7 +6,7 @@ import StatusDocuments
 /// `quorum-exporter status`.
 public struct StatusCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
-        commandName: "status", abstract: "Says whether all is well, as a node sees it.",
+        commandName: "status", abstract: "Shows the cluster's state and its problems, as one node sees them.",
         discussion: """
             Without --url or a socket, it asks http://127.0.0.1:\(defaultPort). Exits with 1 when the node does not respond or knows of no \
             leader.

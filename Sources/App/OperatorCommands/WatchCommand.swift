@@ -21,7 +21,7 @@ public struct WatchCommand: ParsableCommand {
 extension WatchCommand {
     /// `watch list`.
     public struct List: ParsableCommand {
-        public static let configuration = CommandConfiguration(abstract: "Lists targets as a node has them, worst first.")
+        public static let configuration = CommandConfiguration(abstract: "Lists the targets and their states, worst first.")
 
         @Option(help: ArgumentHelp("Only those in this state: down, unknown, flapping, warning, maintenance or up.", valueName: "state"))
         var state: String?
@@ -66,8 +66,8 @@ extension WatchCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Replaces the active target list.",
             discussion: """
-                The files have the format of Prometheus's file_sd_configs, in YAML or JSON. They are read here. The new list stays active \
-                until another one is applied, or until the content of a file changes that a node has as --watch.file.
+                The files have the format of Prometheus's file_sd_configs, in YAML or JSON. This command reads them, so the nodes do not \
+                need them. The new list stays active until you apply another one, or edit a node's --watch.file.
                 """)
 
         @Argument(help: "The files with the whole list. Patterns such as 'racks/*.yml' are allowed. MODULE=FILE sets a default module.")

@@ -20,8 +20,8 @@ struct CheckConfig: ParsableCommand {
 
             Prints every error, and then exits with 2. It does not check whether the ports are free, and can be used beside a \
             running node.
-            With --strict, it also exits with 2 when something in these files has no effect, but not for advice. On a machine that \
-            is no node, it then ignores what only that machine lacks, such as addresses, certificates and password files.
+            With --strict, it also exits with 2 when something in these files has no effect, but not for advice. On a machine that is not \
+            a node, --strict ignores what only a node would have, such as addresses, certificates and password files.
             """)
 
     @Argument(

@@ -15,7 +15,7 @@ struct InitCommand: ParsableCommand {
               quorum-exporter init --update --check
 
             Each machine gets a directory with the configuration and certificates of its node and its Alertmanager, and the script \
-            'install', which puts them in place and starts both. Beside them are setup.yml, the CAs' keys, and optional files for \
+            'install', which puts them in place and starts both. The output also has setup.yml, the CAs' keys, and optional files for \
             Prometheus. The command contacts nobody, and needs no root.
 
             To change anything later, edit setup.yml, run 'init --update', and install again. The directory has a .gitignore that \
@@ -37,15 +37,17 @@ struct InitCommand: ParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "For a URL whose host does not tell: slack, discord, teams, ntfy, telegram, pagerduty or webhook, which is the default. "
-                + "It can also precede its URL, as in ntfy+https://HOST/TOPIC.", valueName: "format"))
+            "The service, if the URL's host does not show it: slack, discord, teams, ntfy, telegram, pagerduty or webhook, which is the "
+                + "default. You can also put it before the URL, as in ntfy+https://HOST/TOPIC.", valueName: "format"))
     var notifyFormat: [String] = []
 
     @Option(help: ArgumentHelp("A dead man's switch, which gets a request every minute while the cluster works.", valueName: "url"))
     var heartbeat: String?
 
     @Option(
-        help: ArgumentHelp("An Alertmanager that you run already; repeat it for each peer. Writes routes to merge.", valueName: "url"))
+        help: ArgumentHelp(
+            "An Alertmanager that you run already; repeat it for each peer. The command then writes routes for you to add to it.",
+            valueName: "url"))
     var alertmanager: [String] = []
 
     @Option(name: "cluster.name", help: ArgumentHelp("The name of the cluster. Default: 'default'.", valueName: "name"))
@@ -58,15 +60,15 @@ struct InitCommand: ParsableCommand {
         help: ArgumentHelp(
             """
             Writes the machines' directories again, from setup.yml. It keeps the CAs, and issues the certificates that are missing or \
-            near their end. In a directory of version 0.3, it first writes setup.yml.
+            expire soon. In a directory of version 0.3, it first writes setup.yml.
             """))
     var update: Bool = false
 
     @Flag(
         help: ArgumentHelp(
             """
-            With --update: writes nothing, and exits with 2 if setup.yml, a file that it names, or targets.yml beside it has an error or \
-            an entry without effect. It skips absent secret files. With all of them, it says which machines would change.
+            With --update: only checks setup.yml, the files that it names, and targets.yml. Exits with 2 for an error or an entry without \
+            effect. Missing secret files are skipped. If none is missing, it also says which machines would change.
             """))
     var check: Bool = false
 
