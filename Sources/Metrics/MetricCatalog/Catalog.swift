@@ -68,7 +68,8 @@ public enum Catalog {
             let labels = (definition.labels.map { "`\($0)`" } + definition.targetLabels.map { "(`\($0)`)" }).joined(separator: " ")
             let scope =
                 switch definition.scope {
-                case .everyNode: "every node"
+                // The failure tolerance needs no leadership check, but only a leader knows it.
+                case .everyNode: definition.help.hasSuffix("leader only") ? "leader" : "every node"
                 case .provenLeader: "leader"
                 }
             table += "| `\(definition.name)` | \(definition.type.rawValue) | \(labels) | \(scope) | \(escaped(definition.help)) |\n"
