@@ -1,4 +1,5 @@
 import ExporterConfiguration
+import FileErrors
 import Foundation
 package import Glibc
 
@@ -83,6 +84,6 @@ package enum PrivateFiles {
     }
 
     private static func failure(_ path: String) -> CommandFailure {
-        CommandFailure(description: "\(path): cannot be written: \(SystemCalls.reason())")
+        CommandFailure(description: "\(path): cannot be written: \(fileReason(errno))")
     }
 }

@@ -1,4 +1,5 @@
 import ClusterRecovery
+import FileErrors
 import FoundationEssentials
 import Glibc
 import LogStorage
@@ -54,7 +55,7 @@ extension SavedState {
     private static func read(_ path: String) throws -> [UInt8] {
         var file = stat()
         guard unsafe stat(path, &file) == 0, unsafe access(path, R_OK) == 0 else {
-            throw CommandFailure(description: "\(path): cannot be read: \(SystemCalls.reason())")
+            throw CommandFailure(description: "\(path): cannot be read: \(fileReason(errno))")
         }
         guard file.st_mode & S_IFMT == S_IFREG, file.st_size <= BackupFile.maximumBytes else {
             throw CommandFailure(description: "\(path): is not a regular file, or too large for a backup")

@@ -1,3 +1,4 @@
+import FileErrors
 import Glibc
 
 /// The file system as the configuration needs it, so that tests can pass one of their own.
@@ -59,7 +60,7 @@ private enum SystemFiles {
     static func read(_ path: String) throws(FileProblem) -> [UInt8] {
         // Without waiting for a pipe that nothing writes to.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-        guard descriptor >= 0 else { throw FileProblem("cannot be read: \(reason(errno))") }
+        guard descriptor >= 0 else { throw FileProblem("cannot be read: \(fileReason(errno))") }
         defer { close(descriptor) }
         var content: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 1 << 16)
@@ -70,7 +71,7 @@ private enum SystemFiles {
                 guard hasInput(descriptor) else { throw FileProblem("is a pipe that brings nothing") }
                 continue
             }
-            guard count >= 0 else { throw FileProblem("cannot be read: \(reason(errno))") }
+            guard count >= 0 else { throw FileProblem("cannot be read: \(fileReason(errno))") }
             if count == 0 { return content }
             content += chunk[..<count]
         }
@@ -91,11 +92,11 @@ private enum SystemFiles {
             if unsafe stat(candidate, &status) == 0 {
                 guard status.st_mode & S_IFMT == S_IFDIR else { return "cannot be a directory: \(candidate) is a file" }
                 guard unsafe access(candidate, W_OK | X_OK) == 0 else {
-                    return "cannot be written: \(candidate): \(reason(errno))"
+                    return "cannot be written: \(candidate): \(fileReason(errno))"
                 }
                 return candidate == path ? nil : newFolderProblem(in: candidate)
             }
-            guard errno == ENOENT else { return "cannot be used: \(candidate): \(reason(errno))" }
+            guard errno == ENOENT else { return "cannot be used: \(candidate): \(fileReason(errno))" }
             candidate = parent(of: candidate)
         }
     }
@@ -104,7 +105,7 @@ private enum SystemFiles {
     private static func newFolderProblem(in folder: String) -> String? {
         var attempt = Array((folder + "/.quorum-XXXXXX").utf8CString)
         guard unsafe mkdtemp(&attempt) != nil else {
-            return "cannot be created in \(folder): " + (errno == ENOENT ? "it allows no new directories" : reason(errno))
+            return "cannot be created in \(folder): " + (errno == ENOENT ? "it allows no new directories" : fileReason(errno))
         }
         _ = unsafe rmdir(attempt)
         return nil
@@ -121,10 +122,10 @@ private enum SystemFiles {
         }
         let folder = parent(of: path)
         guard unsafe stat(folder, &status) == 0 else {
-            return errno == ENOENT ? "is in a directory that does not exist" : "cannot be used: \(folder): \(reason(errno))"
+            return errno == ENOENT ? "is in a directory that does not exist" : "cannot be used: \(folder): \(fileReason(errno))"
         }
         guard status.st_mode & S_IFMT == S_IFDIR else { return "cannot be used: \(folder) is a file" }
-        return unsafe access(folder, W_OK | X_OK) == 0 ? nil : "cannot be written: \(folder): \(reason(errno))"
+        return unsafe access(folder, W_OK | X_OK) == 0 ? nil : "cannot be written: \(folder): \(fileReason(errno))"
     }
 
     /// Whether the file system itself is read-only, and not only its mount, as in a sandbox. Source: mountinfo and fdinfo in proc(5).
@@ -150,10 +151,5 @@ private enum SystemFiles {
         while path.count > 1, path.hasSuffix("/") { path = path.dropLast() }
         guard let slash = path.lastIndex(of: "/") else { return "." }
         return slash == path.startIndex ? "/" : String(path[..<slash])
-    }
-
-    private static func reason(_ number: Int32) -> String {
-        guard let text = unsafe strerror(number) else { return "error \(number)" }
-        return unsafe String(cString: text)
     }
 }

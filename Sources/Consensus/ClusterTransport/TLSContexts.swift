@@ -1,5 +1,5 @@
 import Certificates
-import EventLoops
+import FileErrors
 import Glibc
 import TLS
 import WireFormat
@@ -106,14 +106,14 @@ struct TLSContents: Equatable, Sendable {
     private static func read(_ path: String) throws(TransportConfigurationError) -> [UInt8] {
         // A pipe in the place of a file must not hold anybody up.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-        guard descriptor >= 0 else { throw .unusableFile(path: path, problem: "cannot be read: \(systemReason(errno))") }
+        guard descriptor >= 0 else { throw .unusableFile(path: path, problem: "cannot be read: \(fileReason(errno))") }
         defer { close(descriptor) }
         var content: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 1 << 14)
         while content.count <= maximumBytes {
             let count = unsafe chunk.withUnsafeMutableBytes { unsafe Glibc.read(descriptor, $0.baseAddress, $0.count) }
             if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw .unusableFile(path: path, problem: "cannot be read: \(systemReason(errno))") }
+            guard count >= 0 else { throw .unusableFile(path: path, problem: "cannot be read: \(fileReason(errno))") }
             if count == 0 { return content }
             content += chunk[..<count]
         }

@@ -1,3 +1,4 @@
+import FileErrors
 import Foundation
 import Synchronization
 
@@ -132,7 +133,4 @@ final class LockedFolder: StoreFolder {
 }
 
 /// The last failure of the system, in its own words.
-func systemReason() -> String {
-    guard let words = unsafe strerror(errno) else { return "error \(errno)" }
-    return unsafe String(cString: words)
-}
+func systemReason() -> String { fileReason(errno) }

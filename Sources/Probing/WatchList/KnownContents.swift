@@ -1,5 +1,6 @@
 public import ClusterHealth
 import DocumentFiles
+import FileErrors
 import FoundationEssentials
 import Glibc
 import Remarks
@@ -60,7 +61,7 @@ public struct KnownContents: Equatable, Sendable {
     public func write(storagePath: String) throws {
         let (path, bytes): (String, [UInt8]) = (Self.path(in: storagePath), Array(try JSONEncoder().encode(readings)))
         func failure() -> WatchMistakes {
-            WatchMistakes(remarks: [Remark(.finding, "\(path) cannot be written: \(unsafe String(cString: strerror(errno)))")])
+            WatchMistakes(remarks: [Remark(.finding, "\(path) cannot be written: \(fileReason(errno))")])
         }
         let descriptor: Int32 = unsafe open(path + ".new", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0o600)
         guard descriptor >= 0 else { throw failure() }

@@ -1,3 +1,4 @@
+import FileErrors
 import Glibc
 
 /// The state of a file, as far as it tells whether the content may have changed.
@@ -48,10 +49,10 @@ public enum ListFile {
     public static func bytes(_ path: String, maximumBytes: Int = maximumBytes) throws(ListProblem) -> [UInt8] {
         // A pipe that nothing writes to would wait for ever.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)
-        guard descriptor >= 0 else { throw ListProblem(text: "cannot be read: \(reason(errno))") }
+        guard descriptor >= 0 else { throw ListProblem(text: "cannot be read: \(fileReason(errno))") }
         defer { close(descriptor) }
         var status = stat()
-        guard unsafe fstat(descriptor, &status) == 0 else { throw ListProblem(text: "cannot be read: \(reason(errno))") }
+        guard unsafe fstat(descriptor, &status) == 0 else { throw ListProblem(text: "cannot be read: \(fileReason(errno))") }
         switch status.st_mode & S_IFMT {
         case S_IFREG: break
         case S_IFDIR: throw ListProblem(text: "is a directory; allowed: a file, or a pattern such as \(path)/*.yml")
@@ -72,7 +73,7 @@ public enum ListFile {
         while content.count <= maximum {
             let count = unsafe chunk.withUnsafeMutableBytes { unsafe Glibc.read(descriptor, $0.baseAddress, $0.count) }
             if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw ListProblem(text: "cannot be read: \(reason(errno))") }
+            guard count >= 0 else { throw ListProblem(text: "cannot be read: \(fileReason(errno))") }
             if count == 0 { return content }
             content += chunk[..<count]
         }
@@ -104,11 +105,6 @@ public enum ListFile {
             throw ListProblem(text: "is not UTF-16 text, although it begins like one; allowed: UTF-8 or UTF-16")
         }
         return Array(text.utf8)
-    }
-
-    private static func reason(_ number: Int32) -> String {
-        guard let text = unsafe strerror(number) else { return "error \(number)" }
-        return unsafe String(cString: text)
     }
 }
 

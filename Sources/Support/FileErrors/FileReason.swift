@@ -1,0 +1,11 @@
+import Glibc
+
+/// Why a file cannot be used, such as `Permission denied for uid 65532`.
+///
+/// It names the user, because in a container or a service that is not the user who made the file.
+///
+/// - Parameter code: a value of `errno`.
+public func fileReason(_ code: Int32) -> String {
+    let words: String = unsafe strerror(code).map { unsafe String(cString: $0) } ?? "error \(code)"
+    return code == EACCES ? "\(words) for uid \(geteuid())" : words
+}

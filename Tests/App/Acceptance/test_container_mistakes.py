@@ -1,0 +1,43 @@
+"""What commonly goes wrong in a container is named. Namespaces are enough for these tests; `make test-docker` has a real engine."""
+
+import os
+import subprocess
+
+import pytest
+from abilities import need, need_networks
+
+LIST, MODULES = "[]\n", "modules: {tcp_connect: {prober: tcp}}\n"
+USER = ["setpriv", "--reuid=65532", "--regid=65532", "--clear-groups"]
+
+
+def said(*command, cwd=None, **variables):
+    result = subprocess.run(command, cwd=cwd, env=os.environ | variables, capture_output=True, text=True, timeout=150)
+    return result.returncode, result.stdout + result.stderr
+
+
+@pytest.fixture
+def as_user(binary, tmp_path):
+    """Runs the program as the image's user, with `tmp_path` at /mnt and without a network."""
+    need_networks()
+    need(os.geteuid() == 0, "needs root, to change the user")
+    tmp_path.chmod(0o755)
+    (tmp_path / "program").touch()
+    script = 'mount --bind "$0" program; mount --rbind . /mnt; cd /mnt; ip link set lo up; exec "$@"'
+    return lambda *words: said("unshare", "--mount", "--net", "sh", "-ec", script, binary, *USER, "./program", *words, cwd=tmp_path)
+
+
+@pytest.mark.parametrize("command", [
+    "serve --storage.path=closed", "serve --storage.path=own --config.file=secret", "serve --storage.path=own --probe.config-file=secret",
+    "check-config --storage.path=own --watch.file=secret", "serve --storage.path=restored",
+    "serve --storage.path=own --cluster.tls-certificate=secret --cluster.tls-key=secret --cluster.tls-authority=secret",
+    "recover --storage.path=own --from=secret"])
+def test_a_denied_file_names_the_user(as_user, tmp_path, command):
+    for name in ["closed", "own", "restored"]:
+        (tmp_path / name).mkdir()
+    for name in ["own", "restored"]:
+        os.chown(tmp_path / name, 65532, 65532)
+    for name in ["secret", "restored/quorum.sqlite"]:
+        (tmp_path / name).touch(0o600)
+        (tmp_path / name).write_text("{}")
+    status, text = as_user(*command.split())
+    assert status != 0 and "Permission denied for uid 65532" in text
