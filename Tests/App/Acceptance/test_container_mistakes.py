@@ -41,3 +41,13 @@ def test_a_denied_file_names_the_user(as_user, tmp_path, command):
         (tmp_path / name).write_text("{}")
     status, text = as_user(*command.split())
     assert status != 0 and "Permission denied for uid 65532" in text
+
+
+def test_a_missing_route_is_blamed_on_ipv6_only_for_an_ipv6_address(as_user):
+    assert "this node has no IPv6 route" in as_user("probe", "[2001:db8::1]:80")[1]
+    text = as_user("probe", "192.0.2.1:80")[1]
+    assert "network is unreachable" in text and "IPv6" not in text
+
+
+def test_the_advice_about_pings_names_the_group(as_user):
+    assert "--sysctl net.ipv4.ping_group_range='65532 65532'" in as_user("probe", "--module=icmp", "127.0.0.1")[1]

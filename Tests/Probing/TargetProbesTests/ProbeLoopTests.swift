@@ -31,7 +31,8 @@ import Testing
 
     /// The first is what connecting gives where IPv6 is turned off. It must not keep the place from judging all other targets.
     @Test func anAddressWithoutAWayToItSaysNothingOfThisMachine() {
-        #expect(SocketError(EADDRNOTAVAIL, isIPv6: true) == .target(TargetProblem(.unreachable), "cannot assign requested address"))
+        let cause: String = "this node has no IPv6 route to it (cannot assign requested address)"
+        #expect(SocketError(EADDRNOTAVAIL, isIPv6: true) == .target(TargetProblem(.unreachable), cause))
         #expect(SocketError(EADDRNOTAVAIL) == .prober(.shortage("Cannot assign requested address")))
     }
 

@@ -1,3 +1,5 @@
+import Glibc
+
 /// Trouble at the prober. It says nothing about the target.
 public enum ProbeObstacle: Error, Equatable, Sendable, CustomStringConvertible {
     /// Too many probes are in flight, or the thread's own delays have used up the timeout.
@@ -18,8 +20,9 @@ public enum ProbeObstacle: Error, Equatable, Sendable, CustomStringConvertible {
         switch self {
         case .overloaded: "the prober is overloaded"
         case .icmpNotPermitted:
-            "this machine's kernel does not permit icmp probes: add this process's group to the sysctl net.ipv4.ping_group_range, "
-                + "or, outside the packaged service, give the process CAP_NET_RAW"
+            "this machine's kernel does not permit icmp probes: add the group \(getegid()) to the sysctl net.ipv4.ping_group_range. "
+                + "For a container, set it to '0 2147483647' on the host. Unless the container has the host's network, also pass "
+                + "--sysctl net.ipv4.ping_group_range='\(getegid()) \(getegid())'"
         case .noCertificateAuthorities: "no CA certificates are installed, so https targets cannot be probed: install ca-certificates"
         case .stopped: "the probe was cancelled, because its client has disconnected or the prober is stopping"
         case .shortage(let reason), .resolver(let reason), .module(let reason), .token(let reason), .other(let reason): reason

@@ -21,7 +21,7 @@ final class ProbeSocket {
         } catch {
             let code: Int32 = error.code
             run.worker.environment.sockets.giveBack()
-            if code == EAFNOSUPPORT { throw SocketError(code) }
+            if code == EAFNOSUPPORT { throw SocketError(code, isIPv6: address?.isIPv6 == true) }
             let isForbidden = number != 0 && [EACCES, EPERM, EPROTONOSUPPORT].contains(code)
             throw .prober(isForbidden ? .icmpNotPermitted : .shortage(systemReason(code)))
         }

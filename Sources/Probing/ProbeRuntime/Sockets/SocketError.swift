@@ -10,13 +10,14 @@ enum SocketError: Error, Equatable {
 
     /// - Parameters:
     ///   - code: a value of `errno`.
-    ///   - isIPv6: whether the target's address is.
+    ///   - isIPv6: whether the target's address is, for an error of a call that has sent nothing.
     init(_ code: Int32, isIPv6: Bool = false) {
         let words = systemReason(code)
         let reason = words.prefix(1).lowercased() + words.dropFirst()
         switch code {
-        // A kernel with IPv6 turned off says so. This machine can judge all other targets.
-        case EADDRNOTAVAIL where isIPv6: self = .target(TargetProblem(.unreachable), reason)
+        // IPv6 has no route, is turned off, or is not in the kernel. This machine can judge all other targets.
+        case ENETUNREACH where isIPv6, EADDRNOTAVAIL where isIPv6, EAFNOSUPPORT where isIPv6:
+            self = .target(TargetProblem(.unreachable), "this node has no IPv6 route to it (\(reason))")
         case EMFILE, ENFILE, ENOBUFS, ENOMEM, ENOSPC, EADDRNOTAVAIL, EADDRINUSE, ENETDOWN, EAGAIN: self = .prober(.shortage(words))
         case ECONNREFUSED: self = .target(.refused, reason)
         case ECONNRESET, ECONNABORTED, EPIPE: self = .target(TargetProblem(.closed), reason)
