@@ -106,7 +106,7 @@ struct CheckConfig: ParsableCommand {
         }
         guard let service = try InstalledService.onThisMachine() else {
             notes.append("warning: no option is given and no service is installed, so only the defaults were checked")
-            return try Exporter.readToCheck(arguments: [], environment: [:])
+            return try Exporter.readToCheck(arguments: [], environment: environment)
         }
         let read: [String] = service.paths + [service.environment["QUORUM_CONFIG_FILE"]].compactMap(\.self)
         notes.append("checked the installed service: \(read.joined(separator: ", "))")

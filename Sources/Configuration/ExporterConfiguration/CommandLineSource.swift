@@ -79,7 +79,7 @@ enum ListText {
     }
 }
 
-/// Reads settings from the environment. Unknown variables are ignored: a service named `quorum` makes Kubernetes set `QUORUM_PORT`.
+/// Reads settings from the environment. Unknown variables are left to `MisspeltVariables`.
 enum EnvironmentSource {
     /// - Returns: the settings by key; an empty variable counts as not set.
     static func settings(_ environment: [String: String], options: [OptionDescription]) -> [String: [Located<String>]] {

@@ -16,7 +16,7 @@ extension NodeConfiguration {
     ///
     /// - Parameters:
     ///   - arguments: of the command, without the program's name and without `serve`.
-    ///   - environment: all variables; those that are no option's are ignored, and so are empty ones.
+    ///   - environment: all variables; those that are no option's have no effect, and neither have empty ones.
     ///   - files: the file system.
     ///   - hostName: the default of `--cluster.member`.
     /// - Throws: all mistakes at once; the process should print their lines and exit with `ConfigurationMistakes.exitStatus`.
@@ -24,6 +24,7 @@ extension NodeConfiguration {
         arguments: [String], environment: [String: String], files: ConfigurationFiles = .system, hostName: String = HostName.current()
     ) throws(ConfigurationMistakes) -> NodeConfiguration {
         var reader = gather(arguments, environment, files)
+        reader.misspeltVariables = MisspeltVariables.remarks(in: environment, options: OptionTable.all)
         return try NodeConfiguration(&reader, files: files, hostName: hostName)
     }
 
@@ -118,7 +119,7 @@ extension NodeConfiguration {
             let prometheus, let alerts
         else {
             let mistakes: [Remark] = reader.mistakes.isEmpty ? [Remark(.finding, "the configuration is incomplete")] : reader.mistakes
-            throw ConfigurationMistakes(mistakes + reader.missingFiles)
+            throw ConfigurationMistakes(mistakes + reader.missingFiles + reader.misspeltVariables)
         }
         self.web = web
         self.cluster = cluster
@@ -132,7 +133,7 @@ extension NodeConfiguration {
         self.log = log
         self.recordingPath = recordingPath
         missingFiles = reader.missingFiles.map(\.description)
-        let own: [Remark] = reader.warnings + reader.missingFiles
+        let own: [Remark] = reader.warnings + reader.missingFiles + reader.misspeltVariables
         remarks = own + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)
         given = reader.texts
     }

@@ -26,7 +26,7 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let log: Log
     /// Where to record what the replica takes in; nil for nowhere.
     public let recordingPath: String?
-    /// About empty values that leave a protection off, and `missingFiles`.
+    /// About empty values that leave a protection off, misspelt variables, and `missingFiles`.
     public let remarks: [Remark]
     /// Where the configuration file's relative paths have led, if nothing is there. These lines go with the errors about those files.
     public let missingFiles: [String]

@@ -6,6 +6,8 @@ struct SettingsReader {
     var warnings: [Remark] = []
     /// See `MissingFiles`.
     var missingFiles: [Remark] = []
+    /// See `MisspeltVariables`.
+    var misspeltVariables: [Remark] = []
     /// Whether `init` has written the configuration file.
     var isFileGenerated: Bool = false
     private let settings: [String: [Located<String>]]

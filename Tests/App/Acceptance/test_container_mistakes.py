@@ -15,6 +15,35 @@ def said(*command, cwd=None, **variables):
     return result.returncode, result.stdout + result.stderr
 
 
+@pytest.mark.parametrize("variable, hint", [
+    ("QUORUM_WATCH_FILES", "did you mean QUORUM_WATCH_FILE?"), ("QUORUM_MEMBER", "did you mean QUORUM_CLUSTER_MEMBER?"),
+    ("quorum_log.level", "did you mean QUORUM_LOG_LEVEL?"), ("QUORUM_WEB_PORT", "'quorum-exporter serve --help' lists the options")])
+def test_a_misspelt_variable_is_a_warning(binary, tmp_path, variable, hint):
+    status, text = said(binary, "check-config", "--strict", "--storage.path=data", cwd=tmp_path, **{variable: "hunter2"})
+    assert status == 0 and f"warning: the variable {variable} is not an option, and has no effect; {hint}" in text
+    assert "hunter2" not in text
+
+
+def test_a_node_logs_a_misspelt_variable(start_cluster):
+    cluster = start_cluster(names="a", launcher=lambda _: ["env", "QUORUM_WATCH_FILES=targets.yml"])
+    cluster.succeed("members", "list")
+    assert "did you mean QUORUM_WATCH_FILE?" in cluster.log()
+
+
+def test_a_misspelt_variable_is_named_beside_the_error_that_it_causes(binary, tmp_path):
+    status, text = said(binary, "check-config", "--cluster.listen-address=:10311", cwd=tmp_path, QUORUM_CLUSTER_ALLOW_PLAIN_TEXT="true")
+    assert status == 2 and "did you mean QUORUM_CLUSTER_ALLOW_PLAINTEXT?" in text
+
+
+def test_the_variables_of_a_kubernetes_service_get_no_warning(binary, tmp_path):
+    ends = {"SERVICE_HOST": "10.0.0.1", "SERVICE_PORT": "80", "SERVICE_PORT_WEB": "80", "PORT": "tcp://10.0.0.1:80",
+            "PORT_80_TCP": "tcp://10.0.0.1:80", "PORT_80_TCP_PROTO": "tcp", "PORT_80_TCP_PORT": "80", "PORT_80_TCP_ADDR": "10.0.0.1"}
+    services = ["QUORUM", "QUORUM_EXPORTER", "QUORUM_WEB", "QUORUM_CLUSTER"]
+    variables = {f"{service}_{end}": value for service in services for end, value in ends.items()}
+    status, text = said(binary, "check-config", "--storage.path=data", cwd=tmp_path, QUORUM_WATCH_FILES="", **variables)
+    assert status == 0 and "variable" not in text
+
+
 @pytest.fixture
 def as_user(binary, tmp_path):
     """Runs the program as the image's user, with `tmp_path` at /mnt and without a network."""

@@ -1,0 +1,38 @@
+import DocumentFiles
+import Remarks
+
+/// Finds the variables of an environment that were meant as options, and are none.
+///
+/// They are no error, because other programs set variables that begin with `QUORUM_` too.
+enum MisspeltVariables {
+    private static let prefix: String = "QUORUM_"
+
+    static func remarks(in environment: [String: String], options: [OptionDescription]) -> [Remark] {
+        let known: [String] = options.map(\.variable)
+        let stems: [String] = known.map(stem)
+        return environment.sorted { $0.key < $1.key }.compactMap { name, value in
+            guard name.uppercased().hasPrefix(prefix), !value.isEmpty, !known.contains(name), !isOfService(name, value) else { return nil }
+            let own: String = stem(of: name)
+            let meant: String? = NearestName.of(own, among: stems).flatMap(stems.firstIndex).map { known[$0] }
+            let isInGroupOfOptions: Bool = stems.contains { $0.prefix { $0 != "-" } == own.prefix { $0 != "-" } }
+            guard meant != nil || isInGroupOfOptions else { return nil }
+            let hint: String = meant.map { "did you mean \($0)?" } ?? "'quorum-exporter serve --help' lists the options"
+            return Remark(.advice, "the variable \(MistakeText.plain(name)) is not an option, and has no effect; \(hint)")
+        }
+    }
+
+    /// `watch-file` for `QUORUM_WATCH_FILE`. With the prefix, all names would seem alike.
+    private static func stem(of variable: String) -> String {
+        String(variable.dropFirst(prefix.count).map { $0 == "_" || $0 == "." ? "-" : $0 }).lowercased()
+    }
+
+    /// For a Service named `quorum-web`, Kubernetes sets `QUORUM_WEB_SERVICE_HOST`, `QUORUM_WEB_SERVICE_PORT`, `QUORUM_WEB_PORT` with a
+    /// value such as `tcp://10.0.0.1:80`, and several like `QUORUM_WEB_PORT_80_TCP`.
+    private static func isOfService(_ name: String, _ value: String) -> Bool {
+        let words: [Substring] = name.split(separator: "_")
+        let hasServiceWords: Bool = zip(words, words.dropFirst()).contains { word, next in
+            word == "SERVICE" && (next == "HOST" || next == "PORT") || word == "PORT" && UInt16(next) != nil
+        }
+        return hasServiceWords || words.last == "PORT" && ["tcp://", "udp://", "sctp://"].contains(where: value.hasPrefix)
+    }
+}
