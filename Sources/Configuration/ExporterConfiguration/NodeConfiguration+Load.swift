@@ -136,6 +136,9 @@ extension NodeConfiguration {
         let own: [Remark] = reader.warnings + reader.missingFiles + reader.misspeltVariables
         remarks = own + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)
         given = reader.texts
+        let webKeys: [WebFile.PEM?] = [web.file?.tls?.certificate, web.file?.tls?.key, web.file?.tls?.clientAuthority]
+        let named: [String] = OptionTable.all.filter { $0.placeholder == "FILE" }.flatMap { reader.texts[$0.key] ?? [] }
+        inputFiles = named + webKeys.compactMap { $0?.file }
     }
 
     private static func readStoragePath(_ reader: inout SettingsReader, _ files: ConfigurationFiles) -> String? {

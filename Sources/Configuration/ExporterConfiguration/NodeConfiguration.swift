@@ -31,6 +31,8 @@ public struct NodeConfiguration: Equatable, Sendable {
     /// Where the configuration file's relative paths have led, if nothing is there. These lines go with the errors about those files.
     public let missingFiles: [String]
     public var warnings: [String] { remarks.map(\.description) }
+    /// The files that the options and the web configuration name, apart from the target lists and the configuration file.
+    public let inputFiles: [String]
     /// The values given for each option, as text by its key; defaults are not among them.
     let given: [String: [String]]
 

@@ -44,6 +44,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case securityFileRefused = "security_file_refused"
     case reloadFailed = "reload_failed"
     case fileUnreadable = "file_unreadable"
+    case mountStale = "mount_stale"
     case targetsUnknown = "targets_unknown"
     case entryIgnored = "entry_ignored"
     case labelIgnored = "label_ignored"
@@ -220,6 +221,10 @@ extension Finding {
             FindingRow(
                 scope: .member, level: .error, title: "A disk with files of \(subject) does not respond.",
                 advice: "Changes of these files take no effect.", inquiry: askThere, explainedBy: [.memberDegraded, .memberBehind])
+        case .mountStale:
+            FindingRow(
+                scope: .member, title: "A mounted file of \(subject) was replaced, so its changes take no effect.",
+                advice: "Mount the file's directory instead of the file, and create the container again.", inquiry: askThere)
         case .modulesDiffer:
             difference(of: "probe modules", flag: "--probe.config-file", alert: "QuorumModulesDiffer", explainedBy: .moduleFileRefused)
         case .maintenanceFilesDiffer:

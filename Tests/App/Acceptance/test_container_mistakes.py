@@ -1,10 +1,13 @@
 """What commonly goes wrong in a container is named. Namespaces are enough for these tests; `make test-docker` has a real engine."""
 
+import json
 import os
+import shutil
 import subprocess
 
 import pytest
-from abilities import need, need_networks
+from abilities import need, need_mounts, need_networks
+from programs import eventually
 
 LIST, MODULES = "[]\n", "modules: {tcp_connect: {prober: tcp}}\n"
 USER = ["setpriv", "--reuid=65532", "--regid=65532", "--clear-groups"]
@@ -13,6 +16,62 @@ USER = ["setpriv", "--reuid=65532", "--regid=65532", "--clear-groups"]
 def said(*command, cwd=None, **variables):
     result = subprocess.run(command, cwd=cwd, env=os.environ | variables, capture_output=True, text=True, timeout=150)
     return result.returncode, result.stdout + result.stderr
+
+
+def save(path, text, backup=None):
+    """As most editors do."""
+    path.with_name("new").write_text(text)
+    if backup:
+        path.rename(path.with_name(backup))
+    path.with_name("new").rename(path)
+
+
+def test_only_a_replaced_file_that_is_mounted_alone_is_a_finding(start_cluster, tmp_path):
+    need_mounts()
+    host, inside = tmp_path / "host", tmp_path / "in side"
+    racks = [f"rack{number}.yml" for number in range(50)]
+    alone = {"modules.yml": MODULES, "backed-up.yml": LIST, "in-place.yml": LIST, "unused": ""} | dict.fromkeys(racks, LIST)
+    for directory in [host / "map/first", inside / "map"]:
+        directory.mkdir(parents=True)
+    for name, text in alone.items():
+        (host / name).write_text(text)
+        (inside / name).touch()
+    # As the kubelet lays out a ConfigMap.
+    (host / "map/first/linked.yml").write_text(LIST)
+    (host / "map/..data").symlink_to("first")
+    (host / "map/linked.yml").symlink_to("..data/linked.yml")
+    (host / "map/plain.yml").write_text(LIST)
+    mounts = f'for name in map {" ".join(alone)}; do mount --bind host/$name "in side/$name"; done; exec "$@"'
+    cluster = start_cluster("--watch.file=in side/[bir]*.yml", "--watch.file=in side/map/*.yml", "--probe.config-file=in side/modules.yml",
+                            "--health.interval=1s", names="a", launcher=lambda _: ["unshare", "--mount", "sh", "-ec", mounts, "-"])
+
+    def expect_stale(*names):
+        def check():
+            lines = [line for line in cluster.log().splitlines() if "is mounted alone" in line]
+            assert sorted(line.split(f"{inside}/")[1].split()[0] for line in lines) == sorted(names)
+            assert "mount_stale" in [finding["kind"] for finding in json.loads(cluster.get("/api/v1/status"))["findings"]]
+        eventually(check, seconds=60)
+
+    def group(name):
+        return json.dumps([{"targets": ["127.0.0.1:9"], "labels": {"module": "tcp_connect", "member": name}}])
+    cluster.succeed("members", "list")
+    (host / "in-place.yml").write_text(group("in-place"))
+    save(host / "unused", "other")
+    save(host / "map/plain.yml", group("plain"))
+    (host / "map/second").mkdir()
+    (host / "map/second/linked.yml").write_text(group("linked"))
+    (host / "map/..next").symlink_to("second")
+    (host / "map/..next").rename(host / "map/..data")
+    shutil.rmtree(host / "map/first")
+    cluster.wait_for(dict.fromkeys(["in-place", "plain", "linked"], "down"))
+
+    save(host / "modules.yml", MODULES)
+    expect_stale("modules.yml")
+    save(host / "backed-up.yml", LIST, backup="backed-up.yml~")
+    for name in racks:
+        save(host / name, LIST)
+    expect_stale("modules.yml", "backed-up.yml", *racks)
+    assert "Mount the file's directory" in " ".join(cluster.run("status").stdout.split())
 
 
 @pytest.mark.parametrize("variable, hint", [

@@ -24,6 +24,7 @@ extension NodeParts {
             files.targets,
             files.modules,
             files.maintenance,
+            MountWatch(configuration, modules: core.modules, findings: findings),
             WindowService(file: windows, driver: driver, findings: findings),
             AuditService(
                 driver: driver, modules: core.modules, windows: windows, watcher: core.watcher, thresholds: thresholds, findings: findings),

@@ -52,6 +52,9 @@ final class SharedFile<Content: SharedContent>: Sendable {
     /// How many good readings there were.
     var readings: Int { state.withLock { $0.readings } }
 
+    /// The file and those that it names, as of the last reading. Waits for the disk.
+    var paths: [String] { stamps.withLock { $0.read.map(\.path) } }
+
     /// Why the file is refused; empty when it is not.
     var errors: [String] { state.withLock { $0.errors }.map(\.description) }
 

@@ -1,0 +1,46 @@
+import DocumentFiles
+import ExporterConfiguration
+import Findings
+import Foundation
+import Lifecycle
+import Synchronization
+import WatchList
+
+/// Reports the node's files that are mounted alone and were replaced, so that the node no longer sees their edits.
+final class MountWatch: Service {
+    private let configuration: NodeConfiguration
+    private let modules: ActiveModules
+    private let findings: FindingBoard
+    private let mounts: Mutex<StaleMounts> = Mutex(StaleMounts())
+
+    init(_ configuration: NodeConfiguration, modules: ActiveModules, findings: FindingBoard) {
+        self.configuration = configuration
+        self.modules = modules
+        self.findings = findings
+    }
+
+    func run() async throws {
+        let poller: FilePoller = FilePoller(name: "a mounted file", findings: findings, interval: .seconds(5))
+        await poller.run((), read: { [self] in Result(catching: staleFiles) }) { [findings] outcome, _ in
+            // Without a new reading, the former one holds.
+            guard case .success(let paths) = outcome else { return }
+            let lines: [String] = paths.map { "\($0) is mounted alone, and was replaced outside the mount" }
+            findings.report([Finding(.mountStale, of: findings.member, lines: lines)], from: "mounts")
+        }
+    }
+
+    /// Ascending. Waits for the disk only if a mount is stale.
+    private func staleFiles() throws -> [String] {
+        let table: String = String(decoding: try ListFile.bytes("/proc/self/mountinfo"), as: UTF8.self)
+        let stale: Set<String> = mounts.withLock { $0.update(table: table) }
+        guard !stale.isEmpty else { return [] }
+        let paths: [String] = configuration.inputFiles + WatchFiles(patterns: configuration.watch.files).paths() + modules.paths
+        return stale.intersection(paths.compactMap(Self.resolved)).sorted()
+    }
+
+    private static func resolved(_ path: String) -> String? {
+        guard let resolved = unsafe realpath(path, nil) else { return nil }
+        defer { unsafe free(resolved) }
+        return unsafe String(cString: resolved)
+    }
+}
