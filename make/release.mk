@@ -20,7 +20,7 @@ check-release: $(PYTHON_READY)
 	@exec $(PYTHON) -B Tests/Laboratory/Release/run.py --settings "$(foreach name,$(SUITE_SETTINGS),$(name)=$($(name)))" $(SUITES)
 
 # As JSON, for the workflow. MORE_SUITES adds to them.
-## lists the suites of check-release
+## lists the suites of check-release that the workflow runs
 release-suites:
 	@$(PYTHON3) -B Tests/Laboratory/Release/suites.py $(MORE_SUITES)
 
@@ -111,10 +111,10 @@ DEPLOY_TOOLS ?= .build-deploy
 deploy-tools: $(DEPLOY_TOOLS)/bin/kube-apiserver
 	@$(call require,ca-certificates dnsmasq-base iproute2 openssl procps)
 
-## tests the Kubernetes and Compose recipes (root)
+## tests the Kubernetes recipe without a kubelet, and the permission to ping (root)
 test-deploy: servers $(PROGRAM_READY) kubernetes deploy-tools $(PYTHON_READY)
-	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,operator,pod_updates,compose,pings}.py
+	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,operator,pod_updates,pings}.py
 
 $(DEPLOY_TOOLS)/bin/kube-apiserver:
 	micromamba create --yes --quiet --prefix $(abspath $(DEPLOY_TOOLS)) --channel conda-forge \
-		kubernetes-server=1.34 kubernetes-client=1.34 etcd kustomize docker-compose
+		kubernetes-server=1.34 kubernetes-client=1.34 etcd kustomize

@@ -1,4 +1,4 @@
-# Three nodes, Prometheus, Alertmanager and Grafana on one machine. Run `make container` first. See docs/containers.md.
+# Three nodes, Prometheus, Alertmanager and Grafana on one machine. Run `make container` first. See docs/docker.md.
 name: quorum
 
 x-config: &config ./config:/etc/quorum-exporter:ro

@@ -1,4 +1,5 @@
 import pytest
+from docker_hosts import DockerHost, Lan
 from machines import base_system
 from guided_site import Site
 
@@ -16,6 +17,24 @@ def start_site(root, network, cleanup, tmp_path, request):
     def start(*names):
         return request.node.stash.setdefault(SITE, Site(cleanup, tmp_path, network, root, names))
     return start
+
+
+@pytest.fixture(scope="module")
+def lan(stack, tmp_path_factory):
+    return Lan(stack, tmp_path_factory.mktemp("lan"))
+
+
+@pytest.fixture(scope="module")
+def clone(lan, binary):
+    """A clone after `make image`, which the machines see as /share/clone."""
+    return lan.build_image(binary)
+
+
+@pytest.fixture
+def start_host(lan, cleanup, request):
+    """Boots a `DockerHost`, which lasts for the test."""
+    request.node.stash[SITE] = lan
+    return lambda name, images=(): DockerHost(cleanup, lan, name, images)
 
 
 @pytest.hookimpl(wrapper=True)

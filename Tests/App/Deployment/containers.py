@@ -18,8 +18,8 @@ mount -t proc proc "$root/proc"; mount --rbind /dev "$root/dev"; exec "$@"
 """
 
 
-def run(*command, **options):
-    result = subprocess.run(command, capture_output=True, text=True, timeout=300, **options)
+def run(*command, timeout=300, **options):
+    result = subprocess.run(command, capture_output=True, text=True, timeout=timeout, **options)
     assert result.returncode == 0, result.stdout + result.stderr
     return result.stdout
 

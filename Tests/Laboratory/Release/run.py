@@ -116,7 +116,7 @@ def main() -> int:
     parser.add_argument("suites", nargs="*", default=list(SUITES))
     arguments, targets = parser.parse_args(), phony_targets()
     if unknown := sorted(set(arguments.suites) - set(targets)):
-        parser.exit(2, f"No such suite: {' '.join(unknown)}. `make release-suites` lists the suites.\n")
+        parser.exit(2, f"No such suite: {' '.join(unknown)}. Tests/Laboratory/Release/suites.py lists the suites.\n")
     FOLDER.mkdir(exist_ok=True)
     names, began = expand(arguments.suites, targets), time.monotonic()
     check = Check(names, targets, arguments.settings, arguments.cores)

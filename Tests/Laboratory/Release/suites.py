@@ -1,4 +1,7 @@
-"""The suites of `make check-release`, and what each needs. As a program, it prints their names and its arguments as JSON."""
+"""The suites of `make check-release`, and what each needs.
+
+As a program, it prints as JSON the names of those that the workflow runs, and its arguments.
+"""
 
 import json
 import math
@@ -16,6 +19,8 @@ class Suite(NamedTuple):
     reads: tuple[str, ...] = ("*",)
     # The pages of which it reads only code blocks and tables, so that their prose does not count.
     examples: tuple[str, ...] = ()
+    # Whether the workflow leaves it out. The real engines have run only on cgroup v1, and GitHub's machines have cgroup v2.
+    is_local: bool = False
 
 
 # These files count only for the suites that name them. Every other file counts for all suites, and so does the embedded page.
@@ -25,7 +30,8 @@ FUZZERS: str = "Tests/Laboratory/Fuzzing/*"
 STORES: str = "Tests/Metrics/Stores/*"
 LAB: str = "Tests/Laboratory/quorum-lab/*"
 SIMULATOR: str = "Tests/Laboratory/ClusterSimulator/*"
-MACHINES: tuple[str, ...] = tuple(f"Tests/App/Deployment/{name}.py" for name in ["conftest", "containers", "guided_site", "machines"])
+MACHINES: tuple[str, ...] = tuple(
+    f"Tests/App/Deployment/{name}.py" for name in ["conftest", "containers", "docker_hosts", "guided_site", "machines"])
 PACKAGE_TESTS: str = "packaging/tests/*"
 PLANTED_BUGS: str = "Tests/Laboratory/Mutants/*.patch"
 # An edit of this file changes a result only by changing which files count for it.
@@ -51,6 +57,7 @@ SUITES: dict[str, Suite] = {
         0.5, (*MACHINES, PACKAGE_TESTS,
               *python("check_guide check_installer check_first_year check_team check_service_advice check_packages")),
         examples=GUIDES),
+    "test-docker": Suite(0.8, (*MACHINES, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(0.17, (STORES,), examples=("docs/node-down.md", "docs/prometheus.md")),
     "test-fallbacks": Suite(0.15, python("check_mdns check_fallbacks")),
     "test-receiver-faults-newest": Suite(
@@ -66,8 +73,8 @@ SUITES: dict[str, Suite] = {
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
     "test-deploy": Suite(
-        0.5, ("docs/watching.md", *MACHINES, *python("check_kubernetes check_operator check_pod_updates check_compose check_pings")),
-        examples=("docs/containers.md",)),
+        0.5, ("docs/watching.md", *MACHINES, *python("check_kubernetes check_operator check_pod_updates check_pings")),
+        examples=("docs/containers.md", "docs/kubernetes.md")),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.5, python("check_conditions")),
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),
@@ -79,6 +86,8 @@ SUITES: dict[str, Suite] = {
     "test-prometheus3-rules": Suite(IDLE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
     "test-rolling-upgrade": Suite(ALONE, (LAB,)),
     "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
+    "test-dockerfile": Suite(
+        ALONE, (*MACHINES, PACKAGE_TESTS, *python("check_image_build")), examples=("docs/docker.md",), is_local=True),
     "test-fresh": Suite(ALONE, (PACKAGE_TESTS, MANIFEST, *SWIFT_TESTS, *python("test_*")), examples=("README.md",)),
     # Last, because a fix for any other suite voids its result.
     "test-all": Suite(),
@@ -91,4 +100,4 @@ def suite(name: str) -> Suite:
 
 
 if __name__ == "__main__":
-    print(json.dumps([*SUITES, *sys.argv[1:]]))
+    print(json.dumps([name for name, one in SUITES.items() if not one.is_local] + sys.argv[1:]))

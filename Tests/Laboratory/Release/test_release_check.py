@@ -214,6 +214,12 @@ def test_each_suite_installs_the_libraries_before_it_builds() -> None:
     assert [suite for suite, commands in preparations.items() if "libre2-dev" not in commands] == []
 
 
+def test_the_engines_are_part_of_the_local_check_and_not_of_the_workflow() -> None:
+    engines = set(phony_targets()["test-engines"].prerequisites)
+    assert "test-docker" in engines and engines <= set(SUITES)
+    assert engines.isdisjoint(json.loads(make("--silent", "release-suites")))
+
+
 @pytest.mark.parametrize(("suite", "directory"), [("test-prometheus3", ".build-prometheus3"), ("test-conditions", ".build-blackbox")])
 def test_a_suite_about_a_newer_program_finds_that_one_first(suite: str, directory: str) -> None:
     assert f'PATH="{ROOT / directory}/usr/bin:' in make("--dry-run", suite)
