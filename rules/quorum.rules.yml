@@ -491,7 +491,9 @@ groups:
             {{- else -}}
             Start {{ if eq $gone 1.0 }}it{{ else if eq $missing $gone }}all of them{{ else if eq $gone 2.0 }}either of them
             {{- else }}any {{ $missing }} of them{{ end }}: the cluster then goes on by itself. Do not empty a storage path.
-            A process that hangs needs `systemctl restart quorum-exporter`.
+            {{ if printf "member:quorum_member_info:newest{cluster=%q,job=%q,address=~%q}" $labels.cluster $labels.job
+              `([^.]+\.){3}svc(\.cluster\.local)?\.?:\d+` | query }}`kubectl describe pod` says why a pod does not run.
+            {{- else }}A process that hangs needs `systemctl restart quorum-exporter`.{{ end }}
             {{- end }}
             If most machines or their disks are lost for good, `quorum-exporter recover` restores the cluster from one survivor.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnoleader{{ end }}'
@@ -679,9 +681,11 @@ groups:
             {{- $words := "" }}
             {{- with printf "member:quorum_member_down:reason{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
               | query }}{{ $words = . | first | label "words" }}: {{ $words }}{{ end }}.
+            {{ $address := "" -}}
             {{ with printf "member:quorum_member_info:newest{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
-              | query }}Its address is {{ . | first | label "address" }}.
+              | query }}{{ $address = . | first | label "address" }}Its address is {{ $address }}.
             {{ end -}}
+            {{ $pod := reReplaceAll `^([^.]+)\.[^.]+\.([^.]+)\.svc(\.cluster\.local)?\.?:\d+$` "--namespace $2 $1" $address -}}
             {{ with printf "last_over_time(job:quorum_raft_failure_tolerance:newest{cluster=%q,job=%q}[2m])" $labels.cluster $labels.job
               | query }}{{ $tolerance := . | first | value -}}
             {{ if eq $tolerance 0.0 }}The failure tolerance is 0: if one more voter fails, the quorum is lost.
@@ -690,7 +694,11 @@ groups:
             {{ end -}}
             {{ if match "responds again" $words -}}
             It runs, and will soon count as up, unless it fails again.
-            `journalctl -u quorum-exporter` on its machine says whether the process has exited. If not, check its network.
+            {{ if ne $pod $address }}`kubectl describe pod {{ $pod }}`{{ else }}`journalctl -u quorum-exporter` on its machine
+            {{- end }} says whether the process has exited. If not, check its network.
+            {{- else if ne $pod $address -}}
+            `kubectl describe pod {{ $pod }}` says why the pod does not run.
+            `kubectl logs {{ $pod }}` says why the process exited. It catches up unless its volume was replaced.
             {{- else -}}
             If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
             `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.

@@ -53,12 +53,13 @@ extension AlertSender {
                 ? "The failure tolerance is 0: if one more voter fails, the quorum is lost."
                 : "\(tolerance) more \(tolerance == 1 ? "voter" : "voters") may fail before the quorum is lost."
         }
+        let process: ProcessAdvice = ProcessAdvice(address: member.address)
         let advice: String =
             switch standing?[member.name]?.remedy {
             case .wait where isBack:
                 """
                 It runs, and will soon count as up, unless it fails again.
-                `journalctl -u quorum-exporter` on its machine says whether the process has exited. If not, check its network.
+                \(process.whetherItExited) If not, check its network.
                 """
             case .connect(let others): "It runs, but cannot reach \(Words.list(others)).\n\(Words.connectionAdvice)"
             case .rejoin:
@@ -66,11 +67,7 @@ extension AlertSender {
                 It runs, but its disk was emptied or replaced. Run `quorum-exporter members remove \(member.name)`. It then joins again, \
                 if it has --cluster.join. Without a quorum, follow `quorum-exporter status` first.
                 """
-            case .start, .wait, .heal, .promote, nil:
-                """
-                If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
-                `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
-                """
+            case .start, .wait, .heal, .promote, nil: process.whyItDoesNotRun
             }
         return alert(
             due,
