@@ -13,7 +13,7 @@ struct CheckConfig: ParsableCommand {
         usage: "quorum-exporter check-config [--strict] [--json] [--flag=value …]",
         discussion: """
             Without options, it checks what the installed service would read: its flags, its variables and its configuration file. \
-            Run by root, it reads them as the service's user.
+            Run by root, it reads them as the service's user. Inside a node's container, it checks that node's flags and variables.
 
             Otherwise it takes the same flags, variables and configuration file as 'serve'. It also checks the certificates, the store, \
             the module file, the target lists and the maintenance file, and prints the next three occurrences of each window.
@@ -50,7 +50,12 @@ struct CheckConfig: ParsableCommand {
     func run() throws {
         let (isJSON, isStrict): (Bool, Bool) = (flags.contains("--json"), flags.contains("--strict"))
         var notes: [String] = []
-        let report: CheckReport = check(flags.filter { $0 != "--json" && $0 != "--strict" }, isStrict: isStrict, notes: &notes)
+        var options: [String] = flags.filter { $0 != "--json" && $0 != "--strict" }
+        if options.isEmpty, let arguments = ContainerNode.arguments {
+            options = arguments
+            notes.append("checked the flags and variables of this container's node")
+        }
+        let report: CheckReport = check(options, isStrict: isStrict, notes: &notes)
         let errors: [String] = isStrict ? report.strictErrors : report.errors
         let summary: String? = errors.isEmpty ? ([report.summary] + notes).joined(separator: "\n") : nil
         if isJSON {
