@@ -11,6 +11,8 @@ public struct BackupCommand: ParsableCommand {
 
     @Argument(help: "The file to write, or - for standard output. An earlier backup is replaced once the new one is complete.") var file:
         String
+    @Flag(name: "stored", help: "Also works on a node that has had no leader since its start. The copy then has that node's whole log.")
+    var takesStored: Bool = false
     @OptionGroup var options: NodeOptions
     @OptionGroup var limit: TimeLimit
 
@@ -26,7 +28,7 @@ public struct BackupCommand: ParsableCommand {
     public func run() throws {
         guard file == "-" || mayReplace else { throw CommandFailure(description: "\(file) exists already, and is no backup") }
         let node = try options.node()
-        var request = node.request("/api/v1/backup")
+        var request = node.request("/api/v1/backup" + (takesStored ? "?stored=true" : ""))
         request.responseLimit = BackupFile.maximumBytes
         let bytes = try Administration.body(HTTPFetch.all([request], within: limit.timeout)[0], of: node)
         let state: SavedState

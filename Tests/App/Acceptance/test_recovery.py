@@ -146,6 +146,7 @@ def test_former_members_are_refused_and_their_quorum_raises_an_alert(start_clust
         assert f'{identity} on "b"' in cluster.log("b").replace("\\", "")
         assert "has not caught up" in cluster.run("backup", "partial", name="b").stderr
     eventually(is_refused)
+    assert re.search(r"copy of +b\n", cluster.succeed("backup", "--stored", "whole", name="b"))
     cluster.start("c")
 
     def is_mixed():
