@@ -57,8 +57,10 @@ def test_links_between_pages_lead_somewhere() -> None:
     assert [(page, link) for page in pages for link in links(page) if not exists(*link)] == []
 
 
-def test_the_readme_leads_to_every_page() -> None:
-    assert set(ROOT.glob("docs/*.md")) - {path for path, _ in links(ROOT / "README.md")} == set()
+def test_the_readme_leads_to_the_index_and_the_index_to_every_page() -> None:
+    index = ROOT / "docs/README.md"
+    assert (index, "") in links(ROOT / "README.md")
+    assert set(ROOT.glob("docs/*.md")) - {path for path, _ in links(index)} == {index}
 
 
 def test_pages_and_headings_that_any_file_names_exist() -> None:

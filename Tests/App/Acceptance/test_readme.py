@@ -46,3 +46,8 @@ def test_three_nodes_start_and_the_leader_serves_its_view_with_gzip(cleanup: Exi
 def test_no_block_of_the_readme_loads_the_watchdog_or_names_a_receiver() -> None:
     """Both bundled rule files have an alert that always fires, and an example target would page."""
     assert re.findall(r"rule_files|--notify|--alertmanager|--alert\.alertmanager", bundled("README.md", {})) == []
+
+
+def test_the_docker_command_is_the_one_of_the_guide() -> None:
+    (command,) = re.findall(r"(?m)^    docker .*", bundled("README.md", {}))
+    assert command in bundled("docs/docker.md", {}).splitlines()
