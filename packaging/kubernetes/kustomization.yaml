@@ -1,4 +1,4 @@
-# Your settings. See docs/containers.md.
+# Your settings. See docs/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
@@ -12,7 +12,19 @@ resources:
 images:
   - name: quorum-exporter
     newName: registry.example/quorum-exporter
-    newTag: latest
+    newTag: 1.3.0
+
+patches:
+  # A pod starts while the registry is away, as after a power cut. Remove this patch if your tag moves, as `latest` does.
+  - patch: |-
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: quorum-exporter}
+      spec:
+        template:
+          spec:
+            containers:
+              - {name: quorum-exporter, imagePullPolicy: IfNotPresent}
 
 configMapGenerator:
   - name: quorum-exporter

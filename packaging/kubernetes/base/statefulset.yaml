@@ -71,6 +71,12 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - name: PEERS
               value: quorum-exporter.$(NAMESPACE).svc:10311
+            # A pod whose worker is drained and rebooted does not page. A flag in `args` overrides this.
+            - name: QUORUM_ALERT_STOPPED_FOR
+              value: 5m
+            # An emptyDir for SQLite's temporary files would make `kubectl drain` refuse.
+            - name: SQLITE_TMPDIR
+              value: /var/lib/quorum-exporter
           ports:
             - {name: web, containerPort: 10310}
             - {name: cluster, containerPort: 10311}
@@ -98,15 +104,11 @@ spec:
             - {name: data, mountPath: /var/lib/quorum-exporter}
             - {name: config, mountPath: /etc/quorum-exporter/config, readOnly: true}
             - {name: tls, mountPath: /etc/quorum-exporter/tls, readOnly: true}
-            - {name: tmp, mountPath: /tmp}
       volumes:
         - name: config
           configMap: {name: quorum-exporter}
         - name: tls
           secret: {secretName: quorum-exporter-tls, defaultMode: 0440}
-        # For SQLite's temporary files.
-        - name: tmp
-          emptyDir: {}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
