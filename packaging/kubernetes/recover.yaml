@@ -1,4 +1,5 @@
-# Restores a backup from standard input to the first pod's volume. See docs/containers.md.
+# Restores a backup from standard input to the first pod's volume, for procedures of your own.
+# The script `recover` does a whole recovery, and does not use this file.
 apiVersion: v1
 kind: Pod
 metadata: {name: recover}
