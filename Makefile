@@ -59,4 +59,4 @@ help:
 		/^## / { text = substr($$0, 4) }' $(MAKEFILE_LIST)
 
 # A file comes after those whose variables it names as prerequisites.
-include $(addprefix make/,tools.mk packages.mk tests.mk faults.mk release.mk docker.mk arm64.mk benchmarks.mk generated.mk)
+include $(addprefix make/,tools.mk packages.mk tests.mk faults.mk release.mk docker.mk kubernetes.mk arm64.mk benchmarks.mk generated.mk)

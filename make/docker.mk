@@ -5,7 +5,7 @@
 test-docker test-dockerfile: QUORUM_STRICT := 1
 
 ## runs the manual's commands in real container engines (root)
-test-engines: test-docker
+test-engines: test-docker test-kubernetes
 
 # A Debian 13 with Docker, Compose and Podman, which the tests boot as machines.
 export ENGINE_ROOT ?= $(abspath .build-roots/engines)

@@ -111,9 +111,9 @@ DEPLOY_TOOLS ?= .build-deploy
 deploy-tools: $(DEPLOY_TOOLS)/bin/kube-apiserver
 	@$(call require,ca-certificates dnsmasq-base iproute2 openssl procps)
 
-## tests the Kubernetes recipe without a kubelet, and the permission to ping (root)
-test-deploy: servers $(PROGRAM_READY) kubernetes deploy-tools $(PYTHON_READY)
-	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,operator,pod_updates,pings}.py
+## tests the Operator's steps, the decisions of `update`, and the permission to ping (root)
+test-deploy: servers $(PROGRAM_READY) deploy-tools $(PYTHON_READY)
+	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{operator,pod_updates,pings}.py
 
 $(DEPLOY_TOOLS)/bin/kube-apiserver:
 	micromamba create --yes --quiet --prefix $(abspath $(DEPLOY_TOOLS)) --channel conda-forge \

@@ -18,10 +18,10 @@ def verdict(reason: str) -> str:
 
 
 class Kubelet:
-    """Removes the pods that are stopping, and starts new ones with the image that the registry has now."""
+    """Removes the pods that are stopping, and reports the state of the new ones."""
 
     def __init__(self, plane):
-        self.plane, self.image, self.images, self.stopped = plane, "sha256:old", {}, []
+        self.plane, self.stopped = plane, []
 
     def step(self):
         """A pod is ready when a majority has the right flags. Returns the number of ready pods."""
@@ -33,8 +33,7 @@ class Kubelet:
                 self.stopped.append((name, len(good)))
                 self.plane.kubectl("delete", "pod", name, "--force", "--wait=false")
                 continue
-            container = {"name": "quorum-exporter", "image": "any", "ready": is_ready, "restartCount": 0,
-                         "imageID": self.images.setdefault(pod["metadata"]["uid"], self.image)}
+            container = {"name": "quorum-exporter", "image": "any", "ready": is_ready, "restartCount": 0, "imageID": "any"}
             status = {"phase": "Running", "conditions": [{"type": "Ready", "status": str(is_ready)}], "containerStatuses": [container]}
             if [one["ready"] for one in pod["status"].get("containerStatuses", [])] != [is_ready]:
                 self.plane.kubectl("patch", "pod", name, "--subresource=status", "--patch", json.dumps({"status": status}))
@@ -94,12 +93,6 @@ def pods_that_are_all_unready_are_replaced_together(kubelet):
     assert status == 0 and sorted(name for name, _ in stopped) == NAMES
 
 
-def the_tag_latest_is_followed_one_pod_at_a_time(kubelet):
-    assert kubelet.update() == (0, [(NAMES[0], 2)])
-    kubelet.image = "sha256:new"
-    assert kubelet.update() == (0, [(name, 2) for name in NAMES])
-
-
 def a_ready_pod_stays_without_permission(kubelet: Kubelet) -> None:
     kubelet.change("args", ["serve", "--log.level=debug"])
     # The last one is kubectl's own failure.
@@ -122,10 +115,9 @@ def a_user_who_may_not_exec_relies_on_the_budget(kubelet):
     assert kubelet.update(patience=30) == (0, [(name, 2) for name in NAMES])
 
 
-def test_updates_from_wrong_flags_to_a_new_image(kubelet):
+def test_updates_with_wrong_flags_and_each_verdict_of_a_node(kubelet):
     unready_pods_are_not_called_fine(kubelet)
     pods_that_are_all_unready_are_replaced_together(kubelet)
-    the_tag_latest_is_followed_one_pod_at_a_time(kubelet)
     a_ready_pod_stays_without_permission(kubelet)
     a_lost_quorum_too_few_voters_and_an_old_image_hold_up_nothing(kubelet)
     a_user_who_may_not_exec_relies_on_the_budget(kubelet)

@@ -57,6 +57,8 @@ SUITES: dict[str, Suite] = {
         0.5, (*MACHINES, PACKAGE_TESTS,
               *python("check_guide check_installer check_first_year check_team check_service_advice check_packages")),
         examples=GUIDES),
+    "test-kubernetes": Suite(
+        0.8, (*MACHINES, *python("check_kubernetes")), examples=("docs/containers.md", "docs/kubernetes.md"), is_local=True),
     "test-docker": Suite(0.8, (*MACHINES, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(0.17, (STORES,), examples=("docs/node-down.md", "docs/prometheus.md")),
     "test-fallbacks": Suite(0.15, python("check_mdns check_fallbacks")),
@@ -73,8 +75,8 @@ SUITES: dict[str, Suite] = {
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
     "test-deploy": Suite(
-        0.5, ("docs/watching.md", *MACHINES, *python("check_kubernetes check_operator check_pod_updates check_pings")),
-        examples=("docs/containers.md", "docs/kubernetes.md")),
+        0.5, ("docs/watching.md", *MACHINES, *python("check_operator check_pod_updates check_pings")),
+        examples=("docs/kubernetes.md",)),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.5, python("check_conditions")),
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),

@@ -1,0 +1,330 @@
+"""The commands of docs/kubernetes.md on real kubelets, for `make test-kubernetes`. Each test installs anew, in the same Kubernetes."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import time
+
+import pytest
+from installation import KUBECTL, Installation, Kubernetes, blocks, pod
+from programs import ROOT, eventually
+
+# The last release whose manifests had the tag `latest`, and were applied by the client.
+RELEASE_1_2_0 = "06b0a91f"
+TAG = re.search(r"newTag: (.*)", (ROOT / "packaging/kubernetes/kustomization.yaml").read_text())[1]
+# These addresses respond to pings. The last one has no route.
+FIRST, SECOND, THIRD, DEAD = "10.200.0.1", "10.200.0.2", "10.200.0.3", "10.201.0.1"
+SURVIVOR, BACKUP = blocks("Recovering from a surviving pod")[0], blocks("Recovering from a backup")[0]
+
+
+@pytest.fixture(scope="module")
+def kubernetes(stack, tmp_path_factory, binary):
+    kubernetes = Kubernetes(stack, tmp_path_factory.mktemp("kubernetes"))
+    kubernetes.push(TAG, binary)
+    return kubernetes
+
+
+@pytest.fixture
+def site(kubernetes, tmp_path, binary, request):
+    kubernetes.run("kubectl delete namespace quorum --ignore-not-found --timeout 5m")
+    kubernetes.have_workers(3)
+    site, failures = Installation(kubernetes, tmp_path, binary), request.session.testsfailed
+    yield site
+    if request.session.testsfailed > failures:
+        print(site.describe())
+
+
+def install(site):
+    site.list_targets(FIRST)
+    site.install()
+    # From here on, Kubernetes refuses any pod that the standard does not allow, also those of the script `recover`.
+    site.run("kubectl label namespace quorum --warnings-as-errors pod-security.kubernetes.io/{enforce,warn}=restricted")
+    return site.wait_until_whole({FIRST: "up"})
+
+
+def put_into_maintenance(site, target):
+    site.execute(0, f"maintenance on {target} --for 1h --reason kept")
+
+
+def add_300_kib_to_the_list(site):
+    with open(site.manifests / "targets.yml", "a") as file:
+        file.write("\n" + ("#" * 99 + "\n") * 3072)
+
+
+def containers(site):
+    """Changes with any restart."""
+    return {name: one["status"]["containerStatuses"][0]["containerID"] for name, one in site.pods().items()}
+
+
+def test_the_first_steps_edits_and_renewals_need_no_restart(site):
+    site.install()
+    site.wait_until_whole({"kubernetes.default.svc:443": "up"})
+    assert "quorum-exporter-2" in site.follow("Kubernetes", 3)
+    assert len({site.worker(number) for number in range(3)}) == 3
+    before = containers(site)
+
+    site.list_targets(FIRST)
+    add_300_kib_to_the_list(site)
+    site.apply()
+    site.wait_until_whole({FIRST: "up"})
+    assert "ok: member quorum-exporter-0 of production" in site.follow("Changing targets and modules", 1)
+    site.edit("blackbox.yml", "prober: tcp", "prober: [tcp")
+    site.apply()
+    assert "blackbox.yml" in eventually(lambda: site.follow("Changing targets and modules", 1, status=2), pause=2)
+    site.edit("blackbox.yml", "prober: [tcp", "prober: tcp")
+    site.apply()
+
+    site.follow("Certificates")
+    site.follow("Certificates")
+    for number in range(3):
+        serial = site.run(f"openssl x509 -noout -serial -in certificates/{pod(number)}.pem")
+        address = site.pods()[pod(number)]["status"]["podIP"]
+        eventually(lambda address=address, serial=serial: site.run(
+            f"(openssl s_client -connect {address}:10311 || true) </dev/null 2>/dev/null | openssl x509 -noout -serial | grep -x {serial}"),
+            pause=2)
+    site.wait_until_whole({FIRST: "up"})
+    assert containers(site) == before
+
+
+def test_a_drain_does_not_page_and_the_pods_return_from_a_power_cut_without_the_registry(site, kubernetes):
+    identity = install(site)
+    worker, other = site.worker(2), site.worker(1)
+    site.run(blocks("Draining a worker")[0].replace("WORKER", worker))
+    drained = time.monotonic()
+    kubernetes.cut(worker)
+    assert "disruption budget" in site.run(f"kubectl drain {other} --ignore-daemonsets --timeout 3s", status=1)
+    site.run(f"kubectl uncordon {other}")
+    # Twice the time after which a crash pages.
+    time.sleep(max(0, drained + 60 - time.monotonic()))
+    (waiting,) = site.metrics("quorum_page_waiting")
+    assert f'member="{pod(2)}"' in waiting and 'reason="stopped"' in waiting
+    assert [series for series in site.metrics("quorum_alert_due") if "QuorumNodeDown" in series] == []
+    kubernetes.boot(worker)
+    site.run(f"kubectl uncordon {worker}")
+    site.wait_until_whole({FIRST: "up"})
+
+    put_into_maintenance(site, FIRST)
+    workers = sorted(kubernetes.workers)
+    kubernetes.cut(*workers)
+    kubernetes.run("cluster stop registry")
+    try:
+        kubernetes.boot(*workers)
+        assert site.wait_until_whole({FIRST: "maintenance"}) == identity
+    finally:
+        kubernetes.run("cluster start registry")
+
+
+def test_a_pod_with_a_damaged_or_emptied_volume_joins_again(site):
+    identity = install(site)
+    site.damage(2)
+    eventually(lambda: site.run(f"{KUBECTL} logs {pod(2)} | grep 'damaged, not used'"), pause=2)
+    site.follow("A lost or damaged volume")
+    assert site.wait_until_whole({FIRST: "up"}) == identity
+
+    # The pod that bootstraps must not do so again.
+    site.run(f"{KUBECTL} delete pvc/data-{pod(0)} pod/{pod(0)}")
+    eventually(lambda: site.status(0), pause=2)
+    site.run(blocks("A lost or damaged volume")[0].replace(pod(0), pod(1)).replace(pod(2), pod(0)))
+    assert site.wait_until_whole({FIRST: "up"}) == identity
+
+
+def test_an_installation_of_1_2_0_follows_latest_and_then_takes_the_new_manifests(site, kubernetes, binary):
+    def released(path):
+        return subprocess.check_output(["git", "show", f"{RELEASE_1_2_0}:{path}"], cwd=ROOT, text=True)
+
+    def images():
+        return {one["status"]["containerStatuses"][0]["imageID"] for one in site.pods().values()}
+
+    def page():
+        due = [series for series in site.metrics("quorum_alert_due") if f'member="{DEAD}"' in series]
+        assert len(due) == 1
+        return re.sub(r',?quorum_\w+="[^"]*"', "", due[0])
+
+    def take_new(*names):
+        for name in names:
+            shutil.copy(ROOT / "packaging/kubernetes" / name, site.manifests / name)
+    former = os.environ["FORMER_BINARY"]
+    kubernetes.push("latest", former)
+    for name in ["kustomization.yaml", "base/statefulset.yaml"]:
+        (site.manifests / name).write_text(released(f"packaging/kubernetes/{name}"))
+    site.list_targets(FIRST, DEAD)
+    site.run(blocks("Kubernetes", released("docs/containers.md"))[0])
+    site.wait_until_whole({FIRST: "up", DEAD: "down"})
+    put_into_maintenance(site, FIRST)
+    targets = {FIRST: "maintenance", DEAD: "down"}
+    identity, claims, labels = site.wait_until_whole(targets), site.identities("pvc"), eventually(page, pause=2)
+
+    # With the user's own kustomization.yaml, and the commands of 1.2.0.
+    take_new("base/statefulset.yaml")
+    update = "export SETTLE=1\n" + blocks("Updating", released("docs/containers.md"))[0]
+    assert "Warning" not in site.run(update)
+    (old,) = images()
+    kubernetes.push("latest", former)
+    site.run(update)
+    (new,) = images()
+    assert new != old
+
+    take_new("kustomization.yaml")
+    add_300_kib_to_the_list(site)
+    assert re.findall("Replacing (.*)", site.follow("Updating")) == list(map(pod, range(3)))
+    assert site.wait_until_whole(targets) == identity and site.identities("pvc") == claims and eventually(page, pause=2) == labels
+    version = subprocess.check_output([binary, "--version"], text=True)
+    for number, one in enumerate(site.pods().values()):
+        assert site.execute(number, "--version") == version
+        assert one["spec"]["containers"][0]["imagePullPolicy"] == "IfNotPresent" and "emptyDir" not in json.dumps(one["spec"])
+    assert "Replacing" not in site.follow("Updating")
+    site.follow("Certificates")
+
+    site.edit("kustomization.yaml", f"newTag: {TAG}", "newTag: latest")
+    assert "latest needs the imagePullPolicy Always" in site.run("export SETTLE=1\n" + blocks("Updating")[0])
+
+
+def test_a_backup_is_restored_while_two_workers_are_dead(site, kubernetes):
+    def everything():
+        return site.identities("pvc"), site.get("statefulset quorum-exporter")["metadata"]["generation"], containers(site)[pod(1)]
+    identity = install(site)
+    put_into_maintenance(site, FIRST)
+    site.wait_until_whole({FIRST: "maintenance"})
+    site.follow("Backup")
+    site.list_targets(FIRST, SECOND)
+    site.apply()
+    site.wait_until_whole({FIRST: "maintenance", SECOND: "up"})
+    before = everything()
+    assert "reports a leader" in site.run(BACKUP, status=1, answer="y\n")
+
+    dead = sorted([site.worker(0), site.worker(2)])
+    kubernetes.cut(*dead)
+    site.run(f"kubectl wait --for condition=Ready=Unknown node {' '.join(dead)} --timeout 5m")
+    refusal = site.run(BACKUP, status=1, answer="y\n")
+    assert "must be off" in refusal and everything() == before
+    (command,) = re.findall(r"(?m)^    (kubectl .*)", refusal)
+    assert command == f"kubectl delete node {' '.join(dead)}"
+    site.run(command)
+
+    backup = (site.directory / "quorum.backup").read_bytes()
+    (site.directory / "half").write_bytes(backup[:len(backup) // 2])
+    assert "half cannot be restored" in site.run(BACKUP.replace("quorum.backup", "half"), status=1, answer="y\n")
+    assert f"{pod(2)} has no store that can be read" in site.run(SURVIVOR.replace(pod(1), pod(2)), status=1, answer="y\n")
+    question = site.run(BACKUP, status=1, answer="n\n")
+    assert re.search(r"The backup is .* old", question) and re.search(rf"store of {pod(1)} is .* old", question)
+    assert f"store of {pod(0)} cannot be reached" in question and f"Warning: the store of {pod(1)} is newer" in question
+    assert re.findall(r"(?m)^    data-(.*)", question) == list(map(pod, range(3))) and everything() == before
+
+    # One worker is left, so only the first pod can run, and it monitors alone.
+    site.interrupt(BACKUP, f"Waiting for {pod(1)}")
+    waiting = site.run(f"PATIENCE=15 {BACKUP}", status=1)
+    assert "Continuing" in waiting and "didn't match pod anti-affinity" in waiting and "is unfinished" in waiting
+    assert SECOND in site.execute(0, "watch list")
+    kubernetes.boot("w4", "w5")
+    assert "The cluster has 3 voters" in site.run(BACKUP)
+    assert site.wait_until_whole({FIRST: "maintenance", SECOND: "up"}) != identity
+    assert "reports a leader" in site.run(BACKUP, status=1, answer="y\n")
+
+    site.list_targets(SECOND, THIRD)
+    site.apply()
+    site.wait_until_whole({SECOND: "up", THIRD: "up"})
+
+
+def test_a_survivor_that_has_restarted_is_recovered(site):
+    install(site)
+    put_into_maintenance(site, FIRST)
+    site.wait_until_whole({FIRST: "maintenance"})
+    site.damage(0, 2)
+    site.run(f"{KUBECTL} delete pod {pod(1)}")
+    site.wait_without_leader(1)
+    stores = site.follow("Recovery")
+    assert re.search(rf"store of {pod(1)} is .* old.*1 in maintenance", stores), stores
+    assert len(re.findall("cannot be read: .*damaged", stores)) == 2, stores
+    claims = site.identities("pvc")
+    assert "Warning" not in site.run(SURVIVOR, answer="y\n")
+    site.check_whole({FIRST: "maintenance"})
+    assert [name for name, _ in site.identities("pvc").items() & claims.items()] == [f"data-{pod(1)}"]
+
+
+def test_a_backup_replaces_the_empty_cluster_that_follows_the_loss_of_all_volumes(site):
+    install(site)
+    put_into_maintenance(site, FIRST)
+    site.wait_until_whole({FIRST: "maintenance"})
+    site.follow("Backup")
+    site.run(f"{KUBECTL} delete pvc,pods --all")
+    site.wait_until_whole({FIRST: "up"})
+    (command,) = re.findall(r"(?m)^    (kubectl .*)", site.run(BACKUP, status=1, answer="y\n"))
+    site.run(command)
+
+    site.edit("base/statefulset.yaml", "name=production", "name=staging")
+    site.edit("base/statefulset.yaml", "replicas: 3", "replicas: 0")
+    site.apply()
+    assert "belongs to the cluster production" in site.run(BACKUP, status=1, answer="y\n")
+    site.edit("base/statefulset.yaml", "name=staging", "name=production")
+    site.edit("base/statefulset.yaml", "replicas: 0", "replicas: 0\n  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}")
+    site.run(f"{KUBECTL} wait --for delete pods --selector app.kubernetes.io/name=quorum-exporter --timeout 2m")
+    site.apply()
+    assert "would delete their volumes" in site.run(BACKUP, status=1, answer="y\n")
+    site.edit("base/statefulset.yaml", "whenScaled: Delete", "whenScaled: Retain")
+    site.apply()
+
+    site.run(BACKUP.strip() + " --yes")
+    site.wait_until_whole({FIRST: "maintenance"})
+    site.run(f"{KUBECTL} create --dry-run=server --validate=strict --warnings-as-errors --filename packaging/kubernetes/recover.yaml")
+
+
+def test_five_nodes_are_recovered_from_the_last_pod_and_from_a_backup(site, kubernetes):
+    kubernetes.have_workers(5)
+    install(site)
+    issue, line, shrink = blocks("Five nodes")
+    site.run(issue)
+    site.follow("Certificates")
+    site.edit("kustomization.yaml", "namespace: quorum\n", f"namespace: quorum\n{line}")
+    site.apply()
+    site.wait_until_whole({FIRST: "up"}, replicas=5)
+    site.follow("Backup")
+    put_into_maintenance(site, FIRST)
+    site.wait_until_whole({FIRST: "maintenance"}, replicas=5)
+
+    site.damage(0, 1, 2)
+    site.wait_without_leader(4)
+    recover = SURVIVOR.replace(pod(1), pod(4))
+    # Each run is killed a step later than the one before.
+    for step in ["Recovering the store", f"data-{pod(1)}.* deleted", f"Waiting for {pod(4)}", f"Adding {pod(2)}", f"Waiting for {pod(0)}"]:
+        site.interrupt(recover, step)
+    assert "reports a leader" in site.run(BACKUP, status=1, answer="y\n")
+    assert "The cluster has 5 voters" in site.run(recover)
+    site.check_whole({FIRST: "maintenance"}, replicas=5)
+
+    site.damage(0, 1, 2)
+    site.wait_without_leader(4)
+    assert re.findall("Warning: the store of (.*) is newer", site.run(BACKUP, answer="y\n")) == [pod(3), pod(4)]
+    identity = site.wait_until_whole({FIRST: "up"}, replicas=5)
+
+    site.edit("kustomization.yaml", line, "")
+    site.run(shrink)
+    assert site.wait_until_whole({FIRST: "up"}) == identity and len(site.identities("pvc")) == 3
+
+
+def schemaless_definition(kind):
+    plural, schema = kind.lower() + "s", {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    return json.dumps({
+        "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+        "metadata": {"name": f"{plural}.monitoring.coreos.com"},
+        "spec": {"group": "monitoring.coreos.com", "scope": "Namespaced", "names": {"kind": kind, "plural": plural},
+                 "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}]}})
+
+
+def test_the_monitoring_option_selects_the_service_and_has_all_rules(site, tmp_path):
+    if definitions := os.environ.get("OPERATOR_CRDS"):
+        shutil.copy(definitions, tmp_path / "definitions")
+    else:
+        (tmp_path / "definitions").write_text("\n".join(map(schemaless_definition, ["ServiceMonitor", "PrometheusRule"])))
+    site.run("kubectl create --filename definitions; kubectl wait --for condition=Established crd --all")
+    site.edit("kustomization.yaml", "# - monitoring", "- monitoring")
+    site.install()
+
+    monitor = site.get("servicemonitor quorum-exporter")["spec"]
+    (service,) = site.get("services --selector " + ",".join(map("=".join, monitor["selector"]["matchLabels"].items())))["items"]
+    assert {port["name"]: port["port"] for port in service["spec"]["ports"]}[monitor["endpoints"][0]["port"]] == 10310
+    (tmp_path / "quorum.rules.yml").write_text(json.dumps(site.get("prometheusrule quorum-exporter")["spec"]))
+    stored, original = (subprocess.check_output(["promtool", "check", "rules", "quorum.rules.yml"], cwd=path)
+                        for path in [tmp_path, ROOT / "rules"])
+    assert stored == original

@@ -1,0 +1,196 @@
+"""A real Kubernetes from the script `cluster`, and a user's installation in it."""
+
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import textwrap
+from pathlib import Path
+
+from programs import ROOT, eventually
+
+CLUSTER = Path(__file__).with_name("cluster")
+# The page's commands, and everything else, go to this namespace.
+KUBECTL = "kubectl --namespace quorum"
+
+
+def blocks(heading, page=None):
+    """The code blocks between a heading of the page and the next heading."""
+    parts = re.split(r"(?ms)(^```.*?^```$|^#+ [^\n]*)", page or (ROOT / "docs/kubernetes.md").read_text())
+    start = [part.lstrip("#") for part in parts].index(f" {heading}")
+    found = []
+    for part in parts[start + 1:]:
+        if part.startswith("#"):
+            break
+        if part.startswith("```"):
+            found.append(part.split("\n", 1)[1].removesuffix("```"))
+        else:
+            found += map(textwrap.dedent, re.findall(r"(?m)(?:^    .*\n)+", part))
+    return found
+
+
+def pod(number):
+    return f"quorum-exporter-{number}"
+
+
+class Kubernetes:
+    def __init__(self, stack, directory):
+        self.directory, self.state, self.workers = directory, directory / "state", set()
+        self.environment = os.environ | {"KUBE_STATE": str(self.state)}
+        stack.callback(subprocess.run, [CLUSTER, "down"], env=self.environment, check=True)
+        subprocess.run([CLUSTER, "up"], env=self.environment, check=True, timeout=900)
+
+    def start(self, script, directory=None, **options):
+        """Runs a shell script on the control plane's machine."""
+        return subprocess.Popen([CLUSTER, "run", "bash", "-eo", "pipefail", "-c", script], cwd=directory or self.directory, text=True,
+                                env=self.environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True, **options)
+
+    def run(self, script, directory=None, status=0, answer=""):
+        with self.start(script, directory, stdin=subprocess.PIPE) as process:
+            try:
+                output, _ = process.communicate(answer, timeout=1200)
+            except BaseException:
+                os.killpg(process.pid, signal.SIGKILL)
+                raise
+        assert process.returncode == status, f"{script}\n{output}"
+        return output
+
+    def get(self, what):
+        return json.loads(self.run(f"{KUBECTL} get {what} --output json"))
+
+    def push(self, tag, program):
+        subprocess.run([ROOT / "packaging/container", program, self.directory / "image"], check=True)
+        self.run(f"cluster push quorum-exporter:{tag} image")
+
+    def boot(self, *workers):
+        for worker in workers:
+            self.run(f"cluster boot {worker[1:]}")
+        self.workers |= set(workers)
+        for worker in workers:
+            eventually(lambda worker=worker: self.run(f"kubectl wait --for condition=Ready node/{worker} --timeout 1s"), 300, pause=1)
+
+    def cut(self, *workers):
+        for worker in workers:
+            self.run(f"cluster cut {worker[1:]}")
+        self.workers -= set(workers)
+
+    def have_workers(self, count):
+        """Without any pods, because those of a dead worker would stay."""
+        wanted = {f"w{number + 1}" for number in range(count)}
+        for worker in self.workers - wanted:
+            self.cut(worker)
+            self.run(f"kubectl delete node {worker}")
+        self.boot(*wanted - self.workers)
+
+
+class Installation:
+    """A clone with the manifests, in which the user runs the page's commands."""
+
+    def __init__(self, kubernetes, directory, program):
+        self.kubernetes, self.directory, self.get = kubernetes, directory, kubernetes.get
+        self.manifests = shutil.copytree(ROOT / "packaging/kubernetes", directory / "packaging/kubernetes")
+        (directory / "bin").mkdir()
+        (directory / "bin/quorum-exporter").symlink_to(program)
+
+    def run(self, script, **options):
+        return self.kubernetes.run(f'PATH="$PWD/bin:$PATH"\n{script}', self.directory, **options)
+
+    def follow(self, heading, index=0, **options):
+        return self.run(blocks(heading)[index], **options)
+
+    def install(self):
+        self.follow("Kubernetes", 2)
+
+    def apply(self):
+        return self.follow("Changing targets and modules")
+
+    def edit(self, name, old, new):
+        text = (self.manifests / name).read_text()
+        assert old in text
+        (self.manifests / name).write_text(text.replace(old, new))
+
+    def list_targets(self, *addresses):
+        (self.manifests / "targets.yml").write_text(json.dumps([{"targets": addresses, "labels": {"module": "icmp"}}]))
+
+    def execute(self, number, command):
+        return self.run(f"{KUBECTL} exec {pod(number)} -- quorum-exporter {command}")
+
+    def pods(self):
+        return {one["metadata"]["name"]: one for one in self.get("pods")["items"]}
+
+    def worker(self, number):
+        return self.get(f"pod {pod(number)}")["spec"]["nodeName"]
+
+    def volume(self, number):
+        """Its path on the control plane's machine."""
+        return self.kubernetes.state / "volumes" / self.get(f"pvc data-{pod(number)}")["spec"]["volumeName"]
+
+    def identities(self, kind):
+        """The IDs of all objects of a kind, which change when one is created again."""
+        return {one["metadata"]["name"]: one["metadata"]["uid"] for one in self.get(kind)["items"]}
+
+    def fetch(self, number, path):
+        address = self.get(f"pod {pod(number)}")["status"].get("podIP")
+        assert address
+        return self.run(f"curl --silent --show-error --fail --max-time 30 http://{address}:10310{path}")
+
+    def status(self, number):
+        return json.loads(self.fetch(number, "/api/v1/status"))
+
+    def metrics(self, name, asked=0):
+        """The leader's series of a metric, without their values."""
+        leader = self.status(asked).get("leader", {}).get("member")
+        assert leader
+        text = self.fetch(leader[-1], "/metrics")
+        assert "\nquorum_view_term " in text
+        return re.findall(rf"(?m)^{name}(?:{{.*}})?(?= )", text)
+
+    def check_whole(self, targets, replicas=3):
+        """All pods are ready voters of one cluster, which has these targets in these states. Returns the cluster's identity."""
+        pods = self.pods()
+        assert sorted(pods) == list(map(pod, range(replicas))) and all("deletionTimestamp" not in one["metadata"] for one in pods.values())
+        identities = set()
+        for number in range(replicas):
+            assert {"type": "Ready", "status": "True"} in [
+                {key: condition[key] for key in ["type", "status"]} for condition in pods[pod(number)]["status"].get("conditions", [])]
+            status = self.status(number)
+            assert "leader" in status and [member["role"] for member in status["members"]] == ["voter"] * replicas, status
+            identities.add(status["cluster"]["id"])
+        assert len(identities) == 1
+        view = json.loads(self.fetch(0, "/api/v1/targets"))
+        assert not view["stale"] and {target["name"]: target["state"] for target in view["targets"]} == targets, view
+        return identities.pop()
+
+    def wait_until_whole(self, targets, replicas=3):
+        return eventually(lambda: self.check_whole(targets, replicas), seconds=400, pause=2)
+
+    def wait_without_leader(self, number):
+        def check():
+            assert "leader" not in self.status(number)
+        eventually(check, seconds=300, pause=1)
+
+    def damage(self, *numbers):
+        """Overwrites the stores of these pods, and has the pods created again."""
+        for number in numbers:
+            # A new file, because the running node would write to the old one.
+            self.run(f"cd {self.volume(number)}; head -c 65536 /dev/urandom >new; chown 65532 new; mv new quorum.sqlite")
+        self.run(f"{KUBECTL} delete pod {' '.join(map(pod, numbers))}")
+
+    def interrupt(self, script, line, answer="y\n"):
+        """Kills a script and all its processes once it has printed this line."""
+        output = ""
+        with self.kubernetes.start(script, self.directory, stdin=subprocess.PIPE) as process:
+            process.stdin.write(answer)
+            process.stdin.close()
+            for printed in process.stdout:
+                output += printed
+                if re.search(line, printed):
+                    os.killpg(process.pid, signal.SIGKILL)
+                    return output
+        raise AssertionError(f"no line has {line}:\n{output}")
+
+    def describe(self):
+        return self.run(f"{KUBECTL} get pods,pvc,nodes,events --output wide; {KUBECTL} logs --prefix --tail 25 --ignore-errors "
+                        "--request-timeout 20s --selector app.kubernetes.io/name=quorum-exporter || true")
