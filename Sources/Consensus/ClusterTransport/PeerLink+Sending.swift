@@ -46,7 +46,7 @@ extension PeerLink {
     func ping() {
         guard case .open = state else { return }
         let sent = core.loop.now
-        send(.ping(Ping(sequence: pings.begin(at: sent), sentNanoseconds: sent)))
+        send(.ping(Ping(sequence: pings.begin(at: sent), sentNanoseconds: sent, waitsToHeal: core.hello.waitsToHeal)))
     }
 
     /// The peer answered a ping of ours.

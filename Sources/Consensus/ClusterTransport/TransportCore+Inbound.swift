@@ -82,7 +82,7 @@ extension TransportCore {
         switch frame {
         case .ping(let ping):
             link?.send(.pong(Pong(to: ping)))
-            emit(.contact(connection.id, roundTrip: nil))
+            emit(.pinged(connection.id, waitsToHeal: ping.waitsToHeal))
         case .pong(let pong): emit(.contact(connection.id, roundTrip: link?.answered(pong)))
         case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply, .timeline:
             emit(.frame(frame, on: connection.id))

@@ -120,7 +120,8 @@ extension Replica {
             patienceThousandths: observer.patienceThousandths, counters: counters, snapshotTakenAt: snapshotTakenAt,
             lastRoundAt: roundDate?.at)
         snapshot.tolerance = tolerance
-        snapshot.observations = observer.report(observer: id).observations
+        snapshot.observations = observer.contacts
+        snapshot.waitingToHeal = observer.waitingToHeal
         snapshot.firstRoundOfTerm = firstRoundOfTerm
         if raft.isLeader { snapshot.serveLimit = pace.serveLimit(usual: configuration.serveLimit) }
         if let rosterPlanner, !view.roster.rows.isEmpty { snapshot.targetReports = rosterPlanner.reports(at: now) }

@@ -133,6 +133,7 @@ public struct Replica: Sendable {
         switch input {
         case .received(let message, let health, let sender): received(message, health: health, from: sender)
         case .contact(let peer, let roundTrip): contact(peer, roundTrip: roundTrip)
+        case .said(let peer, let waitsToHeal): observer.said(by: peer, waitsToHeal: waitsToHeal)
         case .receiving(let peer): receiving(from: peer)
         case .linkOpened(let peer, let boot, let direction): linkOpened(peer, boot: boot, direction: direction)
         case .linkClosed(let peer, let boot, let direction): linkClosed(peer, boot: boot, direction: direction)

@@ -18,6 +18,8 @@ public enum ReplicaInput: Sendable {
     case received(Message, health: HealthAttachment?, from: NodeID)
     /// Any sign of life that is not a consensus message, such as a ping or its answer.
     case contact(NodeID, roundTrip: Duration?)
+    /// A peer's hello or ping says whether the peer waits to heal.
+    case said(by: NodeID, waitsToHeal: Bool)
     /// More of a large message has arrived.
     case receiving(from: NodeID)
     /// A connection to or from a peer is established; its hello showed this boot.
@@ -154,8 +156,10 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var lastContact: NodeMap<WallTime>
     /// Each peer's connection as this node sees it.
     public var peers: NodeMap<PeerLink>
-    /// What this node's own observer says of each member. The connection of a member that hangs stays up.
+    /// Whether this node's own observer hears each member. The connection of a member that hangs stays up.
     public var observations: NodeMap<Observation> = NodeMap()
+    /// The other members whose last word was that they wait to heal.
+    public var waitingToHeal: [NodeID] = []
     /// Whether it has applied up to a commit index learned from a leader since it started.
     public var caughtUp: Bool
     /// The observer's patience, in thousandths: 1000 when it keeps its own deadlines, at most 2000.

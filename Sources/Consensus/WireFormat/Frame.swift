@@ -61,6 +61,8 @@ public struct Hello: Equatable, Sendable {
     public var voters: [NodeID] = []
     /// The sender's `FeatureLevel`.
     public var featureLevel = FeatureLevel.own
+    /// Whether the sender's store went back, and it follows no leader yet. It then runs, but cannot take part.
+    public var waitsToHeal: Bool = false
 
     /// The protocol versions that this program speaks. Unknown fields and frames are skipped, so the version changes only when an older
     /// member would misunderstand.
@@ -125,10 +127,13 @@ public struct Ping: Equatable, Sendable {
     public var sequence: UInt64
     /// The sender's monotonic clock.
     public var sentNanoseconds: Int64
+    /// As in `Hello`. Each ping repeats it, because a connection outlasts the wait, and any single frame may be dropped.
+    public var waitsToHeal: Bool
 
-    public init(sequence: UInt64, sentNanoseconds: Int64) {
+    public init(sequence: UInt64, sentNanoseconds: Int64, waitsToHeal: Bool = false) {
         self.sequence = sequence
         self.sentNanoseconds = sentNanoseconds
+        self.waitsToHeal = waitsToHeal
     }
 }
 

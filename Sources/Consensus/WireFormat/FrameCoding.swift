@@ -14,6 +14,7 @@ public enum FrameCoding {
         case .ping(let ping):
             wire.ping.sequence = ping.sequence
             wire.ping.sentNanoseconds = ping.sentNanoseconds
+            wire.ping.waitsToHeal = ping.waitsToHeal
         case .pong(let pong):
             wire.pong.sequence = pong.sequence
             wire.pong.echoedNanoseconds = pong.echoedNanoseconds
@@ -48,7 +49,8 @@ public enum FrameCoding {
         case .rejection(let rejection):
             let text = try checkedText(rejection.text, "rejection.text", limit: WireLimits.textBytes)
             return .rejection(Rejection(reason: try checkedCase(rejection.reason, "rejection.reason"), text: text))
-        case .ping(let ping): return .ping(Ping(sequence: ping.sequence, sentNanoseconds: ping.sentNanoseconds))
+        case .ping(let ping):
+            return .ping(Ping(sequence: ping.sequence, sentNanoseconds: ping.sentNanoseconds, waitsToHeal: ping.waitsToHeal))
         case .pong(let pong): return .pong(Pong(sequence: pong.sequence, echoedNanoseconds: pong.echoedNanoseconds))
         case .raft(let message):
             return .raft(try readMessage(message), message.hasHealth ? try readAttachment(message.health, "raft.health") : nil)
@@ -90,6 +92,7 @@ public enum FrameCoding {
         wire.floors = wireFloors(hello.floors)
         wire.voters = hello.voters.map(\.rawValue)
         wire.featureLevel = hello.featureLevel
+        wire.waitsToHeal = hello.waitsToHeal
         return wire
     }
 
@@ -113,6 +116,7 @@ public enum FrameCoding {
         hello.voters = wire.voters.map { NodeID($0) }
         hello.featureLevel = wire.featureLevel
         hello.isAddressGuessed = wire.addressGuessed
+        hello.waitsToHeal = wire.waitsToHeal
         return hello
     }
 }

@@ -67,7 +67,8 @@ extension AlertSender {
                 It runs, but its disk was emptied or replaced. Run `quorum-exporter members remove \(member.name)`. It then joins again, \
                 if it has --cluster.join. Without a quorum, follow `quorum-exporter status` first.
                 """
-            case .start, .wait, .heal, .promote, nil: process.whyItDoesNotRun
+            case .heal: standing?.healingText ?? ""
+            case .start, .wait, .promote, nil: process.whyItDoesNotRun
             }
         return alert(
             due,

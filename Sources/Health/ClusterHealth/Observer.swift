@@ -15,6 +15,8 @@ public import RaftCore
 ///
 /// The same wait follows when an observer that has lost a majority of the voters hears one of them again. The fault may have been its own,
 /// and its links return one by one.
+///
+/// A member that says that it waits to heal cannot take part. The report treats it as silent, although `contacts` shows that it responds.
 public struct Observer: Equatable, Sendable {
     public let configuration: ObserverConfiguration
     private var clock: AwakeClock
@@ -68,6 +70,9 @@ public struct Observer: Equatable, Sendable {
         watched[member]?.refused()
     }
 
+    /// The member has said whether it waits to heal. Call it before `contact` for the same frame.
+    public mutating func said(by member: NodeID, waitsToHeal: Bool) { watched[member]?.said(waitsToHeal: waitsToHeal) }
+
     /// One turn of the timer; due at `nextTick`.
     public mutating func tick(at instant: MonotonicInstant) {
         clock.tick(at: instant)
@@ -98,10 +103,22 @@ public struct Observer: Equatable, Sendable {
     public func report(observer: NodeID) -> ObserverReport {
         var report = ObserverReport(observer: observer)
         for (member, entry) in watched where member != observer {
-            report.observations[member] = entry.observation(configuration, patience: patienceThousandths, now: latest)
+            report.observations[member] = entry.reported(configuration, patience: patienceThousandths, now: latest)
         }
         return report
     }
+
+    /// Whether each member's process is heard, even if the member cannot take part.
+    public var contacts: NodeMap<Observation> {
+        var contacts: NodeMap<Observation> = NodeMap()
+        for (member, entry) in watched { contacts[member] = entry.observation(configuration, patience: patienceThousandths, now: latest) }
+        return contacts
+    }
+
+    /// The members whose last word was that they wait to heal.
+    public var waitingToHeal: [NodeID] { watched.compactMap { $0.value.waitsToHeal ? $0.id : nil } }
+
+    public func waitsToHeal(_ member: NodeID) -> Bool { watched[member]?.waitsToHeal ?? false }
 
     private func hasLost(_ member: NodeID) -> Bool {
         watched[member]?.observation(configuration, patience: patienceThousandths, now: latest).isLost ?? false

@@ -2,11 +2,12 @@ public import RaftCore
 
 /// What one observer has to say of one member.
 public enum Observation: UInt8, Equatable, Sendable, CaseIterable {
-    /// Watched for less than `down-after`, and not in contact: no say either way.
+    /// Not in contact, or waiting to heal, for less than `down-after`: no say either way.
     case noOpinion = 0
     /// In contact.
     case reaching = 1
-    /// Lost: the last contact is `down-after` of the observer's awake time old, stretched by its patience.
+    /// Lost: the last contact is `down-after` of the observer's awake time old, stretched by its patience. A contact does not count
+    /// while the member waits to heal.
     case lostBySilence = 2
     /// Lost: the connection broke a second ago or longer and a redial since then was refused.
     case lostByRefusal = 3

@@ -12,6 +12,8 @@ struct Watched: Equatable, Sendable {
     /// Until then the member is not lost, because this node's own links are only just returning.
     private var reprievedUntil: Int64?
     private var reprievesSinceContact: Int = 0
+    /// Set while the member waits to heal: the last contact before it said so. It outlasts the member's restarts.
+    private var tookPartUntil: Int64?
 
     /// So that a link that comes and goes cannot hide a dead member.
     private static let maximumReprieves: Int = 3
@@ -38,6 +40,10 @@ struct Watched: Equatable, Sendable {
         if lastContact == nil { refusedAtFirst = true }
     }
 
+    var waitsToHeal: Bool { tookPartUntil != nil }
+
+    mutating func said(waitsToHeal: Bool) { tookPartUntil = waitsToHeal ? tookPartUntil ?? lastContact ?? since : nil }
+
     /// Gives the member `down-after` to reconnect.
     mutating func reprieve(_ configuration: ObserverConfiguration, now: Int64) {
         guard !isReprieved(now: now), reprievesSinceContact < Watched.maximumReprieves else { return }
@@ -45,6 +51,14 @@ struct Watched: Equatable, Sendable {
         reprievesSinceContact += 1
     }
 
+    /// What the observer reports. A member that waits to heal is lost as if it had fallen silent, and nobody vouches for it until then.
+    func reported(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
+        let contact: Observation = observation(configuration, patience: patience, now: now)
+        guard contact == .reaching, let due = absenceDue(configuration, patience: patience) else { return contact }
+        return now >= due ? .lostBySilence : .noOpinion
+    }
+
+    /// Whether the member's process is heard.
     func observation(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
         let heard: Observation = heard(configuration, patience: patience, now: now)
         guard heard.isLost else { return heard }
@@ -61,7 +75,7 @@ struct Watched: Equatable, Sendable {
         return lastContact == nil ? .noOpinion : .reaching
     }
 
-    /// The earliest instant after another at which `observation` may change by itself; nil when it will not.
+    /// The earliest instant after another at which `reported` may change by itself; nil when it will not.
     func nextChange(_ configuration: ObserverConfiguration, patience: UInt32, after instant: Int64) -> Int64? {
         var earliest: Int64?
         func note(_ due: Int64?) {
@@ -71,12 +85,17 @@ struct Watched: Equatable, Sendable {
         let refusal: Int64? = refusalDue(configuration)
         note(refusal)
         note(reprievedUntil)
+        note(absenceDue(configuration, patience: patience))
         if refusal != nil { note(firstOpinionDue(configuration)) }
         return earliest
     }
 
     private func silenceDue(_ configuration: ObserverConfiguration, patience: UInt32) -> Int64 {
         (lastContact ?? since) + configuration.downAfterNanoseconds / 1_000 * Int64(patience)
+    }
+
+    private func absenceDue(_ configuration: ObserverConfiguration, patience: UInt32) -> Int64? {
+        tookPartUntil.map { $0 + configuration.downAfterNanoseconds / 1_000 * Int64(patience) }
     }
 
     private func refusalDue(_ configuration: ObserverConfiguration) -> Int64? {

@@ -37,6 +37,13 @@ public struct ClusterStanding: Sendable {
         unreached.filter { member in !status.peers.contains { $0.id == member.id && $0.dialError != nil } }.map(\.name)
     }
 
+    /// What is said about a member that waits to heal beside a leader.
+    public var healingText: String {
+        let awaited: [String] = unreached.filter(\.isVoter).map(\.name)
+        let state: String = awaited.isEmpty ? "has not healed" : "cannot heal without \(Words.list(awaited))"
+        return "It runs, but its store went back, and \(state). Its own status and log say what to do."
+    }
+
     /// How many more voters must respond before this node reaches a majority.
     public var shortfall: Int { max(0, majority - voters.count(where: \.responds)) }
 
@@ -105,5 +112,7 @@ public struct ClusterStanding: Sendable {
         return member.role == "learner" && lacksVoters && hasCaughtUp && status.leader != nil ? .promote : nil
     }
 
-    private func isHealing(_ member: String) -> Bool { status.healing?.members.contains(member) ?? false }
+    private func isHealing(_ member: String) -> Bool {
+        status.healing?.members.contains(member) == true || status.peers.contains { $0.member == member && $0.waitsToHeal == true }
+    }
 }

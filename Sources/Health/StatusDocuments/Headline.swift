@@ -187,6 +187,7 @@ public struct Headline {
             let text: String =
                 switch (trouble, standing[member.member]?.remedy) {
                 case (.down, .connect(let others)): "It runs, but cannot reach \(Words.list(others))."
+                case (.down, .heal), (.suspect, .heal): standing.healingText
                 case (.down, .rejoin):
                     "It runs, but its disk was emptied or replaced. Run 'quorum-exporter members remove \(member.member)'. "
                         + "It then joins again, if it has --cluster.join."

@@ -25,6 +25,8 @@ struct MissingConnections {
             guard let since = member.since, let now = view.roundAt,
                 now.milliseconds - since.milliseconds >= MissingConnections.settlingMilliseconds
             else { continue }
+            // An observer of an earlier version still vouches for a member that waits to heal.
+            if status.peers.contains(where: { $0.id == member.id && $0.waitsToHeal == true }) { continue }
             let lost: [String] = broken.filter { $0.unheard == member.member }.map(\.observer)
             let isNew: Bool = member.role == "learner" && member.sample == nil && lost.contains { $0 == status.leader?.member }
             let isReached: Bool = status.leader?.member == own && status.peers.contains { $0.id == member.id && $0.lacksInbound == true }

@@ -199,6 +199,8 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     public var roundTripSeconds: Double?
     /// A node with another store answers in its place: its disk was emptied or replaced. Missing otherwise.
     public var hasLostStore: Bool?
+    /// It responds, and says that its store went back and it cannot take part yet. Missing otherwise.
+    public var waitsToHeal: Bool?
     /// Why this node cannot dial it, although it hears from it. Missing otherwise.
     public var dialError: String?
     /// This node has dialled it, and it has not dialled back. Missing otherwise.
@@ -208,6 +210,7 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case member, id, version, responds
         case hasLostStore = "lost_store"
+        case waitsToHeal = "waits_to_heal"
         case dialError = "dial_error"
         case lacksInbound = "no_inbound"
         case isLinkUp = "link_up"

@@ -120,9 +120,11 @@ package struct Documents: Sendable {
         let others = (snapshot.status.membership?.members ?? []).filter { $0.id != own.id }
         return others.map { member in
             let link = snapshot.peers[member.id]
-            return PeerDocument(
+            var peer: PeerDocument = PeerDocument(
                 member: member.name, id: member.id.description, isLinkUp: link?.isUp ?? false, responds: snapshot.reaches(member.id),
                 version: versions[member.id], roundTripSeconds: link?.roundTrip.map { $0 / .seconds(1) })
+            if peer.responds == true, snapshot.waitingToHeal.contains(member.id) { peer.waitsToHeal = true }
+            return peer
         }.sorted { $0.member < $1.member }
     }
 

@@ -50,6 +50,7 @@ final class TestOwner: Sendable {
             events.record(.linkClosed(greeting.hello.incarnation, boot: greeting.hello.boot, direction: greeting.direction))
         case .frame(let frame, let connection):
             if let sender = connections[connection]?.hello.incarnation { events.record(.frame(from: sender, frame)) }
+        case .pinged(let connection, _): handle(.contact(connection, roundTrip: nil))
         case .contact(let connection, let roundTrip):
             if let sender = connections[connection]?.hello.incarnation { events.record(.contact(sender, roundTrip: roundTrip)) }
         case .progress(let connection, _):

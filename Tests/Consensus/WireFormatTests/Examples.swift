@@ -181,12 +181,13 @@ enum Examples {
         other.kind = .node
         other.bootstrapped = false
         other.asksToJoin = true
+        other.waitsToHeal = true
         let messages = bodies.map { Frame.raft(Message(term: Term(WireLimits.counter), body: $0), nil) }
         let attached = attachments.map {
             Frame.raft(Message(term: Term(1), body: .heartbeatReply(HeartbeatReply(round: 6))), $0)
         }
         let rejections = Rejection.Reason.allCases.map { Frame.rejection(Rejection(reason: $0, text: "because of \($0)")) }
-        let ping = Ping(sequence: .max, sentNanoseconds: .min)
+        let ping = Ping(sequence: .max, sentNanoseconds: .min, waitsToHeal: true)
         return [.hello(hello), .hello(other), .ping(ping), .pong(Pong(to: ping))] + rejections + messages + attached + requests
     }()
 

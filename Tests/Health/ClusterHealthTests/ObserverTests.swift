@@ -46,6 +46,34 @@ private struct Bench {
         #expect(bench.says(of: c) == .noOpinion)
     }
 
+    @Test func `a member that waits to heal is lost as if it were silent, and still responds`() {
+        var bench: Bench = Bench()
+        bench.run(until: 5_000, contacts: [b, c])
+        bench.observer.said(by: b, waitsToHeal: true)
+        bench.run(until: 7_900, contacts: [b, c])
+        #expect(bench.says(of: b) == .noOpinion)
+        bench.run(until: 8_000, contacts: [b, c])
+        #expect(bench.says(of: b) == .lostBySilence && bench.says(of: c) == .reaching)
+        #expect(bench.observer.contacts[b] == .reaching && bench.observer.waitingToHeal == [b])
+        bench.observer.said(by: b, waitsToHeal: false)
+        #expect(bench.says(of: b) == .reaching && bench.observer.waitingToHeal.isEmpty)
+    }
+
+    @Test func `a lost member stays lost through restarts in which it waits to heal`() {
+        var bench: Bench = Bench()
+        bench.run(until: 1_000, contacts: [b])
+        for _ in 0..<50 {
+            bench.observer.disconnected(b, at: Bench.instant(bench.now + 1))
+            bench.observer.dialRefused(b, at: Bench.instant(bench.now + 1))
+            bench.run(until: bench.now + 4_000)
+            #expect(bench.says(of: b) == .lostByRefusal)
+            bench.observer.said(by: b, waitsToHeal: true)
+            bench.observer.connected(b, at: Bench.instant(bench.now))
+            #expect(bench.says(of: b) == .lostBySilence)
+            bench.run(until: bench.now + 4_000, contacts: [b])
+        }
+    }
+
     @Test func `an observer that was cut off gives the others down-after to reconnect`() {
         var bench: Bench = Bench(voters: [Fixture.a, b, c])
         bench.run(until: 5_000, contacts: [b, c])

@@ -52,7 +52,7 @@ struct Delivery {
         case frame(Frame)
         /// The same as bytes.
         case bytes([UInt8])
-        case ping(sentLocal: Int64)
+        case ping(sentLocal: Int64, waitsToHeal: Bool)
         case pong(echoedLocal: Int64)
         /// A part of a frame that takes longer than a heartbeat.
         case progress(PartialFrame)

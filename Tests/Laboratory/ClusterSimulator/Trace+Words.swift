@@ -11,6 +11,7 @@ extension Simulator {
         case .received(let message, let health, let sender):
             return "receives \(message.body) of term \(message.term)\(health == nil ? "" : " with health") from \(name(of: sender))"
         case .contact(let peer, _): return "hears of \(name(of: peer))"
+        case .said(let peer, let waits): return "hears that \(name(of: peer)) \(waits ? "waits" : "no longer waits") to heal"
         case .receiving(let peer): return "gets more of a large message from \(name(of: peer))"
         case .linkOpened(let peer, let boot, let direction): return "\(direction) link with \(name(of: peer)), boot \(boot)"
         case .linkClosed(let peer, _, let direction): return "\(direction) link with \(name(of: peer)) closed"

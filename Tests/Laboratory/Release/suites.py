@@ -68,7 +68,7 @@ SUITES: dict[str, Suite] = {
     "test-page-waits": Suite(0.3, python("check_page_waits")),
     "test-rule-notifications": Suite(0.2, (MANIFEST, *SWIFT_TESTS)),
     "test-findings": Suite(0.1, python("check_findings")),
-    "test-repairs": Suite(0.5, python("check_addresses check_advice check_old_member check_restores")),
+    "test-repairs": Suite(0.5, python("check_addresses check_advice check_old_member check_restores check_supervised")),
     "test-large": Suite(0.8, python("check_large_site")),
     "test-mixed-versions": Suite(0.3, python("check_membership check_spanning_outage test_sites")),
     "test-tokens": Suite(0.2, python("check_tokens")),

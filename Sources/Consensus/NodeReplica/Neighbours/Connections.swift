@@ -64,8 +64,9 @@ public enum NetworkEvent: Equatable, Sendable {
     case closed(ConnectionID)
     /// A frame on an accepted connection. The transport answers pings itself.
     case frame(Frame, on: ConnectionID)
-    /// A ping, or the answer to one with its round trip. It arrives on the connection that the peer dialled, so it proves that the peer's
-    /// replies arrive.
+    /// A ping. It arrives on the connection that the peer dialled, so it proves that the peer's replies arrive.
+    case pinged(ConnectionID, waitsToHeal: Bool)
+    /// The answer to a ping, which proves the same. The round trip is nil if the ping is too old.
     case contact(ConnectionID, roundTrip: Duration?)
     /// More of a large frame has arrived on an accepted connection. At most about once per heartbeat.
     ///

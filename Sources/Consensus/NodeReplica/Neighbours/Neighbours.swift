@@ -327,6 +327,14 @@ struct Neighbours: Equatable, Sendable {
         return true
     }
 
+    /// Tells in further hellos and pings whether this node waits to heal.
+    ///
+    /// - Returns: whether that has changed.
+    mutating func tell(waitsToHeal: Bool) -> Bool {
+        defer { hello.waitsToHeal = waitsToHeal }
+        return waitsToHeal != hello.waitsToHeal
+    }
+
     /// The leader that this node follows, the applied configuration, and the incarnations that were removed.
     ///
     /// - Returns: whether connections must be judged again.

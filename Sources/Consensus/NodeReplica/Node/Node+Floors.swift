@@ -53,6 +53,9 @@ extension Replica {
     /// The voters of the governing configuration; empty before the first one.
     var voters: [NodeID] { raft.membership?.voters ?? [] }
 
+    /// Whether this node knows that it cannot take part. Once it follows a leader again, its acknowledgements and reports count.
+    var waitsToHeal: Bool { raft.isHealing && raft.currentLeader == nil }
+
     /// The newest floors in this node's log, committed or not. They were true when the entry was written.
     var knownFloors: NodeMap<StoreFloor> {
         var floors = view.floors

@@ -19,6 +19,10 @@ extension Node {
             guard let sender = neighbours[connection]?.id else { return }
             if leaderLink?.connection == connection { leaderLink = nil }
             received(frame, from: sender)
+        case .pinged(let connection, let waitsToHeal):
+            guard let peer = neighbours[connection]?.id else { return }
+            learn(waitsToHeal: waitsToHeal, of: peer)
+            hand(.contact(peer, roundTrip: nil))
         case .contact(let connection, let roundTrip):
             if let peer = neighbours[connection]?.id { hand(.contact(peer, roundTrip: roundTrip)) }
         case .progress(let connection, let part):
@@ -50,10 +54,16 @@ extension Node {
         for older in news.replaced { replaced(older, by: greeting) }
         if let twins = news.twins { emit(.tell(.error, twins)) }
         emit(.accept(connection, isTrusted: news.isTrusted))
+        learn(waitsToHeal: hello.waitsToHeal, of: hello.incarnation)
         hand(.linkOpened(hello.incarnation, boot: hello.boot, direction: greeting.direction))
         if greeting.direction == .outbound { admission.joining?.greeted(by: hello) }
         if news.hasNewPeers { refreshPeers() }
         learnOfFounding(from: hello)
+    }
+
+    /// Call it before the contact that brings the news, or a restarted process would count as reached for a moment.
+    private mutating func learn(waitsToHeal: Bool, of peer: NodeID) {
+        if waitsToHeal != replica.observer.waitsToHeal(peer) { hand(.said(by: peer, waitsToHeal: waitsToHeal)) }
     }
 
     /// A newer connection of the same node takes the place of one that has not noticed its end, or of another process.

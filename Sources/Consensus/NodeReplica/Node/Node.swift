@@ -56,6 +56,7 @@ public struct Node: Sendable {
         restart = Restart(replica)
         ownList.isProtected = settings.protectsList
         _ = neighbours.tell(replica.knownFloors)
+        _ = neighbours.tell(waitsToHeal: replica.waitsToHeal)
         _ = neighbours.introduce(
             clusterID: admission.foundsAlone && !admission.mayJoin ? admission.newClusterID : nil, asksToJoin: admission.joining != nil,
             voters: replica.voters, foundsAlone: admission.foundsAlone)
@@ -261,6 +262,7 @@ public struct Node: Sendable {
         let leader = new.status.leader
         let isNews = neighbours.follows(leader, applied: new.view.membership, removed: replica.removed.incarnations)
         tellFloors()
+        if neighbours.tell(waitsToHeal: replica.waitsToHeal) { emit(.greetWith(neighbours.hello)) }
         if isNews, new.status.role == .leader { scheduleAddressCheck() }
         if leader != nil {
             admission.expulsion.follows()

@@ -26,7 +26,7 @@ public struct NodeLookup: Equatable, Sendable {
             return .nothing("it belongs to another cluster, or has another --cluster.name")
         case .dialFailed(let peer, let problem, let isRefused) where peer.address == address:
             return .nothing(isRefused ? "connection refused: no process listens there" : problem)
-        case .greeted, .closed, .frame, .contact, .progress, .dialFailed, .refusedByPeer: return nil
+        case .greeted, .closed, .frame, .pinged, .contact, .progress, .dialFailed, .refusedByPeer: return nil
         }
     }
 

@@ -41,7 +41,7 @@ public enum RecordedInput: Sendable {
         case start = 1
         case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, proofRequested, proofAbandoned, bootstrap
         case changeMembership, join, transferLeadership, requestAbandoned, snapshotEncoded, stopping, heldBack, released
-        case targetsObserved, changeRoster, receiving, finished, slept, leaderAbandoned, greeted
+        case targetsObserved, changeRoster, receiving, finished, slept, leaderAbandoned, greeted, said
     }
 
     func write(to bytes: inout RecordingBytes) {
@@ -68,6 +68,10 @@ public enum RecordedInput: Sendable {
             bytes.add(peer)
             bytes.add(roundTrip != nil)
             if let roundTrip { bytes.add(roundTrip) }
+        case .said(let peer, let waitsToHeal):
+            bytes.add(byte: Kind.said.rawValue)
+            bytes.add(peer)
+            bytes.add(waitsToHeal)
         case .receiving(let peer):
             bytes.add(byte: Kind.receiving.rawValue)
             bytes.add(peer)
@@ -161,6 +165,7 @@ public enum RecordedInput: Sendable {
         case .linkClosed:
             let (peer, boot, direction) = try RecordedInput.link(&cursor)
             self = .input(.linkClosed(peer, boot: boot, direction: direction))
+        case .said: self = .input(.said(by: try cursor.node("healing"), waitsToHeal: try cursor.flag("healing")))
         case .receiving: self = .input(.receiving(from: try cursor.node("receiving")))
         case .dialRefused: self = .input(.dialRefused(try cursor.node("dial")))
         case .sample: self = .input(try RecordedInput.sample(&cursor))

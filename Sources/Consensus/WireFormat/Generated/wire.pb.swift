@@ -155,6 +155,7 @@ struct WireHello: ProtobufMessage {
     var featureLevel: UInt32 = 0
     var telemetryPath: String = ""
     var addressGuessed: Bool = false
+    var waitsToHeal: Bool = false
     var unknownFields: [UInt8] = []
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -177,6 +178,7 @@ struct WireHello: ProtobufMessage {
             case 120: featureLevel = try reader.uint32()
             case 130: telemetryPath = try reader.string()
             case 136: addressGuessed = try reader.bool()
+            case 144: waitsToHeal = try reader.bool()
             default: return false
         }
         return true
@@ -199,6 +201,7 @@ struct WireHello: ProtobufMessage {
         if featureLevel != 0 { writer.tag(120); writer.uint32(featureLevel) }
         if !telemetryPath.isEmpty { writer.tag(130); writer.string(telemetryPath) }
         if addressGuessed != false { writer.tag(136); writer.bool(addressGuessed) }
+        if waitsToHeal != false { writer.tag(144); writer.bool(waitsToHeal) }
     }
 }
 
@@ -246,12 +249,14 @@ struct WireRejection: ProtobufMessage {
 struct WirePing: ProtobufMessage {
     var sequence: UInt64 = 0
     var sentNanoseconds: Int64 = 0
+    var waitsToHeal: Bool = false
     var unknownFields: [UInt8] = []
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
         switch tag {
             case 8: sequence = try reader.uint64()
             case 17: sentNanoseconds = try reader.sfixed64()
+            case 24: waitsToHeal = try reader.bool()
             default: return false
         }
         return true
@@ -259,6 +264,7 @@ struct WirePing: ProtobufMessage {
     func write(to writer: inout ProtobufWriter) {
         if sequence != 0 { writer.tag(8); writer.uint64(sequence) }
         if sentNanoseconds != 0 { writer.tag(17); writer.sfixed64(sentNanoseconds) }
+        if waitsToHeal != false { writer.tag(24); writer.bool(waitsToHeal) }
     }
 }
 

@@ -94,6 +94,7 @@ import Testing
                 Message(term: Term(2), body: .heartbeatReply(HeartbeatReply(round: 8))), health: HealthAttachment(sample: sample),
                 from: NodeID(1)),
             .contact(NodeID(4), roundTrip: nil), .contact(NodeID(4), roundTrip: .microseconds(170)), .receiving(from: NodeID(4)),
+            .said(by: NodeID(4), waitsToHeal: true), .said(by: NodeID(4), waitsToHeal: false),
             .linkOpened(NodeID(4), boot: BootID(.max), direction: .outbound), .linkClosed(NodeID(4), boot: BootID(9), direction: .inbound),
             .dialRefused(NodeID(4)), .sample(sample), .written(WriteNumber(12), duration: .microseconds(900)), .deadline,
             .proofRequested(ticket: 1), .proofAbandoned(ticket: 300), .requestAbandoned(ticket: .max), .bootstrap(membership),

@@ -20,6 +20,8 @@ struct ObserverHonesty {
         var contact: (at: MonotonicInstant, frozen: Duration)?
         /// A dial was refused, or the process was seen replaced, since the last connection came up.
         var refused = false
+        /// Set while the member says that it waits to heal: its last sign of life before that.
+        var tookPartUntil: MonotonicInstant?
     }
 
     init(_ configuration: ObserverConfiguration) { self.configuration = configuration }
@@ -35,6 +37,10 @@ struct ObserverHonesty {
         case .linkOpened(let peer, _, _):
             observers[id]?.heard[peer, default: Heard()].refused = false
             contact(peer, id, local)
+        case .said(let peer, let waitsToHeal):
+            guard let ears = observers[id] else { return }
+            let last: MonotonicInstant = ears.heard[peer]?.tookPartUntil ?? ears.heard[peer]?.contact?.at ?? ears.startedAt
+            observers[id]?.heard[peer, default: Heard()].tookPartUntil = waitsToHeal ? last : nil
         case .dialRefused(let peer): observers[id]?.heard[peer, default: Heard()].refused = true
         case .linkClosed, .sample, .written, .deadline, .proofRequested, .proofAbandoned, .bootstrap, .changeMembership, .join,
             .transferLeadership, .requestAbandoned, .targetsObserved, .changeRoster, .snapshotEncoded, .heldBack, .released, .stopping,
@@ -69,7 +75,9 @@ struct ObserverHonesty {
             guard let contact = heard.contact else { return "which it has never heard" }
             let awake = silence - (ears.frozen - contact.frozen)
             return awake > configuration.downAfter * 2 + configuration.tickInterval * 2 ? "silent for \(awake) of its awake time" : nil
-        case .lostBySilence: return silence < configuration.downAfter ? "heard \(silence) ago" : nil
+        case .lostBySilence:
+            let absence: Duration = heard.tookPartUntil.map { local - $0 } ?? silence
+            return absence < configuration.downAfter ? "heard \(absence) ago" : nil
         case .lostByRefusal:
             if !heard.refused { return "which has refused no dial" }
             return heard.contact != nil && silence < configuration.refusalDelay ? "heard \(silence) ago" : nil

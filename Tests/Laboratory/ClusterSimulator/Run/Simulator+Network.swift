@@ -262,9 +262,12 @@ extension Simulator {
     mutating func ping(_ slot: Int, _ boot: UInt32) {
         guard machines[slot].boot == boot, machines[slot].hasProcess else { return }
         heap.push(.ping(slot: slot, boot: boot), at: now + plan.timing.pingInterval)
+        // A member that runs on an older copy of its store may be shown down until it has healed.
+        if machines[slot].rollback != nil { checkers.detector.disturbed(slot, now) }
         guard machines[slot].isRunning else { return }
         let local = machines[slot].clock.monotonic(at: now)
-        for peer in machines.indices where isPeer(peer, of: slot) { transmit(.ping(sentLocal: local), from: slot, to: peer) }
+        let ping: Delivery.Content = .ping(sentLocal: local, waitsToHeal: machines[slot].hello?.waitsToHeal ?? false)
+        for peer in machines.indices where isPeer(peer, of: slot) { transmit(ping, from: slot, to: peer) }
     }
 
     private mutating func transmit(_ content: Delivery.Content, from: Int, to: Int) {
@@ -351,9 +354,9 @@ extension Simulator {
             }
             try arrived(frame, on: connection, delivery)
         case .progress(let part): try feed(.network(.progress(connection, part)), to: delivery.to)
-        case .ping(let sent):
+        case .ping(let sent, let waitsToHeal):
             if machines[delivery.to].isRunning { transmit(.pong(echoedLocal: sent), from: delivery.to, to: delivery.from) }
-            try feed(.network(.contact(connection, roundTrip: nil)), to: delivery.to)
+            try feed(.network(.pinged(connection, waitsToHeal: waitsToHeal)), to: delivery.to)
         case .pong(let echoed):
             let elapsed = machines[delivery.to].clock.monotonic(at: now) - echoed
             try feed(.network(.contact(connection, roundTrip: .nanoseconds(max(0, elapsed)))), to: delivery.to)
