@@ -38,7 +38,7 @@ extension Frame {
     /// Whether the next frame of its kind makes it useless.
     var isExpendable: Bool {
         switch self {
-        case .ping, .pong, .measurementRequest, .measurementReply, .timeline, .padding: return true
+        case .ping, .pong, .measurementRequest, .measurementReply, .timeline, .moves, .padding: return true
         case .hello, .rejection, .joinRequest, .joinReply, .operatorRequest, .operatorReply: return false
         case .raft(let message, _):
             switch message.body {

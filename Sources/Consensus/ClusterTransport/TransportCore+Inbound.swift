@@ -84,7 +84,7 @@ extension TransportCore {
             link?.send(.pong(Pong(to: ping)))
             emit(.pinged(connection.id, waitsToHeal: ping.waitsToHeal))
         case .pong(let pong): emit(.contact(connection.id, roundTrip: link?.answered(pong)))
-        case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply, .timeline:
+        case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply, .timeline, .moves:
             emit(.frame(frame, on: connection.id))
         case .padding: return
         case .rejection: end(connection)

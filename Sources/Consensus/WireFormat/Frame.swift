@@ -25,6 +25,19 @@ public enum Frame: Equatable, Sendable {
     case padding(Int)
     /// Earlier versions skip it.
     case timeline(TimelineFrame)
+    /// The members that are connected to the sender, and give another address than the stored one. Earlier versions skip it.
+    case moves([Move])
+}
+
+/// The address that a member gives as its own.
+public struct Move: Equatable, Sendable {
+    public var member: NodeID
+    public var address: String
+
+    public init(member: NodeID, address: String) {
+        self.member = member
+        self.address = address
+    }
 }
 
 /// Who speaks: the first frame of each side of a connection.

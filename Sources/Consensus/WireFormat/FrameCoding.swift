@@ -33,6 +33,7 @@ public enum FrameCoding {
             wire.timeline.sequence = part.sequence
             wire.timeline.reply = part.isReply
             wire.timeline.content = part.content
+        case .moves(let moves): wire.moves.moves = moves.map(wireMove)
         case .padding(let count): wire.padding = [UInt8](repeating: 0, count: count)
         }
         return serialized(wire)
@@ -63,6 +64,9 @@ public enum FrameCoding {
         case .timeline(let part):
             try checkedCount(part.content.count, "timeline.content", limit: TimelineFrame.maximumBytes)
             return .timeline(TimelineFrame(sequence: part.sequence, isReply: part.reply, content: part.content))
+        case .moves(let list):
+            try checkedCount(list.moves.count, "moves.moves", limit: WireLimits.nodes)
+            return .moves(try list.moves.map(readMove))
         case .padding(let zeros): return .padding(zeros.count)
         case nil: throw .unknownKind(what: "frame")
         }
@@ -72,6 +76,17 @@ public enum FrameCoding {
     public static func isOperatorRequest(_ bytes: [UInt8]) -> Bool { bytes.first == operatorRequestTag }
 
     private static let operatorRequestTag: UInt8 = 8 << 3 | 2
+
+    private static func wireMove(_ move: Move) -> WireMoves.Move {
+        var wire: WireMoves.Move = WireMoves.Move()
+        wire.member = move.member.rawValue
+        wire.address = move.address
+        return wire
+    }
+
+    private static func readMove(_ wire: WireMoves.Move) throws(WireFormatError) -> Move {
+        Move(member: NodeID(wire.member), address: try checkedName(wire.address, "moves.address", limit: WireLimits.addressBytes))
+    }
 
     private static func wireHello(_ hello: Hello) -> WireHello {
         var wire = WireHello()

@@ -76,9 +76,9 @@ class Machines(Cluster):
     def stale(self) -> list[str]:
         return [finding["subject"] for finding in self.status().get("findings", []) if finding["kind"] == "address_stale"]
 
-    def pass_rounds(self, count: int) -> None:
-        goal = self.status()["applied_index"] + count
-        until(lambda: self.status()["applied_index"] >= goal)
+    def pass_rounds(self, count: int, name: str = "a") -> None:
+        goal = self.status(name)["applied_index"] + count
+        until(lambda: self.status(name)["applied_index"] >= goal)
 
     def expect_whole(self) -> None:
         def is_whole(name: str) -> bool:
@@ -171,11 +171,33 @@ def test_renamed_machines_restart_together(machines: Callable) -> None:
         assert "give one of them its old address again" in site.says(name, f"{name} has moved from {name}:10311 to {name}2:10311")
     site.resolve("a", "a2", "b2", "c2")
     site.says("a", "The stored address of b does not resolve")
-    # Any member can win the election, and c does not reach b. So docs/recovery.md ends with the transfer to a.
-    for leader in "aca":
-        site.succeed("transfer-leadership", "--to", leader)
+    site.expect_whole()
     site.advertise_in_turn()
     site.expect_whole()
+
+
+@WITH_AND_WITHOUT_TLS
+def test_two_machines_move_together_and_one_of_them_leads(machines: Callable, has_tls: bool) -> None:
+    site = machines(has_tls)
+    site.join("bc")
+    site.expect_whole()
+    # The log of a falls behind, so a cannot win the next election.
+    site.kill("a")
+    site.pass_rounds(4, "b")
+    for name in "bc":
+        site.kill(name)
+    site.resolve("a", "b2", "c2")
+    for name in "bc":
+        site.start(name, f"--cluster.advertise-address={name}2:10311")
+    site.start("a")
+    if has_tls:
+        site.expect_whole()
+        until(lambda: site.stored("address") == {"a": "a:10311", "b": "b2:10311", "c": "c2:10311"})
+    else:
+        until(lambda: site.status()["ready"])
+        site.pass_rounds(8)
+        assert site.stored("address") == {name: f"{name}:10311" for name in "abc"}
+        assert [peer["link_up"] for peer in site.status("b")["peers"]] == [True, False]
 
 
 def test_a_listen_address_whose_name_is_a_loopback_address(machines: Callable) -> None:

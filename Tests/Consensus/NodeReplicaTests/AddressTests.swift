@@ -42,6 +42,39 @@ import WireFormat
         #expect(node.node.published.status.membership == stored, "a request alone stores nothing")
     }
 
+    /// The other voters are b and d. Nobody leads.
+    private func follower(provesNames: Bool, storing address: String = "d.example:1") throws -> TestedNode {
+        let others: [Membership.Member] = [
+            Membership.Member(id: NodeID(2), name: "b", role: .voter, address: "b:1", webURL: ""),
+            Membership.Member(id: NodeID(9), name: "d", role: .voter, address: address, webURL: ""),
+        ]
+        let stored: Membership = Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own] + others)
+        return try TestedNode(stored: [stored], provesNames: provesNames)
+    }
+
+    @Test(arguments: [true, false], ["d.example:1", "d2:1"]) func onlyAProvenMoveIsPassedOn(provesNames: Bool, address: String) throws {
+        var node: TestedNode = try follower(provesNames: provesNames)
+        var hello: Hello = Guests.hello("d", incarnation: 9, clusterID: TestedNode.clusterID)
+        hello.listenAddress = address
+        node.take(.network(.greeted(ConnectionID(99), Guests.inbound(hello))))
+        node.pass(.seconds(5))
+        _ = node.meet(Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID))
+        let told: Frame = .moves([Move(member: NodeID(9), address: address)])
+        #expect(node.pass(.seconds(2)).frames(to: NodeID(2)).contains(told) == (provesNames && address == "d2:1"))
+        node.take(.network(.closed(ConnectionID(99))))
+        #expect(!node.pass(.seconds(5)).frames(to: NodeID(2)).contains(told))
+    }
+
+    @Test(arguments: [true, false], [("b", 2), ("guest", 5)] as [(String, UInt64)])
+    func onlyAProvenMemberIsBelievedAboutAMove(provesNames: Bool, sender: (name: String, id: UInt64)) throws {
+        var node: TestedNode = try follower(provesNames: provesNames)
+        let connection: ConnectionID = node.meet(Guests.hello(sender.name, incarnation: sender.id, clusterID: TestedNode.clusterID))
+        let moves: [Move] = [Move(member: NodeID(9), address: "d2:1"), Move(member: NodeID(4), address: "stranger:1")]
+        node.take(.network(.frame(.moves(moves), on: connection)))
+        #expect(node.dials.contains("d2:1") == (provesNames && sender.name == "b"))
+        #expect(node.dials.contains("d.example:1") && !node.dials.contains("stranger:1"))
+    }
+
     @Test func aURLTakesTheStoredHostUnlessThatIsLoopback() {
         for host in ["d.example", "10.0.0.4", "[fd00::4]", "127.example"] {
             #expect(AddressRule.url("http://d:80", withHostOf: "\(host):1") == "http://\(host):80")

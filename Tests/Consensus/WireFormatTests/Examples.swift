@@ -237,6 +237,7 @@ enum Examples {
             .measurementRequest(sequence: 1, TargetID(7)), .measurementReply(sequence: 1, TargetMeasurement()),
             .measurementReply(sequence: .max, measurement), .padding(0), .padding(300),
             .timeline(TimelineFrame(sequence: 9, isReply: true, content: [1, 2])),
+            .moves([]), .moves([Move(member: NodeID(9), address: "c2:1"), Move(member: NodeID(3), address: "[fd00::4]:1")]),
             .operatorReply(OperatorReply(sequence: 1, refusal: "no leader", index: .zero)),
             .operatorReply(OperatorReply(sequence: 2, refusal: "no leader", index: .zero, isUnavailable: true)),
             .operatorReply(OperatorReply(sequence: .max, refusal: nil, index: LogIndex(WireLimits.counter))),

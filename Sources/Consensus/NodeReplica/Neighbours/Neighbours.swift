@@ -76,6 +76,13 @@ struct Neighbours: Equatable, Sendable {
     /// The nodes that have dialled this one, and so can send to it.
     var senders: [Hello] { inbound.map(\.greeting.hello) }
 
+    /// The members among `senders` that give another address than the stored one.
+    var moves: [Move] {
+        senders.filter { hello in
+            !hello.listenAddress.isEmpty && policy.governing?.member(hello.incarnation).map { $0.address != hello.listenAddress } == true
+        }.map { Move(member: $0.incarnation, address: $0.listenAddress) }
+    }
+
     /// The connections with nodes that are not among these.
     func connections(besides members: [Membership.Member]) -> [ConnectionID] {
         connections.filter { neighbour in !members.contains { $0.id == neighbour.id } }.map(\.connection)
@@ -230,9 +237,12 @@ struct Neighbours: Equatable, Sendable {
         return news
     }
 
+    /// Another node has passed on the address that a member gives.
+    ///
     /// - Returns: whether this node should dial other endpoints now.
-    mutating func heard(_ request: JoinRequest) -> Bool {
-        policy.heard(of: PeerPolicy.Peer(id: request.incarnation, name: request.name, address: request.address))
+    mutating func heard(_ move: Move) -> Bool {
+        guard let member = policy.governing?.member(move.member) else { return false }
+        return policy.heard(of: PeerPolicy.Peer(id: member.id, name: member.name, address: move.address))
     }
 
     /// A dial has failed, or one side has refused the other.

@@ -20,10 +20,31 @@ extension Node {
 
     /// The connected members that give another address than the stored one. Their connections do not show whether the stored one works.
     public var membersWithAnotherAddress: [Membership.Member] {
-        let hellos: [Hello] = neighbours.senders
-        return (published.status.membership?.members ?? []).filter { member in
-            hellos.contains { $0.incarnation == member.id && $0.listenAddress != member.address }
+        neighbours.moves.compactMap { published.status.membership?.member($0.member) }
+    }
+
+    /// Two members that have moved together cannot dial each other. So a node that hears from either one tells all other members, once an
+    /// election timeout. Without certificates, any node could thereby have itself dialled in the place of a member.
+    mutating func scheduleMoves() {
+        guard admission.provesNames, !timers.isSet(.passOnMoves), !neighbours.moves.isEmpty else { return }
+        timers.set(.passOnMoves, at: now + replica.configuration.raft.electionTimeout)
+    }
+
+    mutating func passOnMoves() {
+        let moves: [Move] = neighbours.moves
+        for peer in neighbours.answering.map(\.incarnation) where replica.membership?.member(peer) != nil {
+            let news: [Move] = moves.filter { $0.member != peer }
+            if !news.isEmpty { emit(.send(.moves(news), to: peer)) }
         }
+        scheduleMoves()
+    }
+
+    /// The members are dialled there too. Only a member's own hello changes its stored address.
+    mutating func received(_ moves: [Move], from sender: NodeID) {
+        guard admission.provesNames, replica.membership?.member(sender) != nil else { return }
+        var isNews: Bool = false
+        for move in moves where move.member != own.id && neighbours.heard(move) { isNews = true }
+        if isNews { refreshPeers() }
     }
 
     /// Each leader stores the URL in this node's hello. So after a change, the others must dial again.

@@ -74,7 +74,9 @@ extension Node {
         let member: Membership.Member? = published.status.membership?.member(request.incarnation)
         if let member, member.role == .learner, !neighbours.isConnected(member.id, .outbound) {
             // A learner without the log does not know the leader, so no hello brings its corrected address here.
-            if admission.provesNames, neighbours.heard(request) { return refreshPeers() }
+            if admission.provesNames, member.name == request.name, neighbours.heard(Move(member: member.id, address: request.address)) {
+                return refreshPeers()
+            }
             let isLost: Bool = published.view.links[own.id]?.observations[member.id]?.isLost == true
             if isLost { return refuse(request, of: sender, advice(forUnreached: member, at: request.address)) }
         }

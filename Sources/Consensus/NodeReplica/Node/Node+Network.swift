@@ -59,6 +59,7 @@ extension Node {
         if greeting.direction == .outbound { admission.joining?.greeted(by: hello) }
         if news.hasNewPeers { refreshPeers() }
         learnOfFounding(from: hello)
+        scheduleMoves()
     }
 
     /// Call it before the contact that brings the news, or a restarted process would count as reached for a moment.
@@ -103,6 +104,7 @@ extension Node {
         case .operatorReply(let reply): received(reply, from: sender)
         case .joinRequest(let request): received(request, from: sender)
         case .joinReply(let reply): received(reply, from: sender)
+        case .moves(let moves): received(moves, from: sender)
         case .hello, .rejection, .ping, .pong, .measurementRequest, .measurementReply, .timeline, .padding: break
         }
     }

@@ -208,6 +208,7 @@ public struct Node: Sendable {
         case .lookup(let ticket): end(ticket, .nothing("no response from there"))
         case .transfers: followTransfers()
         case .checkAddresses: checkAddresses()
+        case .passOnMoves: passOnMoves()
         case .suspicion(let member): tellSuspicion(of: member)
         case .tellOwnList: tellOwnList()
         case .reportPolls: reportPolls()
@@ -286,6 +287,7 @@ public struct Node: Sendable {
         endFounding(in: membership)
         introduce()
         neighbours.connect(members, governing: membership)
+        scheduleMoves()
         refreshPeers()
     }
 

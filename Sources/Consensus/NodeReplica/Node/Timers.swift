@@ -29,6 +29,8 @@ struct Timers: Equatable, Sendable {
         case transfers
         /// Look for members that have moved.
         case checkAddresses
+        /// Tell the other members who has moved.
+        case passOnMoves
         /// A member has been suspect for a while.
         case suspicion(NodeID)
         /// Tell the leader again about this node's own list of servers.

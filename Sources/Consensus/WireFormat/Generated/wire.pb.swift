@@ -81,6 +81,7 @@ struct WireFrame: ProtobufMessage {
     var measurementReply: WireMeasurementReply { get { if case .measurementReply(let value)? = body { value } else { WireMeasurementReply() } } set { body = .measurementReply(newValue) } }
     var padding: [UInt8] { get { if case .padding(let value)? = body { value } else { [] } } set { body = .padding(newValue) } }
     var timeline: WireTimelineFrame { get { if case .timeline(let value)? = body { value } else { WireTimelineFrame() } } set { body = .timeline(newValue) } }
+    var moves: WireMoves { get { if case .moves(let value)? = body { value } else { WireMoves() } } set { body = .moves(newValue) } }
     var unknownFields: [UInt8] = []
     var body: OneOfBody?
     indirect enum OneOfBody {
@@ -97,6 +98,7 @@ struct WireFrame: ProtobufMessage {
         case measurementReply(WireMeasurementReply)
         case padding([UInt8])
         case timeline(WireTimelineFrame)
+        case moves(WireMoves)
     }
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -114,6 +116,7 @@ struct WireFrame: ProtobufMessage {
             case 330: let earlier = measurementReply; body = nil; measurementReply = try reader.message(consume earlier)
             case 338: padding = try reader.bytes()
             case 482: let earlier = timeline; body = nil; timeline = try reader.message(consume earlier)
+            case 490: let earlier = moves; body = nil; moves = try reader.message(consume earlier)
             default: return false
         }
         return true
@@ -132,6 +135,7 @@ struct WireFrame: ProtobufMessage {
         if case .measurementReply(let value)? = body { writer.tag(330); writer.message(value) }
         if case .padding(let value)? = body { writer.tag(338); writer.bytes(value) }
         if case .timeline(let value)? = body { writer.tag(482); writer.message(value) }
+        if case .moves(let value)? = body { writer.tag(490); writer.message(value) }
     }
 }
 
@@ -620,6 +624,41 @@ struct WireJoinRequest: ProtobufMessage {
         if !name.isEmpty { writer.tag(26); writer.string(name) }
         if !address.isEmpty { writer.tag(34); writer.string(address) }
         if !webURL.isEmpty { writer.tag(42); writer.string(webURL) }
+    }
+}
+
+struct WireMoves: ProtobufMessage {
+    var moves: [WireMoves.Move] = []
+    var unknownFields: [UInt8] = []
+
+    struct Move: ProtobufMessage {
+        var member: UInt64 = 0
+        var address: String = ""
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 9: member = try reader.fixed64()
+                case 18: address = try reader.string()
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if member != 0 { writer.tag(9); writer.fixed64(member) }
+            if !address.isEmpty { writer.tag(18); writer.string(address) }
+        }
+    }
+    init() {}
+    mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+        switch tag {
+            case 10: moves.append(try reader.message())
+            default: return false
+        }
+        return true
+    }
+    func write(to writer: inout ProtobufWriter) {
+        for value in moves { writer.tag(10); writer.message(value) }
     }
 }
 
