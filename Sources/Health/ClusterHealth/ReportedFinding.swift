@@ -11,6 +11,9 @@ public struct ReportedFinding: Equatable, Sendable {
     /// As `HealthSample.extra`.
     public var extra: [UInt8] = []
 
+    /// The kind that says that the reporter cannot use the subject's stored address.
+    public static let staleAddress: String = "address_stale"
+
     public init(kind: String, subject: String, count: UInt32, position: String, names: [String]) {
         (self.kind, self.subject, self.count, self.position, self.names) = (kind, subject, count, position, names)
     }

@@ -66,9 +66,10 @@ extension Finding {
                 settlingSeconds: 15, holdSeconds: 120, lingeringSeconds: 30)
         case .addressStale:
             FindingRow(
-                scope: .member, title: "The stored address of \(subject) does not resolve\(names.first.map { ": \($0)" } ?? "").",
-                advice: "Members that restart together may not find each other. Make the name resolve on all nodes. With TLS between the "
-                    + "members, you can instead restart that member with its new address in --cluster.advertise-address.",
+                scope: .member, title: "The stored address of \(subject) does not work\(names.first.map { ": \($0)" } ?? "").",
+                advice: "Members that restart together may not find each other. Make the name resolve on all nodes, or give the machine "
+                    + "that IP address again. With TLS between the members, you can instead restart that member with its new address in "
+                    + "--cluster.advertise-address.",
                 settlingSeconds: 15, lingeringSeconds: 60)
         case .memberUnknown:
             FindingRow(

@@ -86,6 +86,18 @@ class Machines(Cluster):
             return status["ready"] and [peer["link_up"] for peer in status["peers"]] == [True] * 2 and list(self.targets(name)) == [TARGET]
         until(lambda: all(map(is_whole, "abc")) and self.status(self.leader())["failure_tolerance"] == 1)
 
+    def discovered(self, name: str = "a") -> list[str]:
+        return sorted(target for group in json.loads(self.get("/http_sd", name)) for target in group["targets"])
+
+    def expect_links(self, *hosts: str) -> None:
+        """Each node gives these hosts for `a`, `b` and `c`."""
+        def check() -> None:
+            for name, host in zip("abc", hosts, strict=True):
+                assert self.discovered(name) == sorted(f"{one}:10310" for one in hosts)
+                assert self.stored("web_url", name) == {member: f"http://{one}:10310" for member, one in zip("abc", hosts, strict=True)}
+                assert self.status(name)["node"]["web_url"] == f"http://{host}:10310"
+        eventually(check)
+
     def rename_in_turn(self) -> None:
         """The old names outlast the restarts, as in a cache."""
         self.resolve("a", "b", "c", "a2", "b2", "c2")
@@ -150,7 +162,8 @@ def test_renamed_machines_are_repaired_in_time(machines: Callable, has_tls: bool
     site.join("bc")
     site.rename_in_turn()
     for name in "abc":
-        advice = site.says("a", f"The stored address of {name} does not resolve: {name}:10311.")
+        advice = site.says("a", f"The stored address of {name} does not work: {name}:10311.")
+    site.expect_links("a2", "b2", "c2")
     assert "Make the name resolve" in advice and "--cluster.advertise-address" in advice
     if has_tls:
         site.advertise_in_turn()
@@ -170,8 +183,9 @@ def test_renamed_machines_restart_together(machines: Callable) -> None:
     for name in "abc":
         assert "give one of them its old address again" in site.says(name, f"{name} has moved from {name}:10311 to {name}2:10311")
     site.resolve("a", "a2", "b2", "c2")
-    site.says("a", "The stored address of b does not resolve")
+    site.says("a", "The stored address of b does not work")
     site.expect_whole()
+    site.expect_links("a", "b2", "c2")
     site.advertise_in_turn()
     site.expect_whole()
 
@@ -236,14 +250,14 @@ def test_listen_addresses_of_ipv4_on_machines_with_names_of_ipv6(machines: Calla
     site.expect_whole()
 
 
-def replace_c(site: Machines, *flags: str) -> None:
-    """The new machine's host name does not resolve, and it advertises nothing."""
+def replace_c(site: Machines, *flags: str, name: str = "c.example", host: str = "c.example") -> None:
+    """The new machine advertises nothing. Only `name` resolves to it, and it is added as `host`."""
     site.join("bc")
     site.kill("c")
     shutil.rmtree(site.directory / "c")
-    site.resolve("a", "b", "c.example")
+    site.resolve("a", "b", name)
     site.start("c", "--cluster.join=a:10311", *flags)
-    site.succeed("members", "replace", "c", "c.example:10311")
+    site.succeed("members", "replace", "c", f"{host}:10311")
     site.await_vote("c")
 
 
@@ -262,6 +276,34 @@ def test_an_operators_address_stays_and_gives_the_url(machines: Callable, has_tl
     site.kill("a")
     site.kill("b")
     assert "has moved" not in site.says("c", "There is no leader")
+
+
+@WITH_AND_WITHOUT_TLS
+def test_a_machine_that_was_added_by_ip_address_gets_a_new_lease(machines: Callable, has_tls: bool) -> None:
+    site = machines(has_tls)
+    machine = site.hosts["c"]
+    first = machine.address
+    replace_c(site, name="c", host=first)
+    site.expect_links("a", "b", first)
+
+    def lease(address: str) -> None:
+        machine.ip("address flush dev uplink", f"address add {address}/24 dev uplink", f"route add default via {machine.router}")
+        machine.address, site.web["c"] = address, f"{address}:10310"
+        site.resolve("a", "b", "c")
+    lease("10.9.3.7")
+    site.expect_links("a", "b", "c")
+    site.expect_whole()
+    site.says("a", f"The stored address of c does not work: {first}:10311.")
+    # The label `instance` stays through a restart, and while c leads.
+    site.start("c")
+    for leader in "abc":
+        site.succeed("transfer-leadership", f"--to={leader}")
+        for _ in range(4):
+            site.pass_rounds(1)
+            assert "c:10310" in site.discovered()
+    lease(first)
+    site.expect_links("a", "b", first)
+    until(lambda: not site.stale())
 
 
 @pytest.mark.parametrize("flag, url", [("--web.external-url=http://c:10310", "http://c:10310"),

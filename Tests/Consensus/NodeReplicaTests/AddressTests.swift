@@ -1,3 +1,4 @@
+import ClusterHealth
 import RaftCore
 import Testing
 import WireFormat
@@ -73,6 +74,68 @@ import WireFormat
         node.take(.network(.frame(.moves(moves), on: connection)))
         #expect(node.dials.contains("d2:1") == (provesNames && sender.name == "b"))
         #expect(node.dials.contains("d.example:1") && !node.dials.contains("stranger:1"))
+    }
+
+    @Test(arguments: ["10.0.0.4:1", "d.example:1"]) func aStoredIPAddressIsDialledUntilItRespondsAgain(stored: String) throws {
+        var node: TestedNode = try follower(provesNames: true, storing: stored)
+        var hello: Hello = Guests.hello("d", incarnation: 9, clusterID: TestedNode.clusterID)
+        (hello.listenAddress, hello.isAddressGuessed) = ("d:1", true)
+        node.take(.network(.greeted(ConnectionID(97), Guests.inbound(hello))))
+        let guess: PeerEndpoint = PeerEndpoint(id: NodeID(9), name: "d", address: "d:1")
+        node.take(.network(.greeted(ConnectionID(98), Greeting(hello: hello, dialled: guess, host: "10.0.0.5"))))
+        let former: PeerEndpoint = PeerEndpoint(id: NodeID(9), name: "d", address: stored)
+        let isIPAddress: Bool = stored == "10.0.0.4:1"
+        for failures in 0..<50 {
+            #expect(node.node.missesStoredAddress(of: NodeID(9)) == (isIPAddress && failures >= 2))
+            node.take(.network(.dialFailed(former, problem: "no response", isRefused: false)))
+        }
+        #expect(node.dials.contains("d:1") && node.dials.contains(stored) == isIPAddress)
+        guard isIPAddress else { return }
+        node.take(.network(.greeted(ConnectionID(99), Greeting(hello: hello, dialled: former, host: "10.0.0.4"))))
+        #expect(node.dials.contains(stored) && !node.dials.contains("d:1"))
+    }
+
+    /// What d knows, when these of the members a and b report its stored address as stale.
+    private func snapshot(reporters: [String], down: [String] = [], storedURL: String = "http://d.example:80") throws -> ReplicaSnapshot {
+        let members: [Membership.Member] = [
+            Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "a:1", webURL: ""),
+            Membership.Member(id: NodeID(2), name: "b", role: .voter, address: "b:1", webURL: ""),
+            Membership.Member(id: TestedNode.own.id, name: "d", role: .voter, address: "d.example:1", webURL: storedURL),
+        ]
+        let membership: Membership = Membership(clusterID: TestedNode.clusterID, members: members)
+        var snapshot: ReplicaSnapshot = try TestedNode(stored: [membership]).node.published
+        snapshot.caughtUp = true
+        snapshot.status.leader = NodeID(1)
+        snapshot.view.apply(membership)
+        let stale = ReportedFinding(kind: ReportedFinding.staleAddress, subject: "d", count: 1, position: "", names: ["d.example:1"])
+        snapshot.view.rows.updateEach { _, row in
+            row.isUp = !down.contains(row.name)
+            row.sample = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "test")
+            row.sample?.findings = reporters.contains(row.name) ? [stale] : []
+        }
+        return snapshot
+    }
+
+    @Test(
+        arguments: [
+            ([], [], "d.example"), (["a"], [], "d.example"), (["a", "b"], [], "d"), (["a"], ["b"], "d"), (["b"], ["b"], "d.example"),
+            (["a", "b"], ["a", "b"], "d.example"),
+        ] as [([String], [String], String)])
+    func aURLLeavesAStoredHostThatNoRunningMemberCanUse(reporters: [String], down: [String], host: String) throws {
+        let seen: ReplicaSnapshot = try snapshot(reporters: reporters, down: down)
+        var url: OwnURL = OwnURL(configured: "http://d:80", status: seen.status, at: MonotonicInstant(nanoseconds: 0))
+        #expect(url.follow(seen, at: MonotonicInstant(nanoseconds: 0)) == "http://\(host):80")
+    }
+
+    @Test func aRestartedNodeKeepsItsHostNameUntilTheStoredHostHasWorkedForAMinute() throws {
+        let start: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
+        let seen: ReplicaSnapshot = try snapshot(reporters: [], storedURL: "http://d:80")
+        var leaderless: ReplicaSnapshot = seen
+        leaderless.status.leader = nil
+        var url: OwnURL = OwnURL(configured: "http://d:80", status: seen.status, at: start)
+        #expect(url.follow(leaderless, at: start + .seconds(600)) == "http://d:80")
+        #expect(url.follow(seen, at: start + .seconds(660)) == "http://d:80")
+        #expect(url.follow(seen, at: start + .seconds(661)) == "http://d.example:80")
     }
 
     @Test func aURLTakesTheStoredHostUnlessThatIsLoopback() {

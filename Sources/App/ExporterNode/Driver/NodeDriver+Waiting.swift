@@ -29,7 +29,7 @@ extension NodeDriver {
 
     /// The members that run, and that this node could not dial after its restart.
     func membersWithStaleAddress() -> [Membership.Member] {
-        node.membersWithAnotherAddress.filter { transport?.isNameDenied(in: $0.address) == true }
+        node.membersWithAnotherAddress.filter { node.missesStoredAddress(of: $0.id) || transport?.isNameDenied(in: $0.address) == true }
     }
 
     /// The nodes that this one waits for, each with a reason; none once there is a leader.

@@ -118,7 +118,9 @@ struct NodeFactsSource: Sendable {
         var links = NodeMap<NodeFacts.LinkFacts>()
         for member in snapshot.status.membership?.members ?? [] where member.id != snapshot.status.id {
             let link = snapshot.peers[member.id]
-            let traffic = statistics.peers.first { $0.endpoint.id == member.id }
+            // A member that has moved is dialled at two addresses.
+            let dialled: [TransportStatistics.Peer] = statistics.peers.filter { $0.endpoint.id == member.id }
+            let traffic: TransportStatistics.Peer? = dialled.first(where: \.outboundOpen) ?? dialled.first
             links[member.id] = NodeFacts.LinkFacts(
                 isUp: link?.isUp ?? false, roundTrip: link?.roundTrip, sentBytes: traffic?.sentBytes ?? 0,
                 receivedBytes: traffic?.receivedBytes ?? 0, droppedMessages: traffic?.droppedFrames ?? 0)

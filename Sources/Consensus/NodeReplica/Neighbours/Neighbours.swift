@@ -40,6 +40,8 @@ struct Neighbours: Equatable, Sendable {
 
         var id: NodeID { greeting.hello.incarnation }
         var name: String { greeting.hello.memberName }
+        /// It takes two failures, because the first dial may have begun before the member ran.
+        var hasStoredAddressFailed: Bool { failuresAtStoredAddress >= 2 }
     }
 
     /// - Parameters:
@@ -120,15 +122,23 @@ struct Neighbours: Equatable, Sendable {
         connections.contains { $0.id == member && $0.greeting.dialled?.address == address && !isProvisional($0) }
     }
 
-    /// Whether a connection leads to a guess that could replace the member's stored address, although that address may work too.
+    /// Whether a member responds at the host name that it guesses, and not at its stored IP address.
+    func missesStoredAddress(of member: NodeID) -> Bool {
+        connections.contains { $0.id == member && $0.hasStoredAddressFailed && isProvisional($0) }
+    }
+
+    /// Whether a connection leads to a guess, while the member's stored address is still dialled because it may work too.
     ///
-    /// It takes two failures, because the first dial may have begun before the member ran.
+    /// A guess that can replace the stored address waits until that has failed. A guessed name never replaces it, so a stored IP address is
+    /// dialled until it responds again. A stored name is not, because each dial would ask the name server.
     private func isProvisional(_ neighbour: Neighbour) -> Bool {
         let hello: Hello = neighbour.greeting.hello
-        guard hello.isAddressGuessed, neighbour.failuresAtStoredAddress < 2, let dialled = neighbour.greeting.dialled,
-            let stored = policy.governing?.member(neighbour.id)?.address, stored != dialled.address
+        guard hello.isAddressGuessed, let dialled = neighbour.greeting.dialled,
+            let stored = policy.governing?.member(neighbour.id)?.address, stored != dialled.address,
+            policy.peers.contains(where: { $0.id == neighbour.id && $0.address == stored })
         else { return false }
-        return !hello.guessesAnotherName(than: stored) && policy.peers.contains { $0.id == neighbour.id && $0.address == stored }
+        guard hello.guessesAnotherName(than: stored) else { return !neighbour.hasStoredAddressFailed }
+        return AddressRule.isNumeric(AddressRule.host(of: stored))
     }
 
     /// The reason to refuse a new connection; nil when it is welcome.

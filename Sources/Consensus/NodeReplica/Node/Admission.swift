@@ -6,7 +6,6 @@ struct Admission: Sendable {
     let own: Membership.Member
     let newClusterID: ClusterID
     let provesNames: Bool
-    let prefersStoredHost: Bool
     /// Set while this node may found a cluster.
     var bootstrap: Bootstrap?
     /// The addresses to join by that are no initial member's. The cluster may have grown to them, and outlived its initial members.
@@ -38,7 +37,6 @@ struct Admission: Sendable {
         own = settings.own
         newClusterID = settings.newClusterID
         provesNames = settings.provesNames
-        prefersStoredHost = settings.prefersStoredHost
         switch settings.start {
         case .member: mayJoin = false
         case .founding(let names, let mayJoin):

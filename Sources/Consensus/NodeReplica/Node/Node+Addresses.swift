@@ -23,6 +23,9 @@ extension Node {
         neighbours.moves.compactMap { published.status.membership?.member($0.member) }
     }
 
+    /// Whether a member responds at the host name that it guesses, and not at its stored IP address.
+    public func missesStoredAddress(of member: NodeID) -> Bool { neighbours.missesStoredAddress(of: member) }
+
     /// Two members that have moved together cannot dial each other. So a node that hears from either one tells all other members, once an
     /// election timeout. Without certificates, any node could thereby have itself dialled in the place of a member.
     mutating func scheduleMoves() {
@@ -49,10 +52,9 @@ extension Node {
 
     /// Each leader stores the URL in this node's hello. So after a change, the others must dial again.
     mutating func followStoredHost() {
+        let instant: MonotonicInstant = now
         // A node that is being removed keeps its connections, on which it hears of the commit.
-        guard admission.prefersStoredHost, published.status.membership?.member(own.id) != nil else { return }
-        let url: String = published.status.ownURL(configured: own.webURL, prefersStoredHost: true)
-        guard url != neighbours.hello.webURL else { return }
+        guard let url = ownURL?.follow(published, at: instant), url != neighbours.hello.webURL else { return }
         let outdated: [ConnectionID] = neighbours.tell(webURL: url)
         emit(.greetWith(neighbours.hello))
         for connection in outdated {

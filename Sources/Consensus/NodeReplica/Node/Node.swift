@@ -24,6 +24,8 @@ public struct Node: Sendable {
     var transfers: [LeadershipTransfer] = []
     var timers = Timers()
     var restart: Restart
+    /// Nil when the configured URL always holds.
+    var ownURL: OwnURL?
     var ownList = OwnList()
     var ownSources: [OwnSource] = []
     var leaderLink: LeaderLink?
@@ -54,6 +56,7 @@ public struct Node: Sendable {
         neighbours = Neighbours(hello: settings.hello, firstPeers: settings.firstPeers, maximumGuests: settings.maximumGuests)
         admission = Admission(settings)
         restart = Restart(replica)
+        if settings.prefersStoredHost { ownURL = OwnURL(configured: settings.own.webURL, status: published.status, at: now) }
         ownList.isProtected = settings.protectsList
         _ = neighbours.tell(replica.knownFloors)
         _ = neighbours.tell(waitsToHeal: replica.waitsToHeal)
