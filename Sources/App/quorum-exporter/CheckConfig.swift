@@ -118,6 +118,9 @@ struct CheckConfig: ParsableCommand {
         if service.arguments == nil { notes.append("warning: the service starts another program, so its flags were not checked") }
         let (files, warning): (ConfigurationFiles, String?) = try service.enter()
         if let warning { notes.append("warning: \(warning)") }
-        return try Exporter.readToCheck(arguments: service.arguments ?? [], environment: service.environment, files: files)
+        let configuration: NodeConfiguration = try Exporter.readToCheck(
+            arguments: service.arguments ?? [], environment: service.environment, files: files)
+        try service.checkInputs(of: configuration)
+        return configuration
     }
 }

@@ -1,6 +1,6 @@
 import Glibc
 
-// Where the service may write. Source: `ProtectSystem=` in systemd.exec(5).
+// What the service may read and write. Source: `ProtectSystem=` and `ProtectHome=` in systemd.exec(5).
 extension InstalledService {
     /// The commands and the installer of `init` expect the store in the unit's state directory, and systemd waits for a mount there.
     public static let otherDiskAdvice: String =
@@ -10,29 +10,81 @@ extension InstalledService {
         "StateDirectory": "/var/lib/", "RuntimeDirectory": "/run/", "CacheDirectory": "/var/cache/", "LogsDirectory": "/var/log/",
     ]
     private static let openingKeys: [String] = ["ReadWritePaths", "ReadWriteDirectories", "BindPaths", "TemporaryFileSystem"]
+    private static let homes: [String] = ["/home", "/root", "/run/user"]
+    private static let hiddenText: String = "is hidden from the systemd service by ProtectHome=. Put the file into /etc/quorum-exporter"
+
+    /// What `ProtectHome=` makes of `homes`. `ProtectSystem=` leaves them alone.
+    private enum HomeAccess { case open, readOnly, emptied, inaccessible }
 
     /// The file system with the limits of the unit's sandbox.
     ///
     /// - Parameter isInside: whether this process runs in the sandbox. The unit then only explains a problem that `files` has.
     public func sandboxing(_ files: ConfigurationFiles, isInside: Bool) -> ConfigurationFiles {
+        @Sendable func read(_ path: String) throws(FileProblem) -> [UInt8] {
+            guard hides(path) else { return try files.read(path) }
+            if isInside, case .success(let content) = Result(catching: { try files.read(path) }) { return content }
+            throw FileProblem(Self.hiddenText)
+        }
         @Sendable func problem(_ path: String, found: String?, advice: String) -> String? {
             guard found != nil || !isInside, forbidsWriting(path) else { return found }
             return "cannot be written in the sandbox of the systemd service. " + advice
         }
         return ConfigurationFiles(
-            read: files.read, folderProblem: { problem($0, found: files.folderProblem($0), advice: Self.otherDiskAdvice) },
+            read: read, folderProblem: { problem($0, found: files.folderProblem($0), advice: Self.otherDiskAdvice) },
             fileProblem: { problem($0, found: files.fileProblem($0, $1), advice: "Put the file into the storage path") })
     }
 
-    /// False in doubt, such as for a relative path or a unit with specifiers.
-    private func forbidsWriting(_ path: String) -> Bool {
-        func entries(_ key: String) -> [String] {
-            all(key).flatMap(SystemdText.words).flatMap { $0.drop(while: "-+".contains).split(separator: ":") }.map(String.init)
+    /// Checks the files that a node reads by itself later, such as its target lists.
+    public func checkInputs(of configuration: NodeConfiguration) throws(ConfigurationMistakes) {
+        let lines: [String] = MissingFiles.inputs.flatMap { option in
+            (configuration.given[option.key] ?? []).filter { hides(MissingFiles.parts(of: $0).path) }
+                .map { "--\(option.key): \(MistakeText.quoted($0)) \(Self.hiddenText)" }
         }
+        guard lines.isEmpty else { throw ConfigurationMistakes(lines: lines) }
+    }
+
+    private var homeAccess: HomeAccess {
+        switch all("ProtectHome").last {
+        case "yes", "true", "on", "1": .inaccessible
+        case "tmpfs": .emptied
+        case "read-only": .readOnly
+        default: .open
+        }
+    }
+
+    /// False in doubt, such as for a relative path or a unit with specifiers.
+    private func hides(_ path: String) -> Bool {
+        guard path.hasPrefix("/"), Self.isHome(path) else { return false }
+        switch homeAccess {
+        case .open, .readOnly: return false
+        case .emptied: return Self.isOutside(["BindPaths", "BindReadOnlyPaths"].flatMap(entries), path)
+        case .inaccessible: return true
+        }
+    }
+
+    /// False in doubt, likewise.
+    private func forbidsWriting(_ path: String) -> Bool {
+        guard path.hasPrefix("/") else { return false }
         var writable: [String] = ["/dev", "/tmp", "/var/tmp"] + Self.openingKeys.flatMap(entries)
         for (key, parent) in Self.ownDirectories { writable += entries(key).map { parent + $0 } }
-        guard all("ProtectSystem").last == "strict", path.hasPrefix("/"), !writable.joined().contains("%") else { return false }
-        return !writable.contains { Self.resolved(path).starts(with: Self.resolved($0)) }
+        guard Self.isHome(path) else { return all("ProtectSystem").last == "strict" && Self.isOutside(writable, path) }
+        switch homeAccess {
+        case .open: return false
+        case .readOnly: return Self.isOutside(writable, path)
+        case .emptied: return Self.isOutside(["BindPaths", "TemporaryFileSystem"].flatMap(entries), path)
+        case .inaccessible: return true
+        }
+    }
+
+    private func entries(_ key: String) -> [String] {
+        all(key).flatMap(SystemdText.words).flatMap { $0.drop(while: "-+".contains).split(separator: ":") }.map(String.init)
+    }
+
+    /// A link counts where it stands and where it leads.
+    private static func isHome(_ path: String) -> Bool { !isOutside(homes, path) || homes.contains { (path + "/").hasPrefix($0 + "/") } }
+
+    private static func isOutside(_ directories: [String], _ path: String) -> Bool {
+        !directories.contains { $0.contains("%") || resolved(path).starts(with: resolved($0)) }
     }
 
     /// The names of an absolute path, without links in the part that exists.

@@ -7,19 +7,25 @@ enum MissingFiles {
     /// The node makes these files itself.
     private static let outputs: [String] = [OptionTable.adminSocket.description.key, OptionTable.debugRecord.description.key]
 
+    /// The options that name files for the node to read.
+    static var inputs: [OptionDescription] {
+        OptionTable.all.filter { ["FILE", "PATTERN"].contains($0.placeholder) && !outputs.contains($0.key) }
+    }
+
     static func remarks(in settings: [String: [Located<String>]]) -> [Remark] {
-        let inputs: [OptionDescription] = OptionTable.all.filter {
-            ["FILE", "PATTERN"].contains($0.placeholder) && !outputs.contains($0.key)
-        }
-        return inputs.flatMap { settings[$0.key] ?? [] }.compactMap(remark)
+        inputs.flatMap { settings[$0.key] ?? [] }.compactMap(remark)
+    }
+
+    /// A value of `watch.file` may begin with `MODULE=`, which is the prefix.
+    static func parts(of value: String) -> (prefix: String, path: String) {
+        let module: Substring = value.prefix { $0 != "=" && $0 != "/" }
+        let length: Int = value.dropFirst(module.count).hasPrefix("=") ? module.count + 1 : 0
+        return (String(value.prefix(length)), String(value.dropFirst(length)))
     }
 
     private static func remark(about setting: Located<String>) -> Remark? {
         guard case .file(let configuration, _, _, _) = setting.place, !exists(setting.value) else { return nil }
-        // A value of `watch.file` may begin with `MODULE=`.
-        let module: Substring = setting.value.prefix { $0 != "=" && $0 != "/" }
-        let hasModule: Bool = setting.value.dropFirst(module.count).hasPrefix("=")
-        let path: String = String(setting.value.dropFirst(hasModule ? module.count + 1 : 0))
+        let (prefix, path): (String, String) = parts(of: setting.value)
         guard !path.hasPrefix("/"), !exists(path), exists(configuration), let working = absolute("."),
             let directory = absolute(configuration.lastIndex(of: "/").map { String(configuration[...$0]) } ?? ".")
         else { return nil }
@@ -28,7 +34,7 @@ enum MissingFiles {
             // A pattern may be meant for files that come later.
             return path.contains(where: "*?[".contains) ? nil : setting.place.remark(tried, as: .advice)
         }
-        let beside: String = MistakeText.quoted((hasModule ? module + "=" : "") + directory + path)
+        let beside: String = MistakeText.quoted(prefix + directory + path)
         return setting.place.remark("\(tried). For the file beside this configuration, write \(beside)", as: .advice)
     }
 
