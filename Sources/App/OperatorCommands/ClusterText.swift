@@ -18,14 +18,14 @@ struct ClusterText {
         let rows = members.map { [$0.member, lastingState(of: $0), role(of: $0), note(on: $0)] }
         let above: [String] = rows.isEmpty ? awaited : table(head, rows)
         let below = above.isEmpty && servers.isEmpty ? [] : [""]
-        return headline(withOthers: true) + above + servers + silences + below
+        return headline(with: status.headline?.others ?? []) + above + servers + silences + below
             + [origin, leader, status.election?.text, guide, log, lag, connections].compactMap { $0?.printable } + sources + alerting
     }
 
     /// For `members list`: one word for the state, so that programs can read the columns.
     var list: [String] {
         let head = ["MEMBER", "ROLE", "STATE", "ADDRESS", "WEB", "ID"]
-        return headline(withOthers: false)
+        return headline(with: memberRows)
             + table(head, members.map { [$0.member, role(of: $0), state(of: $0), $0.address, $0.webURL, $0.id] })
     }
 
@@ -58,9 +58,15 @@ struct ClusterText {
         return rows.isEmpty ? [] : [""] + TextColumns.lines([head] + rows.map { $0.map(\.printable) })
     }
 
-    private func headline(withOthers: Bool) -> [String] {
+    /// The worst problem may be a target's, and then says nothing about the members.
+    private var memberRows: [FindingDocument] {
+        guard let view, let headline = status.headline else { return [] }
+        return Headline(status, view, isStarting: false).memberRows(of: headline)
+    }
+
+    private func headline(with rows: [FindingDocument]) -> [String] {
         guard let headline = status.headline else { return [] }
-        let others: [String] = (withOthers ? headline.others ?? [] : []).map { colour.text($0.line.printable, level: $0.level) }
+        let others: [String] = rows.map { colour.text($0.line.printable, level: $0.level) }
         return [colour.bold(colour.text(headline.line.printable, level: headline.level))] + others + [""]
     }
 

@@ -30,6 +30,12 @@ public struct Headline {
         states.with(receiversOf: status.alerting).adding(findings).withWholeDetail(targets: targets)
     }
 
+    /// The rows of a headline that give the members' states. None if its title is the only one.
+    public func memberRows(of headline: HeadlineDocument) -> [FindingDocument] {
+        let titles: [String] = members.map(\.title)
+        return (headline.others ?? []).filter { titles.contains($0.title) }
+    }
+
     private var own: String { status.node.member }
     private var isLeader: Bool { status.leader?.id == status.node.id }
 

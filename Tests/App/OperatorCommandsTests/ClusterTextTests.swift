@@ -49,6 +49,18 @@ import Testing
             ])
     }
 
+    @Test func `the list says how the members are, also below a line about something else`() {
+        var shown: StatusDocument = oneDown.status
+        shown.peers = ["a", "c"].map { PeerDocument(member: $0, id: $0, isLinkUp: true) }
+        var seen: ViewDocument = view(leader: "b", ["a", "b", "c"].map { member($0, since: 0) })
+        seen.isStale = false
+        let titles: [String] = ["1 of 2 targets is in maintenance.", "Another row."]
+        let rows: [FindingDocument] = titles.map { FindingDocument(level: "notice", title: $0) }
+        shown.headline = Headline(shown, seen, isStarting: false).document(adding: rows)
+        let lines: [String] = text(shown, view: seen).list
+        #expect(lines[0] == rows[0].title && lines[1].hasPrefix("All 3 members are up.") && lines[2].isEmpty, "\(lines)")
+    }
+
     @Test func `who leads is marked, whoever was asked`() {
         var status = oneDown.status
         status.leader?.id = "a"
