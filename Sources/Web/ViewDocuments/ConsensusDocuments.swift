@@ -37,7 +37,7 @@ extension ElectionDocument {
             switch cause {
             case .start where followsGap, .timeout where followsGap: "the cluster had been without a working leader"
             case .leaderExited where followsGap: "the former leader's process exited, and the cluster had been without a working leader"
-            case .start: "there was no leader when it started"
+            case .start: "it had seen no leader since its own start"
             case .leaderExited: "the former leader's process exited"
             case .timeout: "heartbeats timed out"
             case .handover: "the former leader handed over"

@@ -91,7 +91,7 @@ def test_an_emptied_disk(cluster: Restorable) -> None:
     def is_recorded() -> None:
         assert "c: runs, but its disk was emptied or replaced" in cluster.succeed("events")
     eventually(is_recorded)
-    cluster.succeed(*logged(cluster, "c", r"To add it again: 'quorum-exporter (.*?)'")[1].split())
+    cluster.succeed(*logged(cluster, "c", r"To add \S+ again: 'quorum-exporter (.*?)'")[1].split())
     cluster.kill("c")
     cluster.join_empty("c")
     cluster.expect_whole()

@@ -101,17 +101,17 @@ extension EndToEnd {
                     ),
                     (
                         greeting("x") { $0.incarnation = id }, "member_name", .unknownMember,
-                        "\"x\" shows the incarnation of member \"\(other.member)\""
+                        "\"x\" has the store of member \"\(other.member)\""
                     ),
                     (
                         greeting(other.member), "incarnation", .nameTaken,
-                        "\"\(other.member)\" is known as incarnation \(other.id), this one is 7: its store was wiped"
+                        "\"\(other.member)\" has an emptied or replaced store, with the ID 7 instead of \(other.id)"
                     ),
                     (
                         greeting("x") { $0.listenAddress = other.address }, "address", .unknownMember,
                         "\"x\" would be dialled at \(other.address), where member \"\(other.member)\" is."
                     ),
-                    (greeting("x") { $0.clusterID = ownID }, "removed", .removed, #""x" was removed from the cluster. To bring it back"#),
+                    (greeting("x") { $0.clusterID = ownID }, "removed", .removed, #""x" was removed from the cluster. To return"#),
                 ]
                 for greeting in greetings {
                     let answer = try await offload { try LocalListener.ask(port: leader.clusterPort, greeting.hello) }

@@ -143,7 +143,7 @@ extension EndToEnd {
                     return names.isEmpty ? nil : names
                 }
                 #expect(!refusers.contains(victim.name[...]), "\(victim.lastLogLines)")
-                let identities = "is known as incarnation \(former), this one is \(try await identity(of: victim)):"
+                let identities = "with the ID \(try await identity(of: victim)) instead of \(former)."
                 await [victim].expectInLog(identities)
                 victim.kill()
                 try await repair(victim, cluster, watch)

@@ -192,7 +192,7 @@ import WireFormat
                 position = try await a.events.await("c refused", from: position) { if case .dialRefused = $0 { true } else { false } }
             }
             #expect(connections.withLock { $0 } == 1)
-            #expect(await a.transport.statistics().peers.first?.problem == "it refuses this node: no member of that name")
+            #expect(await a.transport.statistics().peers.first?.problem == "this node is refused: no member of that name")
         }
         #expect(a.log.warnings(containing: "refused by a peer") == 1 && a.log.warnings(containing: rejection.text) > 0)
         await TestNode.shutdown([a])

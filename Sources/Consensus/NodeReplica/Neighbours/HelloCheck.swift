@@ -104,21 +104,21 @@ struct HelloCheck {
             return Refusal(
                 cause: .incarnation,
                 text:
-                    "\"\(hello.memberName)\" is known as incarnation \(known), this one is \(hello.incarnation): its store was wiped or is "
-                    + "another one. To add it again: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster. "
+                    "\"\(hello.memberName)\" has an emptied or replaced store, with the ID \(hello.incarnation) instead of \(known). "
+                    + "To add \"\(hello.memberName)\" again: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster. "
                     + "If \"\(hello.memberName)\" then does not join by itself, start it with --cluster.join and an empty --storage.path. "
                     + "Without a quorum, " + RepairAdvice.withoutQuorum)
         }
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {
-            return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" shows the incarnation of member \"\(other)\"")
+            return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" has the store of member \"\(other)\"")
         }
         // A node that asks to join may hold entries of a leader whose change came to nothing.
         let hasBelonged = (hello.clusterID != nil && !hello.asksToJoin) || removed.contains(hello.incarnation)
         if known == nil, isComplete, hasBelonged, !members.isEmpty {
             return Refusal(
                 cause: .removed,
-                text: "\"\(hello.memberName)\" was removed from the cluster. To bring it back, start it with --cluster.join and an empty "
-                    + "--storage.path")
+                text: "\"\(hello.memberName)\" was removed from the cluster. To return, that node must start with --cluster.join and an "
+                    + "empty --storage.path")
         }
         return nil
     }

@@ -79,10 +79,10 @@ extension Rejection {
     /// Why the other node does not talk to this one, for people.
     public var words: String {
         switch reason {
-        case .certificateMismatch: "it refuses this node's certificate: \(text)"
+        case .certificateMismatch: "this node's certificate is refused: \(text)"
         case .otherCluster: "belongs to another cluster, and says of this node: \(text)"
         case .protocolVersion, .unknownMember, .nameTaken, .malformed, .tooManyConnections, .stopping, .removed:
-            "it refuses this node: \(text)"
+            "this node is refused: \(text)"
         }
     }
 }
