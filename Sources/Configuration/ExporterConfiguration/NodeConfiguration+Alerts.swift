@@ -75,11 +75,11 @@ extension OptionTable {
         "alert.alertmanager-config-file", "FILE",
         help: "File with TLS and authentication for the Alertmanagers, in Prometheus's HTTP client format.", parse: ValueParsers.path)
     fileprivate static let alertFor: ConfigurationOption<Duration> = ConfigurationOption(
-        "alert.for", "DURATION", default: "30s", help: "How long a target or a member is down before its page is due.",
+        "alert.for", "DURATION", default: "30s", help: "How long a target or a member is down before its alert fires.",
         parse: ValueParsers.duration(.zero, .seconds(86_400)))
     fileprivate static let alertStoppedFor: ConfigurationOption<Duration> = ConfigurationOption(
         "alert.stopped-for", "DURATION", default: "0s",
-        help: "How long a member that was shut down cleanly, as for a reboot, is down before its page is due. At least `--alert.for`.",
+        help: "Replaces `--alert.for` for a member that was shut down cleanly, as for a reboot. It applies only if it is longer.",
         parse: ValueParsers.duration(.zero, .seconds(86_400)))
     fileprivate static let alertLabel: ConfigurationOption<Target.Label> = ConfigurationOption(
         "alert.label", "NAME=VALUE", .repeatable,
@@ -90,7 +90,7 @@ extension OptionTable {
         help: "Also posts the warnings of targets, and the findings about the monitoring itself.", parse: ValueParsers.boolean)
     fileprivate static let alertReloadOnReturn: ConfigurationOption<Bool> = ConfigurationOption(
         "alert.reload-on-return", "", .boolean, default: "false",
-        help: "Reloads an Alertmanager that returns after 15 s or more, which cancels its outdated notifications.",
+        help: "Reloads an Alertmanager that was unreachable for 15 s or more, to cancel its outdated notifications.",
         parse: ValueParsers.boolean)
 
     private static func label(_ text: String) throws(ValueProblem) -> Target.Label {

@@ -21,7 +21,7 @@ extension OptionTable {
     static let setup: [OptionDescription] = [setupVersion.description, setupCertificate.description]
 
     fileprivate static let setupVersion: ConfigurationOption<String> = ConfigurationOption(
-        "setup.version", "VERSION", help: "Version whose `init` wrote this machine's files. `status` names outdated ones.",
+        "setup.version", "VERSION", help: "Version of the `init` that wrote this machine's files, so `status` can report old files.",
         parse: { (text: String) throws(ValueProblem) -> String in
             guard text.wholeMatch(of: /[0-9]{1,4}(\.[0-9]{1,4}){1,2}/.matchingSemantics(.unicodeScalar)) != nil else {
                 throw ValueProblem(found: "is not a version", allowed: "two or three numbers, such as 0.4.0")
@@ -30,6 +30,6 @@ extension OptionTable {
         })
     fileprivate static let setupCertificate: ConfigurationOption<String> = ConfigurationOption(
         "setup.certificate", "FILE", .repeatable,
-        help: "Further certificate (PEM), such as Alertmanager's, of which the node warns 30 days before it expires.",
+        help: "Further certificate (PEM) to check, such as Alertmanager's. The node warns 30 days before it expires.",
         parse: ValueParsers.path)
 }

@@ -14,7 +14,7 @@ extension OptionTable {
         ),
         (
             ConfigurationOption(
-                "health.disk-free-mib", "NUMBER", default: "1024", help: "Free space in MiB above which the store's disk never warns.",
+                "health.disk-free-mib", "NUMBER", default: "1024", help: "No disk warning while more than this many MiB are free.",
                 parse: ValueParsers.integer(0...1_000_000_000)), { $0.diskMebibytes = $1 }
         ),
         (

@@ -7,12 +7,12 @@ extension OptionTable {
         warning(.unreliableFailures, "watch.unreliable-failures", "NUMBER", "6", "Failures among 60 probes that make a target unreliable"),
         warning(.slowAbove, "watch.slow-above", "DURATION", "2s", "Median latency above which a target is slow"),
         warning(
-            .partialAfter, "watch.partial-after", "DURATION", "5m", "How long a minority of probers may lose a target without a warning"),
+            .partialAfter, "watch.partial-after", "DURATION", "5m", "How long a target may fail for a minority of probers before a warning"),
         warning(
             .certificateWithin, "watch.certificate-within", "DURATION", "14d",
-            "How long before a certificate expires its target warns (unless set, at most a quarter of its lifetime)"),
+            "Remaining validity at which a certificate gets a warning (by default at most a quarter of its lifetime)"),
         warning(
-            .fallback, "watch.fallback-warning", "WORD", "on", "Whether a target warns when one of its addresses fails, or gzip does: `on`"),
+            .fallback, "watch.fallback-warning", "WORD", "on", "Whether to warn when one address of a target, or its gzip, fails: `on`"),
     ]
 
     private static func warning(

@@ -86,7 +86,7 @@ public enum OptionTable {
         parse: ValueParsers.initialMember)
     static let clusterJoin = ConfigurationOption(
         "cluster.join", "HOST:PORT,…", .list,
-        help: "Members of a running cluster that this node asks to be added. Ignored once it belongs to one. When this node is "
+        help: "Members of a running cluster that this node asks to join. Ignored once it belongs to a cluster. When this node is "
             + "also one of the initial members, it asks only if the others have bootstrapped the cluster without it.",
         parse: HostAndPort.dialled)
     static let clusterTLSCertificate = ConfigurationOption(
@@ -140,11 +140,12 @@ public enum OptionTable {
         parse: ValueParsers.path)
     static let watchProtect: ConfigurationOption<Bool> = ConfigurationOption(
         "watch.protect", "", .boolean, default: "false",
-        help: "Holds back a changed `--watch.file` that is no edit of the active list, so that a stale copy deletes no targets.",
+        help: "Applies an edit of `--watch.file` only if the file matched the active list before, so a stale copy deletes no targets.",
         parse: ValueParsers.boolean)
     static let watchFollowRedirects: ConfigurationOption<Bool> = ConfigurationOption(
         "watch.follow-redirects", "", .boolean, default: "false",
-        help: "The built-in HTTP probe follows redirects, so that a dead page behind one is down.", parse: ValueParsers.boolean)
+        help: "Makes the built-in HTTP probe follow redirects, so that a redirect to a dead page counts as down.",
+        parse: ValueParsers.boolean)
     static let watchInterval = ConfigurationOption(
         "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a target.",
         parse: ValueParsers.duration(.milliseconds(200), .seconds(3_600)))
@@ -166,7 +167,8 @@ public enum OptionTable {
         parse: ValueParsers.serverURL(credentialsIn: "--watch.prometheus-config-file"))
     static let prometheusJob = ConfigurationOption(
         "watch.prometheus-job", "REGEX", derived: "all jobs that probe",
-        help: "Jobs to import. It must match the whole name. The targets of an ordinary job are probed by TCP.", parse: { $0 })
+        help: "Jobs to import, as a regular expression for the whole name. Targets of jobs that do not scrape `/probe` are probed by TCP.",
+        parse: { $0 })
     static let prometheusPool: ConfigurationOption<String> = ConfigurationOption(
         "watch.prometheus-pool", "NAME", .repeatable,
         help: "Scrape pool to fetch, by its exact `job_name`. Without it, the nodes fetch all pools.", parse: { $0 })

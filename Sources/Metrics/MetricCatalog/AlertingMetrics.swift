@@ -32,30 +32,30 @@ extension Catalog {
     /// No series without `--alert.alertmanager`.
     static let alerting: [Metric<NodeFacts>] = [
         .gauge(
-            "quorum_alerts_delivering", help: "Whether any Alertmanager is up for this node; the bundled rules then leave paging to it",
+            "quorum_alerts_delivering", help: "Whether this node can post to any Alertmanager; if so, the bundled rules do not page",
             .value { $0.alerting?.delivers }),
         .gauge(
-            "quorum_alert_settings_differ", help: "Whether the leader's heartbeat in Alertmanager shows other settings, or is missing",
+            "quorum_alert_settings_differ", help: "Whether the leader posts no alerts, or has other alert settings than this node",
             .value { $0.alerting?.settingsDiffer }),
         .gauge(
             "quorum_alert_warnings_enabled",
-            help: "Whether --alert.warnings is in effect; while the leader delivers, the bundled rules then leave warnings to it",
+            help: "Whether --alert.warnings is in effect; if so, the bundled rules raise no warnings while the leader posts alerts",
             .value { $0.postsWarnings }),
         .gauge(
             "quorum_alertmanager_up",
-            help: "0 once the Alertmanager has refused the heartbeat or a critical alert for 15 seconds, or twice not listed it",
+            help: "0 once the Alertmanager has refused the heartbeat or a critical alert for 15 seconds, or omitted it from two reads",
             byAlertmanager { $0.isUp }),
         .gauge(
             "quorum_alertmanager_confirmed",
-            help: "0 while the Alertmanager is not up, cannot be read, or lacks warnings or resolves that it was sent",
+            help: "0 while the Alertmanager is not up, cannot be read, or lacks warnings or resolved alerts that this node posted",
             byAlertmanager { $0.isConfirmed }),
         .counter("quorum_alertmanager_errors_total", help: "Failed requests to the Alertmanager", byAlertmanager { $0.errors }),
         .counter(
             "quorum_alertmanager_alerts_sent_total",
-            help: "Alerts, renewals and resolves that the Alertmanager accepted, without heartbeats",
+            help: "New, repeated and resolved alerts that the Alertmanager accepted, without heartbeats",
             byAlertmanager { $0.sent }),
         .gauge(
-            "quorum_alertmanager_alerts_queued", help: "Alerts and resolves that the Alertmanager has yet to accept",
+            "quorum_alertmanager_alerts_queued", help: "Firing and resolved alerts that the Alertmanager has yet to accept",
             byAlertmanager { $0.queued }),
         .gauge(
             "quorum_alertmanager_receiver_failing", help: "Whether the Alertmanager's notifications by this integration fail",

@@ -21,7 +21,7 @@ extension Catalog {
     /// What the leader has decided about alerts. The clock comes last, so that remote write usually delivers it after the decisions.
     static let decisions: [Metric<ScrapedView>] = [
         .gauge(
-            "quorum_page_waiting", help: "1 for an outage whose page is not due, labelled by why; absent otherwise",
+            "quorum_page_waiting", help: "1 for an outage whose alert does not fire yet, labelled by why; absent otherwise",
             .by("member", "role", "reason") { view -> [([String], Bool?)] in
                 let open: OpenOutages = view.openOutages
                 let members: [[String]] = view.members.compactMap { member in
@@ -35,7 +35,7 @@ extension Catalog {
                 return (members + targets).map { ($0, true) }
             }),
         .gauge(
-            "quorum_alert_due", help: "The view's cluster time, for each alert that is due, with that alert's labels; absent otherwise",
+            "quorum_alert_due", help: "One series for each alert that should fire, with its labels; the value is the cluster's time",
             Series(labels: DueAlert.seriesLabels) { view in
                 guard let seconds = view.clusterSeconds else { return [] }
                 return view.dueAlerts.map { Sample($0.labels(view.facts), .unsigned(seconds)) }

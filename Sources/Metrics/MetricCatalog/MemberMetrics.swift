@@ -73,7 +73,7 @@ extension Catalog {
             .perMember { $0.count(\.heartbeats) }),
         .counter(
             "quorum_heartbeat_failures_total",
-            help: "Heartbeat intervals without a response, once the member has been silent for two round trips",
+            help: "Heartbeat intervals in which the member did not respond, counted after two round trips without a response",
             .perMember { $0.count(\.heartbeatFailures) }),
     ]
 }

@@ -80,13 +80,13 @@ extension Catalog {
             .by("source") { $0.targetSources.map { ([$0.name], $0.isStale) } }),
         .gauge(
             "quorum_target_source_targets",
-            help: "Targets of this Prometheus server: listed, missing and soon removed, or skipped for lack of room or of a free name",
+            help: "Targets of this Prometheus server by state: listed, missing (soon removed) or skipped (too many, or name taken)",
             .by("source", "state") { $0.targetSources.flatMap(\.counts) }),
         .gauge(
             "quorum_target_list_refused", help: "Whether this node's own target list is refused because of an error",
             .value { $0.targetListRefused }),
         .gauge(
-            "quorum_target_list_held", help: "Whether this node's own target list is held because it is no edit of the active list",
+            "quorum_target_list_held", help: "Whether --watch.protect holds back this node's target list because it is a stale copy",
             .value { $0.targetListHeld }),
         .gauge(
             "quorum_target_latency_seconds", help: "Duration of this node's latest probe of the target; absent when it failed or is stale",

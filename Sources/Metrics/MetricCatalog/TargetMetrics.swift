@@ -23,7 +23,7 @@ extension Catalog {
             }),
         .gauge("quorum_target_list_timestamp_seconds", help: "When the target list became active", .value { $0.list?.wallTime }),
         .gauge(
-            "quorum_member_certificate_expiry_timestamp_seconds", help: "When the target's longest valid certificate path expires",
+            "quorum_member_certificate_expiry_timestamp_seconds", help: "When the target's longest-lived valid certificate chain expires",
             .noMembers, targets: .value { $0.certificateExpiry }),
         .gauge(
             "quorum_target_incident_timestamp_seconds",
@@ -38,7 +38,7 @@ extension Catalog {
                 for kind in facts.warnings.labels { samples.append(Sample(labels.adding("kind", kind), .unsigned(1))) }
             }),
         .gauge(
-            "quorum_prober_warning", help: "1 while a voter that is up is no full prober: isolated, overloaded or not_ready",
+            "quorum_prober_warning", help: "1 while a running voter cannot probe properly: isolated, overloaded or not_ready",
             Series(labels: ["member", "kind"]) { view in
                 view.members.compactMap { member in
                     let trouble: ProberTrouble? = member.row.isUp == false ? nil : view.facts.view.roster.warnings.probers[member.id]
@@ -53,7 +53,7 @@ extension Catalog {
             }),
         .gauge(
             "quorum_targets_without_probers",
-            help: "Targets that are unknown because too few of their named probers are left; planned if maintenance explains it",
+            help: "Targets that are unknown because too few of their named probers are left; planned is true if maintenance is why",
             .by("probers", "missing", "titles", "planned") { view in
                 view.facts.view.proberLosses.map { loss -> ([String], Int?) in
                     ([loss.probers, loss.missing, loss.titles(view.title), "\(loss.isPlanned)"], loss.positions.count)
@@ -61,7 +61,7 @@ extension Catalog {
             }),
         .gauge(
             "quorum_target_labels_checksum",
-            help: "Checksum of a target that can alert: of its labels, repeated as label_NAME, and its title, as quorum_display_name",
+            help: "Hash of a target's labels and title, which the series also has as label_NAME and quorum_display_name",
             .noMembers,
             targets: .samples { facts, labels, samples in
                 // Only the targets that an alert can be about.
@@ -75,7 +75,7 @@ extension Catalog {
             }),
         .gauge(
             "quorum_target_routing_checksum",
-            help: "Checksum of a target's labels without its settings, while it is down, is flapping or has a warning", .noMembers,
+            help: "Hash of a target's labels other than quorum_*; only while it is down, is flapping or has a warning", .noMembers,
             targets: .value { $0.problem != nil || $0.isFlapping || !$0.warnings.isEmpty ? $0.routingChecksum : nil }),
     ]
 }

@@ -19,12 +19,12 @@ extension Catalog {
             .constant("cause") { $0.facts.view.electionCause(in: $0.facts.term).map { [$0.label] } }),
         .counter(
             "quorum_unwatched_seconds_total",
-            help: "Time without a view since bootstrap, excluding ordinary leader changes; replicated, so it survives them",
+            help: "Total time in which nothing was monitored, excluding ordinary leader changes; survives a change of leader",
             .value { MetricValue.seconds(milliseconds: Int64(clamping: $0.facts.view.unwatchedMilliseconds)) }),
         .gauge(
             "quorum_cluster_link_up",
             help:
-                "Whether the observer `from` reached the member `to`, or 0 for a target that it has lost; absent without data and in large clusters",
+                "Whether `from` reaches the member `to`; for a target, only 0 while probes fail; absent without data and in large clusters",
             Series(labels: ["from", "to"]) { $0.linkSamples + LostTargets($0.facts.targetReports, $0.members, $0.targets).samples }),
     ]
 }
