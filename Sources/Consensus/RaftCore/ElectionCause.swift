@@ -2,7 +2,7 @@
 public enum ElectionCause: UInt32, Equatable, Sendable, CaseIterable {
     /// The winner had known no leader since its process started.
     case start = 1
-    /// The leader's connections closed, and its machine refused a new one, or another process responded there.
+    /// The leader's process had exited: its connections closed, and then a redial was refused or a new process responded.
     case leaderExited = 2
     /// The leader was silent for an election timeout, or had lost its majority.
     case timeout = 3
@@ -16,10 +16,11 @@ extension RaftNode {
     /// Why this node was elected; nil unless it leads.
     public var electionCause: ElectionCause? { role.isLeader ? lastElectionCause : nil }
 
-    /// As `RaftStatus.Counters.electionCauses`.
+    /// The number of elections won for each cause, in the order of `ElectionCause.allCases`.
     public var electionCauses: [UInt64] { counters.electionCauses }
 
-    /// Call it before the node forgets what became of its former leader.
+    /// Counts a won election and records its cause. Call it before `leaderCrashed` and `abandonedLeader` are reset, because the cause is
+    /// derived from them.
     mutating func countElectionWon() {
         let cause: ElectionCause = campaignCause
         lastElectionCause = cause

@@ -1,12 +1,12 @@
-/// What a node must remember across restarts beside its log: nothing that depends on it leaves before it is durable.
+/// The term and vote, which a node must remember across restarts. No message that depends on them is sent before they are durable.
 ///
 /// Source: Raft, extended version, figure 2 (persistent state).
 public struct HardState: Equatable, Sendable {
     public var term: Term
     public var votedFor: NodeID?
 
-    /// Stored as the vote, it marks a store that went back and has not healed. No node has this identifier, so versions before 1.2 read
-    /// it as a vote for somebody else.
+    /// A reserved vote that marks a store which was rolled back and has not healed yet. No node has this ID, so versions before 1.2 read
+    /// the mark as a vote for another node.
     public static let forgottenVote: NodeID = NodeID(.max)
 
     public init(term: Term = .zero, votedFor: NodeID? = nil) {

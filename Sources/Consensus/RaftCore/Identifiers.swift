@@ -1,6 +1,6 @@
-/// Identifies one node of a cluster for ever: the random *incarnation* drawn when its store was created.
+/// Identifies one node of a cluster permanently. This is the node's *incarnation*, a random number chosen when its store was created.
 ///
-/// A machine that comes back with a wiped disk draws a new one, so it can never be taken for the voter it was.
+/// A machine that returns with a wiped disk gets a new ID, so it is never mistaken for the voter that it was before.
 public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 
@@ -23,7 +23,6 @@ public struct Term: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     public static func < (lhs: Term, rhs: Term) -> Bool { lhs.rawValue < rhs.rawValue }
 
-    /// The next term.
     public var next: Term { Term(rawValue + 1) }
 
     public var description: String { String(rawValue) }
@@ -41,7 +40,6 @@ public struct LogIndex: Hashable, Comparable, Sendable, CustomStringConvertible 
 
     public static func < (lhs: LogIndex, rhs: LogIndex) -> Bool { lhs.rawValue < rhs.rawValue }
 
-    /// The index after this one.
     public var next: LogIndex { LogIndex(rawValue + 1) }
 
     /// The index before this one; the index before 0 is 0.
@@ -64,7 +62,7 @@ public struct ClusterID: Hashable, Sendable, CustomStringConvertible {
     public var description: String { high.hexadecimal + low.hexadecimal }
 }
 
-/// Identifies one run of a process: drawn anew at each start.
+/// Identifies one run of a process. Each start chooses a new random ID.
 public struct BootID: Hashable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 
@@ -76,7 +74,7 @@ public struct BootID: Hashable, Sendable, CustomStringConvertible {
 
 /// Numbers one write of a `RaftNode`, ascending from 1 and never reused within a process.
 ///
-/// Confirming "through index 5" would acknowledge an entry that replaced the one written; confirming a number cannot.
+/// The store confirms writes by number, not by log index, because the entry at an index may be replaced while its write is in flight.
 public struct WriteNumber: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 
@@ -87,7 +85,7 @@ public struct WriteNumber: Hashable, Comparable, Sendable, CustomStringConvertib
     public var description: String { String(rawValue) }
 }
 
-/// Identifies one request for a proof of leadership, ascending within a process.
+/// Identifies one request for a leadership check (ReadIndex). The IDs ascend within a process.
 public struct ProofID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 

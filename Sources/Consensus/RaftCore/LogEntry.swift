@@ -2,17 +2,18 @@
 ///
 /// Source: Raft, extended version, §5.3.
 public struct LogEntry: Equatable, Sendable {
-    /// Its position, from 1.
+    /// The entry's position in the log, starting at 1.
     public let index: LogIndex
-    /// The term of the leader that created it, from 1.
+    /// The term of the leader that created the entry, starting at 1.
     public let term: Term
     public let content: Content
 
-    /// What an entry holds. A command is bytes: the core is not generic, and bytes kept verbatim keep checksums and unknown fields.
+    /// The payload of an entry. Commands are opaque bytes, so the core need not be generic, and their checksums and unknown fields survive
+    /// unchanged.
     public enum Content: Equatable, Sendable {
-        /// Nothing: a leader's first entry, which lets it commit those of earlier terms (§8).
+        /// An empty entry. A new leader appends one first, so that it can commit the entries of earlier terms (§8).
         case noop
-        /// The configuration that governs from this entry on, as soon as it is appended (thesis §4.1).
+        /// A new cluster configuration. It takes effect as soon as the entry is appended (thesis §4.1).
         case membership(Membership)
         /// A command to the state machine.
         case command([UInt8])
@@ -24,7 +25,7 @@ public struct LogEntry: Equatable, Sendable {
         self.content = content
     }
 
-    /// Bytes the entry is charged with against the limits of messages and queues: its command's plus a fixed overhead.
+    /// The number of bytes that the entry counts towards the size limits of messages and queues: its payload plus a fixed overhead.
     public var size: Int {
         switch content {
         case .noop: return LogEntry.overhead

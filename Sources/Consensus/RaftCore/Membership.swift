@@ -3,24 +3,25 @@
 /// Source: thesis ch. 4.
 public struct Membership: Equatable, Sendable {
     public let clusterID: ClusterID
-    /// Ascending by identifier, no identifier and no name twice.
+    /// The members, sorted by ID. IDs and names are unique.
     public let members: [Member]
-    /// What a later version's entry says beside that, as it was encoded: kept so that every node stores the same bytes. Empty otherwise.
+    /// The encoded fields that a later version wrote and this version does not know, usually none. They are kept so that every node stores
+    /// the same bytes.
     public let extra: [UInt8]
 
     /// A node of the cluster.
     public struct Member: Equatable, Sendable {
         public let id: NodeID
-        /// The operator's name for it, the metric label `member`.
+        /// The name that the operator gave the member. It is the value of the metric label `member`.
         public let name: String
         public let role: Role
-        /// Where other members dial it, `host:port`.
+        /// The `host:port` at which the other members dial this member.
         public let address: String
-        /// Where its web endpoint is reached from outside, such as `http://a.example:10310`.
+        /// The external URL of the member's web port, such as `http://a.example:10310`.
         public let webURL: String
-        /// Set while an operator has put it aside; its end may have passed. Consensus takes no notice of it.
+        /// Set when an operator has put the member in maintenance. It can still be set after the maintenance has expired.
         public let maintenance: Maintenance?
-        /// As `Membership.extra`.
+        /// The encoded fields of this member that a later version wrote, kept like `Membership.extra`.
         public let extra: [UInt8]
 
         public init(
@@ -36,16 +37,16 @@ public struct Membership: Equatable, Sendable {
         }
     }
 
-    /// An operator's word that a member is being worked on.
+    /// A maintenance that an operator has declared for a member.
     ///
-    /// It stands in the configuration because programs that do not know it keep it there, in every entry and snapshot.
+    /// It is stored in the configuration because older versions preserve unknown fields there, in every entry and snapshot.
     public struct Maintenance: Equatable, Sendable {
-        /// When it ends, in milliseconds of the cluster's own time.
+        /// When the maintenance ends, in milliseconds of cluster time.
         public let endMilliseconds: UInt64
-        /// One line for people, of at most `maximumReasonBytes` UTF-8 bytes.
+        /// Why the member is in maintenance: one line of at most `maximumReasonBytes` UTF-8 bytes.
         public let reason: String
 
-        /// What fits into a message and a table.
+        /// The limit keeps a reason short enough for a message or a table.
         public static let maximumReasonBytes = 200
 
         public init(endMilliseconds: UInt64, reason: String) {
@@ -58,11 +59,11 @@ public struct Membership: Equatable, Sendable {
     public enum Role: UInt8, Equatable, Sendable, CaseIterable {
         /// Votes and counts towards a quorum.
         case voter = 1
-        /// Receives the log and counts towards nothing (thesis §4.2.1).
+        /// Receives the log, but neither votes nor counts towards a quorum (thesis §4.2.1).
         case learner = 2
     }
 
-    /// - Parameter members: in any order; with an identifier or a name twice, only the first is kept.
+    /// - Parameter members: the members, in any order. Of members with the same ID or name, only the first is kept.
     public init(clusterID: ClusterID, members: [Member], extra: [UInt8] = []) {
         self.clusterID = clusterID
         self.extra = extra
@@ -73,13 +74,13 @@ public struct Membership: Equatable, Sendable {
 
     /// The voters' identifiers, ascending.
     public var voters: [NodeID] {
-        // Asked for at every input: no member is copied on the way.
+        // This runs for every input, so a plain loop avoids building a temporary array of members.
         var voters: [NodeID] = []
         voters.reserveCapacity(members.count)
         for member in members where member.role == .voter { voters.append(member.id) }
         return voters
     }
 
-    /// The member with an identifier, if it belongs.
+    /// The member with this ID, or nil if there is none.
     public func member(_ id: NodeID) -> Member? { members.first { $0.id == id } }
 }

@@ -1,24 +1,24 @@
-/// One change of the configuration: at most one voter more or fewer, so that the majorities before and after it overlap.
+/// One change of the configuration. It adds or removes at most one voter, so that the majorities before and after the change overlap.
 ///
 /// Source: thesis §4.1 and §4.2.
 public enum MembershipChange: Equatable, Sendable {
-    /// Takes in a node, as a learner whatever its role says.
+    /// Adds a node. The node always starts as a learner, whatever role is given.
     case add(Membership.Member)
-    /// Makes a learner that has caught up a voter.
+    /// Turns a learner that has caught up into a voter.
     case promote(NodeID)
-    /// Makes a voter a learner.
+    /// Turns a voter into a learner.
     case demote(NodeID)
     case remove(NodeID)
-    /// Removes a node and takes in another as a learner, which may have the old one's name: a disk that was wiped.
-    /// A node with a new name may have joined by itself already. Then only the removal is left.
+    /// Removes a node and adds another as a learner. The new node may have the old one's name, as after a wiped disk. If the new node has
+    /// already joined under another name, the change only removes the old node.
     case replace(NodeID, with: Membership.Member)
-    /// Members dial a member at another address from now on, and others reach its web port at another URL.
+    /// Changes a member's cluster address and the URL of its web port.
     case relocate(NodeID, address: String, webURL: String)
-    /// Puts a member aside until the given end, or takes it back: nil.
+    /// Starts a member's maintenance, or ends it if the value is nil.
     case maintain(NodeID, Membership.Maintenance?)
 }
 
-/// Why a change of the configuration was not taken; nothing has changed then.
+/// Why a membership change was refused. A refused change has no effect.
 public enum MembershipRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     /// This node does not lead.
     case notLeader = 1
@@ -46,15 +46,15 @@ public enum MembershipRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case tooManyVoters = 12
     /// There are `Membership.maximumMembers` members already.
     case tooManyMembers = 13
-    /// Too few of the voters afterwards keep up and reach each other: the cluster could not commit any more.
+    /// After the change, too few voters would keep up and reach each other, so the cluster could no longer commit.
     case quorumAtRisk = 14
     /// Too many entries wait for commitment, or this node's disk does not keep up.
     case overloaded = 15
-    /// Another member is dialled at this address, and only one node can answer there.
+    /// Another member already has this address.
     case addressTaken = 16
-    /// Only a member that was put aside can be taken back.
+    /// The change ends the maintenance of a member that is not in maintenance.
     case notInMaintenance = 17
-    /// A voter that keeps up would go, no node would come, and fewer than three voters would remain.
+    /// The replacement would remove a voter that keeps up, in favour of a node that is already a member, and leave fewer than three voters.
     case needlessReplacement = 18
 }
 
@@ -64,7 +64,7 @@ extension Membership {
     /// How many nodes a cluster may have.
     public static let maximumMembers = 1_024
 
-    /// Why a member may not be replaced by a node that is a member already; nil when it may.
+    /// Why `old` may not be replaced by a successor that is already a member, or nil if it may.
     public func refusal(ofReplacing old: NodeID, by successor: NodeID, keepsUp: (NodeID) -> Bool) -> MembershipRefusal? {
         guard member(old) != nil else { return .noSuchMember }
         guard old != successor else { return .alreadyMember }

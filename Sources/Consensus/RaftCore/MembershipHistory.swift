@@ -1,14 +1,14 @@
-/// The configurations in a log, so that truncating an uncommitted one brings back the one before.
+/// The configurations that the log contains. Truncating an uncommitted configuration restores the previous one.
 ///
-/// A configuration governs as soon as it is appended. Source: thesis §4.1.
+/// A configuration takes effect as soon as it is appended. Source: thesis §4.1.
 struct MembershipHistory: Equatable, Sendable {
-    /// Ascending by index; the last one governs.
+    /// The configurations, sorted by log index. The last one is in effect.
     private var entries: [(index: LogIndex, membership: Membership)] = []
 
-    /// The governing configuration; nil before the first.
+    /// The configuration in effect, or nil before the first one is appended.
     var current: Membership? { entries.last?.membership }
 
-    /// Where the governing configuration stands.
+    /// The log index of the configuration in effect.
     var currentIndex: LogIndex? { entries.last?.index }
 
     mutating func append(_ membership: Membership, at index: LogIndex) {
@@ -17,22 +17,22 @@ struct MembershipHistory: Equatable, Sendable {
         entries.append((index, membership))
     }
 
-    /// Starts anew with the configuration of a snapshot.
+    /// Replaces the history with the configuration of a snapshot.
     mutating func reset(to membership: Membership, at index: LogIndex) { entries = [(index, membership)] }
 
-    /// The configuration that governs at an index, and where it stands.
+    /// The configuration that is in effect at an index, with the index of its own entry.
     func governing(at index: LogIndex) -> (index: LogIndex, membership: Membership)? { entries.last { $0.index <= index } }
 
-    /// Whether a node belonged in any configuration known.
+    /// Whether the node is a member of any configuration in this history.
     func hasKnown(_ id: NodeID) -> Bool { entries.contains { $0.membership.member(id) != nil } }
 
-    /// Forgets the configurations that no longer governed at an index, which is committed.
+    /// Forgets the configurations that were already superseded at `index`, which must be committed.
     mutating func compact(through index: LogIndex) {
         guard let governing = entries.lastIndex(where: { $0.index <= index }) else { return }
         entries.removeFirst(governing)
     }
 
-    /// Forgets the configurations from an index on; tells whether the governing one changed.
+    /// Forgets the configurations at or after `index`. Returns whether the configuration in effect has changed.
     mutating func truncate(from index: LogIndex) -> Bool {
         let before = entries.count
         entries.removeAll { $0.index >= index }

@@ -1,4 +1,4 @@
-/// What one node says to another: the sender's term and the matter.
+/// A Raft message from one node to another: the sender's term and a body.
 ///
 /// The sender and the receiver are named by the envelope, `OutboundMessage`, and by `RaftNode.receive`.
 public struct Message: Equatable, Sendable {
@@ -7,7 +7,7 @@ public struct Message: Equatable, Sendable {
     public var body: Body
 
     public enum Body: Equatable, Sendable {
-        /// Would you vote for me? Changes nothing at the receiver (thesis §9.6).
+        /// Asks whether the receiver would vote for the sender. It changes neither the receiver's term nor its vote (thesis §9.6).
         case preVoteRequest(VoteRequest)
         case preVoteReply(VoteReply)
         /// RequestVote (§5.2).
@@ -16,16 +16,16 @@ public struct Message: Equatable, Sendable {
         /// AppendEntries with or without entries (§5.3).
         case append(AppendRequest)
         case appendReply(AppendReply)
-        /// Leadership asserted, and a numbered proof round (§8, thesis §6.4).
+        /// The leader's heartbeat. Its numbered round also serves for leadership checks (§8, thesis §6.4).
         case heartbeat(Heartbeat)
         case heartbeatReply(HeartbeatReply)
-        /// Campaign at once, without pre-vote (thesis §3.10).
+        /// Tells the receiver to campaign at once, without a pre-vote (thesis §3.10).
         case timeoutNow
-        /// InstallSnapshot, a part of it (§7).
+        /// One chunk of InstallSnapshot (§7).
         case snapshotChunk(SnapshotChunk)
         case snapshotReply(SnapshotReply)
 
-        /// Whether it answers something that the receiver has said.
+        /// Whether the message is a response to a request.
         var isReply: Bool {
             switch self {
             case .preVoteReply, .voteReply, .appendReply, .heartbeatReply, .snapshotReply: true
@@ -44,11 +44,12 @@ public struct Message: Equatable, Sendable {
 public struct VoteRequest: Equatable, Sendable {
     public var lastLogIndex: LogIndex
     public var lastLogTerm: Term
-    /// The sender has evidence that the leader's process is gone: the receiver probes the leader rather than refuse for a whole timeout.
+    /// The sender has evidence that the leader's process has exited. The receiver then checks its own connection to the leader at once,
+    /// instead of refusing for a whole election timeout.
     public var leaderCrashed: Bool
-    /// The leader handed over: the receiver does not withhold its vote for a live leader.
+    /// The leader has told the sender to take over, so the receiver may vote even though it still hears that leader.
     public var transfer: Bool
-    /// The sender's store went back, and has not healed. Only people need to know; versions before 1.2 ignore it.
+    /// The sender's store was rolled back and has not healed yet. The flag is only for status reports, and versions before 1.2 ignore it.
     public var isHealing: Bool
 
     public init(lastLogIndex: LogIndex, lastLogTerm: Term, leaderCrashed: Bool = false, transfer: Bool = false, isHealing: Bool = false) {
@@ -60,7 +61,7 @@ public struct VoteRequest: Equatable, Sendable {
     }
 }
 
-/// The answer to a `VoteRequest`.
+/// The response to a `VoteRequest`.
 public struct VoteReply: Equatable, Sendable {
     /// Nil when the vote is granted.
     public var refusal: VoteRefusal?
@@ -84,11 +85,11 @@ public enum VoteRefusal: UInt8, Equatable, Sendable, CaseIterable {
     case storageStalled = 5
 }
 
-/// Entries for a follower, and where they go.
+/// The AppendEntries request: entries for a follower, with the index and term of the entry that precedes them.
 public struct AppendRequest: Equatable, Sendable {
     public var previousIndex: LogIndex
     public var previousTerm: Term
-    /// Contiguous from `previousIndex.next`; may be empty.
+    /// The entries to append, which start at `previousIndex.next` and have no gaps. The list may be empty.
     public var entries: [LogEntry]
     /// The leader's commit index.
     public var commit: LogIndex
@@ -100,26 +101,27 @@ public struct AppendRequest: Equatable, Sendable {
         self.commit = commit
     }
 
-    /// All that it says about the leader's log.
+    /// Every position of the leader's log that the request reveals: the previous entry and each entry sent.
     var positions: [LogPosition] {
         [LogPosition(index: previousIndex, term: previousTerm)] + entries.map { LogPosition(index: $0.index, term: $0.term) }
     }
 }
 
-/// The answer to an `AppendRequest`.
+/// The response to an `AppendRequest`.
 public enum AppendReply: Equatable, Sendable {
     /// The follower's durable log equals the leader's through this index.
     case accepted(match: LogIndex)
-    /// The follower has no such entry before the first. The hint is the last place where the logs may agree:
-    /// the follower's greatest index at or below `rejected` whose term is not above the leader's term there, and its term there.
+    /// The follower's log does not match the request's previous entry, whose index is `rejected`. `hint` is the last index at which the
+    /// logs may still agree: the follower's greatest index up to `rejected` whose term is at most the request's `previousTerm`. `hintTerm`
+    /// is the follower's term at `hint`.
     case rejected(rejected: LogIndex, hint: LogIndex, hintTerm: Term)
 }
 
-/// A leader's assertion of its leadership.
+/// The message that a leader sends periodically to keep its followers from campaigning.
 public struct Heartbeat: Equatable, Sendable {
-    /// The leader's commit index, no further than what this follower is known to hold.
+    /// The leader's commit index, capped at what this follower is known to have stored.
     public var commit: LogIndex
-    /// The proof round it belongs to, ascending in a term.
+    /// The number of the heartbeat round, which ascends within a term. Leadership checks wait for a majority to acknowledge a round.
     public var round: UInt64
 
     public init(commit: LogIndex, round: UInt64) {
@@ -128,24 +130,25 @@ public struct Heartbeat: Equatable, Sendable {
     }
 }
 
-/// The answer to a `Heartbeat`; its message's term tells whether the sender still leads.
+/// The response to a `Heartbeat`. The term of the enclosing message tells the leader whether it has been deposed.
 public struct HeartbeatReply: Equatable, Sendable {
-    /// The round answered; 0, which no leader sends, when its sender's term is over or a large message holds the heartbeats back.
+    /// The round that is acknowledged. 0 acknowledges no round. It is sent to a deposed leader, and while a large message delays the
+    /// leader's heartbeats.
     public var round: UInt64
 
     public init(round: UInt64) { self.round = round }
 }
 
-/// A part of a snapshot for a follower that lacks entries which the leader has no longer. Every part says of what it is one.
+/// One chunk of a snapshot, for a follower that needs entries which the leader has compacted. Every chunk identifies its snapshot.
 public struct SnapshotChunk: Equatable, Sendable {
     public var position: LogPosition
     public var membership: Membership
     public var membershipIndex: LogIndex
-    /// Of the whole snapshot: `Snapshot.checksum`.
+    /// The `Snapshot.checksum` of the whole snapshot.
     public var checksum: UInt64
-    /// Of the whole snapshot.
+    /// The size of the whole snapshot.
     public var totalBytes: Int
-    /// Where these bytes stand.
+    /// The offset of `bytes` within the snapshot.
     public var offset: Int
     public var bytes: [UInt8]
 
@@ -163,12 +166,12 @@ public struct SnapshotChunk: Equatable, Sendable {
     }
 }
 
-/// The answer to a `SnapshotChunk` that does not complete the snapshot; one that does, or is not needed, is answered by
-/// `AppendReply.accepted` once it is durable.
+/// The response to a `SnapshotChunk` that leaves the snapshot incomplete. The final chunk, and a chunk that the follower does not need, get
+/// `AppendReply.accepted` instead, once the follower's state is durable.
 public struct SnapshotReply: Equatable, Sendable {
     public var position: LogPosition
     public var checksum: UInt64
-    /// Bytes received without a gap from the start: where to go on.
+    /// How many bytes the follower has received without a gap. The leader continues from this offset.
     public var receivedBytes: Int
 
     public init(position: LogPosition, checksum: UInt64, receivedBytes: Int) {
@@ -178,7 +181,7 @@ public struct SnapshotReply: Equatable, Sendable {
     }
 }
 
-/// A message and whom it is for.
+/// A message and its recipient.
 public struct OutboundMessage: Equatable, Sendable {
     public var to: NodeID
     public var message: Message

@@ -16,7 +16,7 @@ public struct MonotonicInstant: Hashable, Comparable, Sendable, CustomStringConv
         instant.moved(byNanoseconds: duration.wholeNanoseconds)
     }
 
-    /// This instant moved by nanoseconds, where those are at hand: to make a `Duration` of them is dear. Saturates at `never`.
+    /// This instant moved by a number of nanoseconds, which avoids the cost of making a `Duration`. Saturates at `never`.
     public func moved(byNanoseconds duration: Int64) -> MonotonicInstant {
         let (sum, overflow) = nanoseconds.addingReportingOverflow(duration)
         return overflow ? .never : MonotonicInstant(nanoseconds: sum)

@@ -1,12 +1,11 @@
 /// A map from node to value, sorted by node.
 ///
-/// `Dictionary` enumerates in an order that differs from process to process; pure code must not. A cluster has few nodes, so a sorted
-/// array serves: look-up in O(log n), insertion and removal in O(n). Inlinable, since without specialisation a look-up from another
-/// module costs some thousand instructions.
+/// Pure code cannot use `Dictionary`, because its order differs from process to process. A cluster has few nodes, so a sorted array is
+/// enough: look-up in O(log n), insertion and removal in O(n). The methods are inlinable, because without specialisation a look-up from
+/// another module costs some thousand instructions.
 public struct NodeMap<Value> {
     @usableFromInline var storage: [(id: NodeID, value: Value)] = []
 
-    /// An empty map.
     @inlinable public init() {}
 
     /// The nodes, ascending.
@@ -15,12 +14,11 @@ public struct NodeMap<Value> {
     /// The values, in ascending order of their nodes.
     @inlinable public var values: [Value] { storage.map(\.value) }
 
-    /// How many nodes the map holds.
     @inlinable public var count: Int { storage.count }
 
     @inlinable public var isEmpty: Bool { storage.isEmpty }
 
-    /// Whether the map holds a node; its value is not copied, as a look-up would.
+    /// Whether the map contains a node. Unlike the subscript, this does not copy the value.
     @inlinable public func contains(_ id: NodeID) -> Bool {
         let position = position(of: id)
         return position < storage.count && storage[position].id == id

@@ -1,50 +1,55 @@
-/// What a leader knows of one other node's log, and what it may send it.
+/// A leader's record of one peer's log, which decides what the leader may send to that peer.
 ///
-/// Legal transitions: probe → replicate on an acknowledgement; replicate → probe on a rejection or a new connection; probe or replicate →
-/// snapshot when the next entry is no longer held; snapshot → replicate on an acknowledgement of the snapshot or what lies beyond.
+/// Legal transitions:
+/// - probe → replicate, on an acknowledgement.
+/// - replicate → probe, on a rejection or a new connection.
+/// - probe or replicate → snapshot, when the next entry has been compacted.
+/// - snapshot → replicate, when the peer acknowledges the snapshot or a later entry.
+///
 /// Source: Raft, extended version, §5.3 (nextIndex, matchIndex) and §7.
 struct Progress: Equatable, Sendable {
-    /// The greatest index it has acknowledged as durable there.
+    /// The greatest index that the peer has acknowledged as durable.
     private(set) var match: LogIndex = .zero
-    /// How many times in a row it said that it lacks the entry at `match`.
+    /// How many times in a row the peer has reported that it lacks the entry at `match`, which it had acknowledged.
     private(set) var denials = 0
     /// The next index to send.
     private(set) var next: LogIndex
     private(set) var mode: Mode = .probe(sentAt: nil)
-    /// The send time of the newest heartbeat it acknowledged.
+    /// When the leader sent the newest heartbeat that the peer has acknowledged.
     var acknowledgedSentAt: MonotonicInstant?
-    /// When its last reply arrived.
+    /// When the peer's last reply arrived. During a large message, this is set later by a grace period.
     var heardAt: MonotonicInstant?
-    /// An append is overdue, so the next one has no entries. It only asks whether all that was sent is there.
+    /// The response to an append is overdue. The next append then has no entries, and only asks whether the earlier ones arrived.
     private(set) var isInDoubt: Bool = false
-    /// The newest proof round it acknowledged; 0 for none.
+    /// The newest heartbeat round that the peer has acknowledged, or 0 for none.
     var acknowledgedRound: UInt64 = 0
-    /// When the oldest entry it lacks was appended here; nil when it is level.
+    /// When the leader appended the oldest entry that the peer lacks. Nil while the peer is up to date.
     var behindSince: MonotonicInstant?
-    /// How far behind it was when it last stored something.
+    /// How long the peer had been behind when it last acknowledged new entries.
     var lastWait: Duration = .zero
-    /// From when its link to each other member counts as broken. That is `never` while it reports that it hears the member.
+    /// For each other member, the time from which the peer's link to that member counts as broken. The time is `never` while the peer
+    /// reports that it hears the member.
     var linksBrokenFrom: NodeMap<MonotonicInstant> = NodeMap()
-    /// Set for a node that a change has removed: it is told of that, then forgotten.
+    /// Set once a membership change has removed the peer. The leader keeps its progress until the peer has been told.
     var departure: Departure?
 
     struct Departure: Equatable, Sendable {
-        /// The entry that removed it.
+        /// The index of the entry that removed the peer.
         var index: LogIndex
-        /// When it is given up; nil until the entry is committed.
+        /// When the leader stops trying to tell the peer. Nil until the removal is committed.
         var deadline: MonotonicInstant?
     }
 
     enum Mode: Equatable, Sendable {
-        /// Where the logs agree is unknown: one append at a time.
+        /// The leader does not know yet up to where the logs agree, so it sends one append at a time.
         case probe(sentAt: MonotonicInstant?)
-        /// Appends are pipelined within the bounds.
+        /// The logs agree, so the leader pipelines appends up to the in-flight limits.
         case replicate(inflight: [Inflight])
-        /// It lacks entries that are held no longer: a snapshot is on its way, and nothing else.
+        /// The peer needs entries that have been compacted, so the leader sends a snapshot and no appends.
         case snapshot(SnapshotTransfer)
     }
 
-    /// One append on its way.
+    /// One append that has been sent and not yet acknowledged.
     struct Inflight: Equatable, Sendable {
         var last: LogIndex
         var bytes: Int
@@ -64,7 +69,7 @@ struct Progress: Equatable, Sendable {
         }
     }
 
-    /// Notes an append with entries through `last`; an empty one when `last` is the entry before `next`.
+    /// Records that an append with the entries through `last` was sent. For an empty append, `last` is the index before `next`.
     mutating func sent(through last: LogIndex, bytes: Int, now: MonotonicInstant) {
         isInDoubt = false
         switch mode {
@@ -80,19 +85,19 @@ struct Progress: Equatable, Sendable {
         }
     }
 
-    /// Through here its log may be relied on; nothing while it denies what it has acknowledged.
+    /// The index through which the leader may rely on the peer's log. It is zero while the peer denies having an acknowledged entry.
     var trustedMatch: LogIndex { denials == 0 ? match : .zero }
 
-    /// Whether its store is older than what it has acknowledged: a copy was put back, or its disk lost confirmed writes.
+    /// Whether the peer's store has lost acknowledged entries, because an old copy was restored or the disk lost confirmed writes.
     ///
-    /// Late answers to earlier appends may deny the same entry once or twice.
+    /// This takes several denials, because late responses to earlier appends may deny the same entry once or twice.
     var storeWentBack: Bool { denials >= Progress.denialsBelieved }
 
     private static let denialsBelieved = 3
 
-    /// Notes that everything through `index` is durable there. Tells whether that is news.
+    /// Records that the peer has stored everything through `index`. Returns whether `match` has advanced.
     mutating func acknowledged(through index: LogIndex) -> Bool {
-        // An older acknowledgement does not answer a denial, so the probing goes on.
+        // An acknowledgement below `match` does not show that the peer has the entry that it denied having, so probing continues.
         guard index >= match || denials == 0 else { return false }
         let advanced = index > match
         denials = 0
@@ -109,18 +114,18 @@ struct Progress: Equatable, Sendable {
 
     /// What a rejection says of a peer's log.
     enum Rejection: Equatable, Sendable {
-        /// Nothing new: a late answer.
+        /// The rejection is a late response to an earlier append, and says nothing new.
         case late
-        /// The logs agree further back: try there at once.
+        /// The logs differ at the rejected index, so the leader retries at once from an earlier one.
         case disagreement
-        /// It lacks an entry that it has acknowledged.
+        /// The peer lacks an entry that it has acknowledged.
         case denial
     }
 
-    /// Notes that the append before `rejected` found no agreement; `resume` is where to try next.
+    /// Records that the peer rejected an append whose previous index was `rejected`. `resume` is the index to try next.
     ///
-    /// After a denial nothing earlier is sent, since the peer's promises are worth nothing any more. The append that it denied counts as
-    /// unanswered until it expires, so that the question is repeated at a slow pace.
+    /// If the peer denies having an acknowledged entry, the leader does not go back further, because it can no longer trust that peer. The
+    /// denied append counts as in flight until it times out, so the leader asks again only slowly.
     mutating func rejected(at rejected: LogIndex, resume: LogIndex) -> Rejection {
         switch mode {
         case .probe: guard rejected == next.previous else { return .late }
@@ -136,8 +141,8 @@ struct Progress: Equatable, Sendable {
         return .disagreement
     }
 
-    /// Gives up waiting for what was sent before an instant. Entries are sent again only after a rejection, because they may be large, and
-    /// the peer may still be writing them.
+    /// Stops waiting for responses to messages that were sent before `limit`. Entries are resent only after a rejection, because they may
+    /// be large, and the peer may still be writing them.
     mutating func doubt(sentBefore limit: MonotonicInstant) {
         switch mode {
         case .probe(let sentAt?) where sentAt < limit: (mode, isInDoubt) = (.probe(sentAt: nil), true)
@@ -147,7 +152,7 @@ struct Progress: Equatable, Sendable {
         }
     }
 
-    /// There is a new connection, so what has no answer counts as lost.
+    /// Handles a new connection to the peer. All messages in flight count as lost.
     mutating func reconnected() {
         switch mode {
         case .probe: mode = .probe(sentAt: nil)
@@ -156,13 +161,13 @@ struct Progress: Equatable, Sendable {
         }
     }
 
-    /// Begins to send a snapshot: entries go on behind it.
+    /// Switches to sending a snapshot. Replication later resumes with the entry after the snapshot.
     mutating func beginSnapshot(_ snapshot: Snapshot) {
         (mode, isInDoubt) = (.snapshot(SnapshotTransfer(snapshot)), false)
         next = max(match, snapshot.position.index).next
     }
 
-    /// The snapshot on its way, if one is.
+    /// The snapshot transfer in progress, if any.
     var transfer: SnapshotTransfer? {
         get {
             switch mode {

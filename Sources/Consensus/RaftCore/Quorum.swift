@@ -10,7 +10,7 @@ public enum Quorum {
 
     /// The greatest value that a majority has reached.
     ///
-    /// - Parameter values: one a voter, in any order.
+    /// - Parameter values: one for each voter, in any order.
     /// - Returns: nil for no voters.
     /// - Complexity: O(n log n). Inlinable, since it is many times slower where it is not specialised.
     @inlinable public static func reached<Value: Comparable>(_ values: [Value]) -> Value? {

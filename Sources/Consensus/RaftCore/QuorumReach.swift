@@ -1,4 +1,5 @@
-/// Says which losses a cluster survives. The failure tolerance, the guards of membership changes and `members can-stop` all ask it.
+/// Calculates which voters a cluster can lose and keep its quorum. The failure tolerance, the guards of membership changes and
+/// `members can-stop` all use it.
 ///
 ///     let reach = QuorumReach(voters: [a, b, c], faults: VoterFaults(brokenLinks: [VoterLink(b, c)]))
 ///     reach.survives(losing: [b])    // true
@@ -18,7 +19,7 @@ public struct QuorumReach: Equatable, Sendable {
 
     /// Whether some remaining voter reaches a majority of voters that keep up, itself included.
     ///
-    /// - Parameter further: how many more voters fail, in the worst choice.
+    /// - Parameter further: how many more voters fail, assuming the worst combination.
     public func survives(losing lost: [NodeID], andAny further: Int = 0) -> Bool {
         let remaining: [NodeID] = voters.filter { !lost.contains($0) && !faults.lagging.contains($0) }
         let majority: Int = Quorum.majority(of: voters.count)
@@ -31,7 +32,7 @@ public struct QuorumReach: Equatable, Sendable {
     }
 }
 
-/// What lowers the failure tolerance.
+/// The faults of voters and of their links that lower the failure tolerance.
 public struct VoterFaults: Equatable, Sendable {
     /// The voters that do not keep up: they do not respond to the leader, or do not store its entries in time.
     public var lagging: [NodeID]
@@ -41,7 +42,7 @@ public struct VoterFaults: Equatable, Sendable {
     public init(lagging: [NodeID] = [], brokenLinks: [VoterLink] = []) { (self.lagging, self.brokenLinks) = (lagging, brokenLinks) }
 }
 
-/// The link between two voters. It has no direction, because a vote needs both.
+/// The link between two voters. It has no direction, because a vote needs messages to pass both ways.
 public struct VoterLink: Equatable, Sendable {
     public let lower: NodeID
     public let higher: NodeID

@@ -1,41 +1,41 @@
 /// The core's timing and bounds.
 public struct RaftConfiguration: Equatable, Sendable {
-    /// How often a leader asserts itself.
+    /// How often a leader sends heartbeats.
     public let heartbeatInterval: Duration
-    /// How long silence must last before a follower campaigns; the actual wait lies in [1, 2) times this.
+    /// How long a follower must hear no leader before it campaigns. The actual wait is between one and two times this duration.
     public let electionTimeout: Duration
     public let limits: Limits
 
-    /// Upper bounds of everything that could grow.
+    /// The limits on the sizes of messages, queues, the log and snapshots.
     public struct Limits: Equatable, Sendable {
-        /// Bytes of one command.
+        /// The maximum size of one command.
         public var entryBytes = 15 << 20
-        /// Bytes of entries in one append; a single larger entry still travels alone.
+        /// The maximum size of the entries in one append. A single larger entry is sent in an append of its own.
         public var appendBytes = 1 << 20
-        /// Entries in one append.
+        /// The maximum number of entries in one append.
         public var appendEntries = 1_024
-        /// Appends sent to one peer and not yet answered.
+        /// The maximum number of unacknowledged appends to one peer.
         public var inflightMessages = 64
-        /// Bytes of entries sent to one peer and not yet answered.
+        /// No further append is sent to a peer while this many bytes of entries are unacknowledged.
         public var inflightBytes = 8 << 20
-        /// Bytes of entries proposed and not yet committed.
+        /// The maximum size of all entries that are proposed and not yet committed.
         public var uncommittedBytes = 32 << 20
-        /// Entries applied since the last snapshot after which the next one is due.
+        /// A snapshot is due once this many entries have been applied since the last one.
         public var compactEntries = 10_000
-        /// Bytes of entries held in memory after which the next snapshot is due.
+        /// A snapshot is also due once the entries in memory reach this size.
         public var compactBytes = 64 << 20
-        /// Entries kept below a snapshot, for followers that are a little behind.
+        /// How many entries compaction keeps before a snapshot, so that a follower that is slightly behind needs no snapshot.
         public var tailEntries = 2_000
-        /// Bytes of entries kept below a snapshot at most.
+        /// The maximum size of the entries that compaction keeps before a snapshot.
         public var tailBytes = 16 << 20
-        /// Bytes of one snapshot; a larger one is neither taken nor received.
+        /// The maximum size of a snapshot. A larger one is neither stored nor accepted from a leader.
         public var snapshotBytes = 512 << 20
-        /// Bytes of a snapshot in one message. With those in flight it bounds how long a heartbeat waits behind them on a slow link: a
-        /// quarter of a second at 10 Mbit/s.
+        /// The size of one snapshot chunk. Together with `snapshotChunksInFlight`, it limits how long a heartbeat waits behind chunks on a
+        /// slow link: a quarter of a second at 10 Mbit/s.
         public var snapshotChunkBytes = 64 << 10
-        /// Chunks sent to one peer and not yet answered.
+        /// The maximum number of unacknowledged chunks to one peer.
         public var snapshotChunksInFlight = 4
-        /// Entries a learner may lack when it is promoted.
+        /// How many entries a learner may be behind and still be promoted.
         public var promotionLagEntries = 64
 
         public init() {}
@@ -64,12 +64,12 @@ public struct RaftConfiguration: Equatable, Sendable {
 
 /// What is wrong with a `RaftConfiguration`.
 public enum RaftConfigurationError: Error, Equatable, Sendable {
-    /// Below 1 ms.
+    /// The heartbeat interval is below 1 ms.
     case heartbeatIntervalTooShort(Duration)
-    /// Below twice the heartbeat interval.
+    /// The election timeout is below twice the heartbeat interval.
     case electionTimeoutTooShort(Duration, heartbeatInterval: Duration)
-    /// Above an hour.
+    /// The election timeout is above an hour.
     case electionTimeoutTooLong(Duration)
-    /// A limit below one, or fewer uncommitted bytes than one entry may have.
+    /// A limit is below its minimum, or `uncommittedBytes` is smaller than `entryBytes`.
     case limitTooSmall
 }

@@ -1,7 +1,8 @@
 // Commitment: Raft, extended version, §5.3 and §5.4.2.
 
 extension RaftNode {
-    /// As leader, commits what a majority of the voters holds durably, if it is of this term. Its own log counts as far as it is durable.
+    /// On a leader, commits the newest entry of this term that a majority of the voters has stored. The leader's own log counts only as far
+    /// as it is durable.
     mutating func commitIfPossible() {
         guard let state = role.leading else { return }
         defer { noteWhetherOutrun() }

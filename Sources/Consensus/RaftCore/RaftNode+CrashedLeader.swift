@@ -1,8 +1,9 @@
-// A leader that crashed is noticed by what its machine says, not by waiting for silence. Safety never rests on it: a wrong belief
-// costs a pre-vote that others refuse.
+// A follower detects a crashed leader from closed and refused connections, without waiting for the election timeout. Safety does not depend
+// on this detection, because a false alarm only costs a pre-vote that the other voters refuse.
 
 extension RaftNode {
-    /// The leader's process is gone: campaign in turn of rank, since random waits of milliseconds split most elections.
+    /// Schedules a campaign if `peer` is the leader. The voters take turns by rank, because random waits of a few milliseconds would split
+    /// the vote in most elections.
     mutating func noteCrash(of peer: NodeID, slot: Duration) {
         guard peer == leader, !role.isLeader, !leaderCrashed else { return }
         leaderCrashed = true
@@ -10,13 +11,13 @@ extension RaftNode {
         campaignInTurn(slot: slot)
     }
 
-    /// Sets the deadline to this node's turn among the voters that may campaign.
+    /// Moves the election deadline forward to this node's turn, which comes after one `slot` for each voter of lower rank.
     mutating func campaignInTurn(slot: Duration) {
         guard mayCampaign else { return }
         electionDeadline = min(electionDeadline, now + slot * campaignRank)
     }
 
-    /// A leader was heard from: whatever was believed of its end is wrong.
+    /// Discards the belief that the leader has crashed. Called whenever a leader is heard.
     mutating func cancelCrashEvidence() {
         leaderCrashed = false
         quickRetryUntil = now

@@ -1,12 +1,13 @@
 // Elections: Raft, extended version, §5.2 and §5.4.1; pre-vote, thesis §9.6; votes withheld while a leader lives, thesis §4.2.3.
 
 extension RaftNode {
-    /// How long each node of lower rank is given at a start, when no leader is known.
+    /// At a start without a known leader, a node waits this long for each voter of lower rank before it campaigns.
     static let firstCampaignSlot = Duration.milliseconds(20)
 
     // MARK: Campaigning
 
-    /// Asks whether this node could win, which changes nothing anywhere. It forgets its leader: it could not vote for itself otherwise.
+    /// Asks the voters whether this node could win an election, without changing any term. The node first forgets its leader, because it
+    /// could not vote for itself otherwise.
     mutating func startPreVote() {
         guard mayCampaign else {
             follow(leader: nil)
@@ -15,7 +16,7 @@ extension RaftNode {
         }
         follow(leader: nil)
         guard !isStorageStalled, voteWrite == nil, !isHeldBack else {
-            // It could not make its own vote durable, its last one has not left, or it does not know whether it has voted. Ask again later.
+            // The node cannot store a vote now, is still writing its last vote, or does not know whether it has voted. Retry later.
             electionDeadline = now + randomTimeout()
             return
         }
@@ -32,7 +33,8 @@ extension RaftNode {
         return votes
     }
 
-    /// A voter that heals takes the request as a promise to follow no leader of an earlier term, so the term must be durable.
+    /// Sends a pre-vote request once this node's term is durable. A healing voter relies on the request as a promise that this node will
+    /// follow no leader of an earlier term.
     private mutating func requestPreVote(from peer: NodeID) {
         let request: Message.Body = .preVoteRequest(voteRequest(transfer: false))
         if isHardStateDurable { send(request, term: term.next, to: peer) } else { sendAfterWrite(request, term: term.next, to: peer) }
@@ -43,7 +45,7 @@ extension RaftNode {
             lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm, leaderCrashed: leaderCrashed, transfer: transfer, isHealing: isHealing)
     }
 
-    /// Campaigns in a new term. The requests leave once term and own vote are durable.
+    /// Starts an election in a new term. The vote requests are sent once the term and this node's own vote are durable.
     mutating func startElection(transfer: Bool) {
         follow(leader: nil)
         setTerm(term.next, votedFor: id)
@@ -55,17 +57,18 @@ extension RaftNode {
         for peer in voters where peer != id { sendAfterWrite(.voteRequest(voteRequest(transfer: transfer)), to: peer) }
     }
 
-    /// The leader hands over: campaign at once (thesis §3.10).
+    /// Handles `timeoutNow`: the leader is handing over, so this node campaigns at once (thesis §3.10).
     mutating func campaignOnOrder(term: Term, from sender: NodeID) {
         guard acceptLeader(sender, term: term) else { return }
         if mayCampaign, !isStorageStalled, !isHeldBack, !isHealing { startElection(transfer: true) }
     }
 
-    /// The other voters' disks may be as slow as this node's, so the election gets as much time again as the vote took to write.
+    /// Handles a vote that has become durable. The other voters' disks may be equally slow, so the election is extended by the time that
+    /// this vote took to write.
     mutating func noteDurable(_ vote: VoteWrite) {
         voteWrite = nil
         voteSettlesAt = now + min(now - vote.castAt, configuration.electionTimeout * RaftNode.longestLead)
-        // With a leader, the election is over, and the deadline is for its silence.
+        // If a leader is known, the election is over, and the deadline only watches for that leader's silence.
         if leader == nil { electionDeadline = max(electionDeadline, voteSettlesAt) }
         countOwnVote()
     }
@@ -74,7 +77,8 @@ extension RaftNode {
         guard case .candidate(var state) = role else { return }
         state.votes[id] = true
         role = .candidate(state)
-        // Only now have the requests left: a quick retry counted from before would give up the votes on their way on a slow disk.
+        // The vote requests are sent only now, so the retry timer starts here. On a slow disk, an earlier start would abandon the election
+        // before the votes arrive.
         if let retry = quickRetry() { electionDeadline = min(electionDeadline, now + retry) }
         decideElection()
     }
@@ -96,17 +100,19 @@ extension RaftNode {
         } else if isStorageStalled {
             refusal = .storageStalled
         } else if voteWrite != nil || now < voteSettlesAt {
-            // The election that this vote is for may still succeed. On slow disks, each new one would undo the one before.
+            // The election in which this node has just voted may still succeed. On slow disks, each new election would otherwise cancel the
+            // previous one.
             refusal = .alreadyVoted
         } else {
             refusal = nil
             yieldTurn()
         }
-        // A refusal carries this node's term, so that a candidate behind it catches up instead of asking for ever.
+        // A refusal carries this node's term, so that a candidate with an older term catches up instead of asking forever.
         send(.preVoteReply(VoteReply(refusal: refusal)), term: refusal == nil ? candidateTerm : term, to: sender)
     }
 
-    /// Somebody says that the leader's process is gone: find out at once.
+    /// Checks at once a candidate's claim that the leader has crashed. A leader sends the candidate a heartbeat, and a follower tests its
+    /// connection to the leader.
     private mutating func verifyLeader(for sender: NodeID) {
         if role.isLeader {
             sendHeartbeat(to: sender)
@@ -118,7 +124,7 @@ extension RaftNode {
     mutating func answerVote(_ request: VoteRequest, term candidateTerm: Term, from sender: NodeID) {
         guard !isHeldBack else { return }
         if candidateTerm < term { return send(.voteReply(VoteReply(refusal: .staleTerm)), to: sender) }
-        // A leader orders only voters to take over from it. Any other node that says so would depose it.
+        // Only a voter's `transfer` flag overrides a live leader. Otherwise any node could depose the leader by setting the flag.
         if isLeaderAlive, !request.transfer || !voters.contains(sender) {
             return send(.voteReply(VoteReply(refusal: .leaderAlive)), to: sender)
         }
@@ -131,7 +137,7 @@ extension RaftNode {
             return send(.voteReply(VoteReply(refusal: .logBehind)), to: sender)
         }
         if let reason = healingRefusal(of: request) { return send(.voteReply(VoteReply(refusal: reason)), to: sender) }
-        // A late write is no reason to refuse: it may be that of this very term, and the reply waits for the disk anyway.
+        // A slow write is no reason to refuse the vote. It may be the write of this very term, and the reply waits for the disk anyway.
         if isStorageFull { return send(.voteReply(VoteReply(refusal: .storageStalled)), to: sender) }
         if hardState.votedFor == nil { setTerm(term, votedFor: sender) }
         role = .follower
@@ -175,7 +181,8 @@ extension RaftNode {
         case .won: if healingRefusal(of: voteRequest(transfer: false)) == nil { startElection(transfer: false) }
         case .lost: electionDeadline = now + (quickRetry() ?? (state.refusedForLiveLeader ? soonTimeout() : randomTimeout()))
         case .pending:
-            // The rest may never answer: among them is the leader that somebody believes alive.
+            // The remaining voters may never respond, because they include the leader that another voter believes to be alive. So retry
+            // soon.
             if state.refusedForLiveLeader { electionDeadline = min(electionDeadline, now + soonTimeout()) }
         }
     }
@@ -208,7 +215,7 @@ extension RaftNode {
 
     // MARK: Changing role
 
-    /// Follows a leader, or none: a leader or candidate that learns of a higher term, or that someone leads its own.
+    /// Makes this node a follower of `newLeader`, or of nobody, for example on learning of a higher term or of another leader.
     mutating func becomeFollower(term newTerm: Term, leader newLeader: NodeID?, reason: StepDownReason) {
         if newTerm > term { setTerm(newTerm) }
         if let state = role.leading { stepDown(from: state, reason: reason) }
@@ -226,7 +233,7 @@ extension RaftNode {
         output.proofs += state.proofs.map { ProofAnswer(id: $0.id, result: .leadershipLost) }
     }
 
-    /// Takes note of whom this node follows.
+    /// Records which leader this node follows, and reports a change.
     mutating func follow(leader newLeader: NodeID?) {
         if newLeader == nil { leaderContact = nil } else { abandonedLeader = nil }
         guard newLeader != leader else { return }
@@ -257,7 +264,8 @@ extension RaftNode {
 
     // MARK: Timeouts
 
-    /// When silence from now on means something: who may campaign does so then, any other node only stops naming the leader it had.
+    /// The election deadline if nothing is heard from now on. At that deadline a node that may campaign does so, and any other node only
+    /// forgets its leader.
     mutating func deadlineForSilence() -> MonotonicInstant {
         if mayCampaign { return now + (leader == nil ? randomTimeout() : turnTimeout()) }
         return leader == nil ? .never : now + silenceLimit * 2
@@ -268,12 +276,12 @@ extension RaftNode {
         random.duration(from: silenceLimit, to: silenceLimit * 2)
     }
 
-    /// A wait of one to two heartbeats: a refusal for a live leader is worth asking about again soon.
+    /// A wait of one to two heartbeat intervals. It follows a pre-vote refusal that may soon be outdated, such as `leaderAlive`.
     private mutating func soonTimeout() -> Duration {
         random.duration(from: configuration.heartbeatInterval, to: configuration.heartbeatInterval * 2)
     }
 
-    /// A wait of 50 to 150 ms, when the leader's process is gone or none has been known since the start; nil otherwise.
+    /// A wait of 50 to 150 ms until `quickRetryUntil`, for example after a start or a leader's crash. Nil after that time.
     private mutating func quickRetry() -> Duration? {
         guard now < quickRetryUntil else { return nil }
         return min(random.duration(from: .milliseconds(50), to: .milliseconds(150)), configuration.electionTimeout)

@@ -1,13 +1,13 @@
-// Every leader has all committed entries, unless stores went back unnoticed and elected it. A follower cannot take back what it has
-// applied, so it reports such a fork, and its process ends.
+// Every leader has all committed entries, unless it was elected by voters whose stores were rolled back unnoticed. Then the logs have
+// forked. A follower cannot undo what it has applied, so it reports the fork, and its process exits.
 
 extension RaftNode {
-    /// Reports the first of the leader's entries that cannot stand in one log with what is committed here.
+    /// Reports the first of the leader's log positions that contradicts the entries committed on this node.
     ///
-    /// - Returns: whether there is one.
+    /// - Returns: whether a contradiction was found.
     mutating func reportsFork(among positions: [LogPosition]) -> Bool {
         for theirs in positions {
-            // Terms never fall along a log, so the nearest committed entry also says something about one that is not held.
+            // Terms never decrease along a log, so a position outside the committed range can be compared with the nearest committed entry.
             let index: LogIndex = max(log.baseIndex, min(theirs.index, commitIndex))
             guard let term = log.term(at: index) else { continue }
             let isTooOld: Bool = theirs.index >= index && theirs.term < term

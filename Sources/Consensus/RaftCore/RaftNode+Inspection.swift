@@ -1,7 +1,7 @@
-// What the laboratory sees of a node beside its outputs. Nothing here changes anything, and nothing in the program uses it.
+// Read-only access to a node's internals, for the simulator and the tests.
 
 extension RaftNode {
-    /// Where a node stands, in few words: cheap enough to take after every input.
+    /// A summary of the node's state that is cheap enough to take after every input.
     package struct Inspection: Equatable, Sendable {
         package var hardState: HardState
         package var isLeader: Bool
@@ -10,7 +10,7 @@ extension RaftNode {
         package var handedOutIndex: LogIndex
         package var firstLogIndex: LogIndex
         package var lastLogIndex: LogIndex
-        /// Through here the log is durable, as the node believes.
+        /// The index through which the node believes its log to be durable.
         package var durableIndex: LogIndex
         package var uncommittedBytes: Int
         package var writesInFlight: Int
@@ -28,12 +28,13 @@ extension RaftNode {
             isTransferring: isTransferring)
     }
 
-    /// What a leader has sent to a peer and had no answer to; of each number the greatest of any peer's.
+    /// What a leader has in flight. Each number is the maximum over all peers.
     package struct Window: Equatable, Sendable {
         package var messages = 0
-        /// Of entries in these messages, but for the newest one: there was room when that was sent.
+        /// The size of the entries in flight, without the newest append. The limit was checked before that append was sent, so only it may
+        /// exceed the limit.
         package var bytesBeforeNewest = 0
-        /// Of a snapshot.
+        /// The number of snapshot chunks in flight.
         package var chunks = 0
     }
 
@@ -52,7 +53,7 @@ extension RaftNode {
         return window
     }
 
-    /// Up to where a peer's log is known to be this leader's; nil when this node does not lead or knows no such peer.
+    /// The index through which a peer's log is known to match this leader's. Nil on other nodes, and for an unknown peer.
     package func inspectedMatch(of peer: NodeID) -> LogIndex? { role.leading?.progress[peer]?.match }
 
     /// The term of an entry in memory; nil where there is none.

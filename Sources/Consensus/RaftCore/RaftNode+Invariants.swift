@@ -1,6 +1,7 @@
-// What must hold of one node, of a state and of a step; alive in release builds. What must hold between nodes, a simulator checks.
+// The invariants of one node's state and of its transitions. They are also checked in release builds. The simulator checks the invariants
+// that span several nodes.
 
-/// What the last check saw, for those invariants that compare.
+/// The state at the last check, for the invariants that compare two consecutive states.
 struct CheckedState: Equatable, Sendable {
     var hardState = HardState()
     var commitIndex = LogIndex.zero

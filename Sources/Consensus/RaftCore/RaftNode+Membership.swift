@@ -1,10 +1,10 @@
-// The governing configuration and its changes: thesis ch. 4. It takes effect when appended, committed or not, and one change adds or
-// removes at most one voter.
+// Membership changes: thesis ch. 4. A configuration takes effect when it is appended, before it is committed. One change adds or removes at
+// most one voter.
 
 extension RaftNode {
-    // MARK: Changing it
+    // MARK: Proposing a change
 
-    /// The configuration after a change.
+    /// Validates a change, and returns the configuration that would result from it.
     func changed(by change: MembershipChange) throws(MembershipRefusal) -> Membership {
         guard let state = role.leading, let membership = memberships.current else { throw .notLeader }
         guard state.transfer == nil else { throw .transferring }
@@ -59,15 +59,16 @@ extension RaftNode {
         progress.transfer == nil && log.lastIndex.rawValue - progress.match.rawValue <= UInt64(configuration.limits.promotionLagEntries)
     }
 
-    /// Whether a learner could be promoted now, as far as its log goes.
+    /// Whether a learner keeps up, and its log is recent enough for a promotion.
     public func hasCaughtUp(_ node: NodeID) -> Bool {
         guard let state = role.leading, let progress = state.progress[node] else { return false }
         return isReliable(node, state) && isCaughtUp(progress)
     }
 
-    // MARK: Its effect
+    // MARK: When a change takes effect
 
-    /// The governing configuration is another: a leader tracks the nodes that belong, any other learns whether it may campaign.
+    /// Reacts to a new configuration. A leader updates the peers that it tracks. Any other node starts or stops its election timer,
+    /// depending on whether it may campaign.
     mutating func membershipChanged() {
         guard let membership = memberships.current else { return }
         output.facts.append(.membershipChanged(membership))
@@ -85,7 +86,7 @@ extension RaftNode {
         noteRemoval()
     }
 
-    /// As leader, keeps a progress for every other node of the configuration, and for those that must still hear of their removal.
+    /// On a leader, keeps a `Progress` for every other member, and for each removed node that has not been told of its removal yet.
     mutating func trackMembers() {
         guard let membership = memberships.current, let index = memberships.currentIndex, var state = role.leading else { return }
         state.progress.updateEach { peer, progress in
@@ -105,15 +106,15 @@ extension RaftNode {
         role = .leader(state)
     }
 
-    /// Nodes that were removed and are still to be told, ascending.
+    /// The removed nodes that this leader still has to tell of their removal, sorted by ID.
     public var departing: [NodeID] {
         guard let state = role.leading else { return [] }
         return state.progress.filter { $0.value.departure != nil }.map(\.id)
     }
 
-    // MARK: Once it is committed
+    // MARK: When a change is committed
 
-    /// The commit index has reached the governing configuration.
+    /// Called when the commit index reaches the current configuration's entry.
     mutating func membershipCommitted() {
         if memberships.governing(at: commitIndex)?.membership.member(id) != nil { wasMember = true }
         noteRemoval()
@@ -127,7 +128,7 @@ extension RaftNode {
         continueHandover()
     }
 
-    /// A removed node that holds the entry which removed it is told that this is committed, then forgotten.
+    /// Once a removed node has stored the entry that removes it, tells the node that the entry is committed, and stops tracking it.
     mutating func seeOff(_ peer: NodeID) {
         guard let progress = role.leading?.progress[peer], let departure = progress.departure, departure.deadline != nil else { return }
         guard progress.match >= departure.index else { return }
@@ -135,7 +136,7 @@ extension RaftNode {
         depart(peer)
     }
 
-    /// Forgets the removed nodes that did not answer in time.
+    /// Stops tracking the removed nodes that have not acknowledged their removal in time.
     mutating func giveUpDeparted() {
         for peer in departing {
             guard let deadline = role.leading?.progress[peer]?.departure?.deadline, now >= deadline else { continue }
@@ -148,7 +149,8 @@ extension RaftNode {
         output.facts.append(.departed(peer))
     }
 
-    /// A leader that a committed change made no voter hands over; until then it leads without counting itself (thesis §4.2.2).
+    /// Hands leadership over once a committed change has removed or demoted this leader. Until then the node leads without counting itself
+    /// in the quorum (thesis §4.2.2).
     mutating func continueHandover() {
         guard let state = role.leading, !isVoter, commitIndex >= memberships.currentIndex ?? .zero, state.transfer == nil else { return }
         let voters = self.voters
@@ -162,8 +164,8 @@ extension RaftNode {
 
     // MARK: The removed node
 
-    /// A node that belonged, and no longer does by a committed change, says so unless a leader goes on speaking to it: one that is only
-    /// replaying old entries is spoken to.
+    /// Schedules the report that a committed change has removed this node. The report waits until no leader contacts the node any more,
+    /// because a node that is only replaying an old removal still hears from its leader.
     mutating func noteRemoval() {
         guard isRemoved else {
             removalDeadline = .never

@@ -1,11 +1,11 @@
-// Why a proposal is not taken: every queue it would join is bounded.
+// The reasons for refusing a proposal, and their counters. Refusals keep every queue behind a proposal bounded.
 
 extension RaftNode {
     mutating func count(_ refusal: ProposalRefusal) {
         if let position = ProposalRefusal.allCases.firstIndex(of: refusal) { counters.proposalsFailed[position] += 1 }
     }
 
-    /// Counts a refusal that is the node's, not one of a change that makes no sense.
+    /// Counts a refused membership change as a failed proposal if this node's state caused the refusal. Invalid changes are not counted.
     mutating func countMembership(_ refusal: MembershipRefusal) {
         switch refusal {
         case .notLeader: count(ProposalRefusal.notLeader)

@@ -1,21 +1,22 @@
-// Heartbeats, the leader's contact with its quorum, and proofs of leadership: Raft, extended version, §8; thesis §6.2 and §6.4.
+// Heartbeats, the leader's contact with its quorum, and leadership checks ("proofs"): Raft, extended version, §8; thesis §6.2 and §6.4.
 
-/// Why no proof can be asked for.
+/// Why a leadership check cannot be started.
 public enum ProofRefusal: Error, Equatable, Sendable {
     case notLeader
-    /// `RaftNode.maximumProofs` requests wait already.
+    /// `RaftNode.maximumProofs` requests are already waiting.
     case tooManyWaiting
 }
 
 extension RaftNode {
-    /// How many requests for proof may wait at once.
+    /// How many leadership checks may be waiting at once.
     public static let maximumProofs = 1_024
 
     mutating func enqueueProof() throws(ProofRefusal) -> ProofID {
         guard var state = role.leading else { throw .notLeader }
         guard state.proofs.count < RaftNode.maximumProofs else { throw .tooManyWaiting }
         lastProofID = ProofID(lastProofID.rawValue + 1)
-        // Only a round sent from now on proves anything, and only entries of this term tell what is committed.
+        // Only a heartbeat round sent after the request confirms leadership. The read index is at least this term's first entry, because a
+        // new leader's commit index may be outdated until that entry commits.
         let readIndex = max(commitIndex, state.firstIndex)
         state.proofs.append(LeaderState.PendingProof(id: lastProofID, round: state.round + 1, readIndex: readIndex))
         state.roundWanted = true
@@ -23,7 +24,7 @@ extension RaftNode {
         return lastProofID
     }
 
-    /// Sends a new round to every node of the configuration.
+    /// Sends a new round of heartbeats to all peers.
     mutating func sendHeartbeats() {
         guard var state = role.leading else { return }
         state.round += 1
@@ -38,22 +39,22 @@ extension RaftNode {
         resolveProofs()
     }
 
-    /// Sends the newest round to one peer.
+    /// Sends a heartbeat of the current round to one peer.
     mutating func sendHeartbeat(to peer: NodeID) {
         guard let state = role.leading, let progress = state.progress[peer] else { return }
         send(.heartbeat(Heartbeat(commit: min(commitIndex, progress.trustedMatch), round: state.round)), to: peer)
     }
 
     mutating func follow(_ heartbeat: Heartbeat, term leaderTerm: Term, from sender: NodeID) {
-        // A leader of an older term is told so, else it would not learn of its end.
+        // Respond to a leader of an older term, so that it learns that it has been deposed.
         guard leaderTerm >= term else { return answerDeposed(sender) }
         guard acceptLeader(sender, term: leaderTerm) else { return }
         commit(through: min(heartbeat.commit, log.lastIndex))
         send(.heartbeatReply(HeartbeatReply(round: heartbeat.round)), to: sender)
     }
 
-    /// Tells a sender that its term is over, by the term of the answer, which acknowledges no round: the sender may come to lead this
-    /// very term, and would take the number of an old round for one of its new rounds.
+    /// Tells a deposed leader of the newer term. The reply acknowledges no round, because the sender might go on to lead the newer term,
+    /// and would then mistake the old round's number for one of its new rounds.
     private mutating func answerDeposed(_ sender: NodeID) { send(.heartbeatReply(HeartbeatReply(round: 0)), to: sender) }
 
     mutating func takeHeartbeatReply(_ reply: HeartbeatReply, term replyTerm: Term, from sender: NodeID) {
@@ -70,11 +71,11 @@ extension RaftNode {
         replicate(to: sender)
     }
 
-    /// A message may be lost when a heartbeat that was sent so many intervals after it is answered first. One that still travels holds the
-    /// heartbeats back.
+    /// A message counts as possibly lost once the peer acknowledges a heartbeat that was sent this many intervals after it. A message that
+    /// is still in transit would have delayed that heartbeat.
     private static let lostAfterHeartbeats = 5
 
-    /// Answers the requests whose round a majority of the voters has acknowledged. Learners count for nothing.
+    /// Completes the leadership checks whose round a majority of the voters has acknowledged. Learners do not count.
     private mutating func resolveProofs() {
         guard var state = role.leading, !state.proofs.isEmpty else { return }
         let rounds = voters.map { $0 == id ? state.round : state.progress[$0]?.acknowledgedRound ?? 0 }
@@ -88,7 +89,7 @@ extension RaftNode {
 
     // MARK: The leader's deadlines
 
-    /// When a leader that hears nothing more has to stand down: one election timeout after it last heard a majority.
+    /// When the leader must step down if it hears nothing more: one `silenceLimit` after it last heard from a majority.
     func quorumDeadline(of state: LeaderState) -> MonotonicInstant {
         let contacts = voters.map { $0 == id ? MonotonicInstant.never : state.progress[$0]?.heardAt ?? state.since }
         return (Quorum.reached(contacts) ?? state.since) + silenceLimit

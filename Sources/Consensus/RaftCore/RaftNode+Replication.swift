@@ -1,4 +1,5 @@
-// Log replication: Raft, extended version, §5.3; the term hint generalises its optimisation of conflict back-up.
+// Log replication: Raft, extended version, §5.3. A rejection carries a hint with a term, which lets the leader skip many conflicting
+// entries at once.
 
 extension RaftNode {
     // MARK: The leader's side
@@ -16,14 +17,14 @@ extension RaftNode {
         for peer in state.progress.nodes { replicate(to: peer) }
     }
 
-    /// Sends what was proposed since the last `Ready`, together.
+    /// Sends everything that was proposed since the last `Ready`, as one batch.
     mutating func replicateProposals() {
         guard role.leading?.replicationWanted == true else { return }
         role.leading?.replicationWanted = false
         replicateToAll()
     }
 
-    /// Sends what a peer lacks, as far as the bounds allow; to a peer whose log is unknown, one append to find out.
+    /// Sends a peer the entries that it lacks, up to the in-flight limits. A peer in probe mode gets only one append.
     mutating func replicate(to peer: NodeID) {
         if role.leading?.progress[peer]?.transfer != nil { return sendChunks(to: peer) }
         let limits = configuration.limits
@@ -32,7 +33,8 @@ extension RaftNode {
             guard isProbe || progress.isInDoubt || progress.next <= log.lastIndex else { return }
             let previous = progress.next.previous
             guard let previousTerm = log.term(at: previous) else { return beginSnapshot(to: peer) }
-            // A peer that denied what it had acknowledged is only asked whether it has it again.
+            // The append is empty if the peer has denied an acknowledged entry or a response is overdue. It then only asks whether the peer
+            // has the previous entry.
             let count = progress.denials > 0 || progress.isInDoubt ? 0 : limits.appendEntries
             let entries = count == 0 ? [] : log.slice(from: progress.next, maximumCount: count, maximumBytes: limits.appendBytes)
             let request = AppendRequest(previousIndex: previous, previousTerm: previousTerm, entries: entries, commit: commitIndex)
@@ -57,7 +59,7 @@ extension RaftNode {
             if transfer != nil, progress.transfer == nil { counters.snapshotsSent += 1 }
             progress.behindSince = role.leading?.behindSince(of: progress, last: log.lastIndex)
         case .rejected(let rejected, let hint, let hintTerm):
-            // Below the log's start nothing is known but that a snapshot covers it.
+            // A hint before the log's start points at compacted entries. Resuming there makes `replicate` send a snapshot.
             let isCovered = hint < log.baseIndex
             let resume = isCovered ? hint.next : log.lastAgreement(atOrBelow: hint, termAtMost: hintTerm).index.next
             let wentBack = progress.storeWentBack
@@ -77,7 +79,7 @@ extension RaftNode {
         seeOff(sender)
     }
 
-    /// A connection came up: what was sent to the peer before is lost or answered.
+    /// Handles a new connection to a peer. Earlier messages without a response may have been lost, so they are sent again.
     mutating func resume(with peer: NodeID) {
         switch role {
         case .leader:
@@ -102,7 +104,7 @@ extension RaftNode {
         guard !reportsFork(among: request.positions), !isStorageStalled else { return }
         let last = LogIndex(request.previousIndex.rawValue + UInt64(request.entries.count))
         guard last > commitIndex else {
-            // All of it is committed, so both logs hold the same.
+            // All entries of the request are already committed here, so they match the leader's.
             learnCommitted(request.commit, term: leaderTerm)
             return sendAfterWrite(.appendReply(.accepted(match: commitIndex)), to: sender)
         }
@@ -117,14 +119,14 @@ extension RaftNode {
         sendAfterWrite(.appendReply(.accepted(match: last)), to: sender)
     }
 
-    /// Learns what is committed from a leader that has committed an entry of its own term: only then does its commit index cover
-    /// everything that leaders before it committed.
+    /// Sets `learnedCommitIndex` once the leader has committed an entry of its own term. Only then does the leader's commit index cover
+    /// everything that earlier leaders committed.
     private mutating func learnCommitted(_ index: LogIndex, term leaderTerm: Term) {
         guard learnedCommitIndex == nil, log.term(at: index) == leaderTerm else { return }
         learnedCommitIndex = index
     }
 
-    /// What is wrong with an append that no correct leader sends; nil when nothing is.
+    /// Describes what is malformed in an append, or returns nil if the append is well-formed.
     private func defect(of request: AppendRequest, term leaderTerm: Term) -> String? {
         var index = request.previousIndex
         var term = request.previousTerm
@@ -139,14 +141,15 @@ extension RaftNode {
         return nil
     }
 
-    /// Appends what is new; the log is cut only where it really differs.
+    /// Appends the entries that the log lacks. The log is truncated only from the first entry that conflicts.
     private mutating func store(_ entries: [LogEntry]) {
         guard let start = entries.firstIndex(where: { log.term(at: $0.index) != $0.term }) else { return }
         if entries[start].index <= log.lastIndex { truncate(from: entries[start].index) }
         append(Array(entries[start...]))
     }
 
-    /// Accepts a leader of this term or a later one. False, with the fault named, when this node knows another leader of the term.
+    /// Accepts the sender as the leader of this term or a later one. Returns false for an older term, and also if another node leads the
+    /// term, which is reported as a malformed message.
     mutating func acceptLeader(_ sender: NodeID, term leaderTerm: Term) -> Bool {
         if leaderTerm < term { return false }
         if leaderTerm == term, let leader, leader != sender {
@@ -164,7 +167,7 @@ extension RaftNode {
 }
 
 extension LeaderState {
-    /// Takes note of an entry: bytes uncommitted, and since when peers that were level are behind.
+    /// Accounts for a new entry: adds it to the uncommitted bytes, and records that the peers that were up to date are now behind.
     mutating func noteAppend(of entry: LogEntry, at now: MonotonicInstant, resolution: Duration) {
         uncommittedBytes += entry.size
         progress.updateEach { _, peer in
@@ -175,7 +178,8 @@ extension LeaderState {
         appendTimes.append(AppendTime(index: entry.index, at: now))
     }
 
-    /// When the oldest entry a peer lacks was appended: to a heartbeat interval, never later than it was; nil when it is level.
+    /// When the oldest entry that a peer lacks was appended, or nil if the peer is up to date. The result may be up to one heartbeat
+    /// interval too early, but is never too late.
     func behindSince(of peer: Progress, last: LogIndex) -> MonotonicInstant? {
         guard peer.match < last else { return nil }
         return appendTimes.last { $0.index <= peer.match.next }?.at ?? peer.behindSince ?? since

@@ -1,25 +1,28 @@
-// What the parts of the node share: sending, and changing hard state and log so that it is written.
+// Helpers for all parts of `RaftNode`: sending messages, and changing the hard state and the log so that each change gets written.
 
 extension RaftNode {
     var term: Term { hardState.term }
 
-    /// The governing configuration's voters; empty before the first configuration.
+    /// The voters of the current configuration. Empty before the first configuration.
     var voters: [NodeID] { memberships.current?.voters ?? [] }
 
     var isVoter: Bool { voters.contains(id) }
 
-    /// Whether this node may campaign: a voter, or one that only an uncommitted change made none. It may be the only one whose log is new
-    /// enough: it then wins without its own vote, commits the change and hands over. Source: thesis §4.2.2.
+    /// Whether this node may campaign: it is a voter, or an uncommitted change has just removed or demoted it. In the second case it may
+    /// have the only log that is new enough to win. It then wins without its own vote, commits the change and hands over. Source: thesis
+    /// §4.2.2.
     var mayCampaign: Bool {
         if isVoter { return true }
         guard let newest = memberships.currentIndex, newest > commitIndex else { return false }
         return memberships.governing(at: newest.previous)?.membership.voters.contains(id) ?? false
     }
 
-    /// So many writes wait for the disk, or one for so long, that this node promises others nothing that would need another one.
+    /// Whether a write is overdue or too many writes are waiting. The node then accepts no entries, grants no pre-votes and does not
+    /// campaign.
     var isStorageStalled: Bool { isWriteLate || isStorageFull }
 
-    /// A leader still proposes while a write is late, because only so it learns whether the others are faster.
+    /// Whether too many writes are waiting. Only this stops a leader's proposals. A leader with an overdue write still proposes, to learn
+    /// whether the other voters' disks are faster.
     var isStorageFull: Bool { writesInFlight.count >= RaftNode.maximumWritesInFlight }
 
     /// How many writes may wait for the disk before appends are left unanswered, votes withheld and proposals refused.
@@ -31,12 +34,12 @@ extension RaftNode {
     /// Whether a restart would find the present term and vote.
     var isHardStateDurable: Bool { !pendingWrite.hardState && hardStateWrite < writesInFlight.first?.number ?? nextWriteNumber }
 
-    /// Sends at once: depends on nothing that is not durable.
+    /// Sends a message at once. Use it only for messages that depend on no pending write.
     mutating func send(_ body: Message.Body, term: Term? = nil, to peer: NodeID) {
         output.messages.append(OutboundMessage(to: peer, message: Message(term: term ?? hardState.term, body: body)))
     }
 
-    /// Sends once everything that is pending or on its way to the store is durable.
+    /// Sends a message once all pending and in-flight writes are durable.
     mutating func sendAfterWrite(_ body: Message.Body, term: Term? = nil, to peer: NodeID) {
         pendingWrite.messages.append(OutboundMessage(to: peer, message: Message(term: term ?? hardState.term, body: body)))
     }
@@ -50,7 +53,7 @@ extension RaftNode {
         voteWrite = votedFor == nil ? nil : VoteWrite(number: nextWriteNumber, castAt: now)
     }
 
-    /// Appends entries and takes note of what they change: configuration, and what must be written.
+    /// Appends entries, schedules their write, and puts any configuration among them into effect.
     mutating func append(_ entries: [LogEntry]) {
         guard let first = entries.first else { return }
         log.append(entries)
@@ -62,7 +65,7 @@ extension RaftNode {
         }
     }
 
-    /// Removes the entries from an index on; what is on its way to the store no longer makes them durable.
+    /// Removes the entries at and after `index`. The writes in flight then no longer count as making those indexes durable.
     mutating func truncate(from index: LogIndex) {
         invariant(index > commitIndex, "truncation from \(index) would remove committed entries through \(commitIndex)")
         let lost = log.slice(from: index).filter { $0.term == lastLedTerm && lastLedTerm > .zero }

@@ -1,7 +1,7 @@
-// A leader that loses power closes no connection, so only the election timeout reveals it. Its followers heard the same last heartbeat.
-// They can therefore take turns instead of drawing random waits (§5.2), and the first one campaigns right after the timeout. Waiting longer
-// would save no leader, because one that hears no majority for an election timeout steps down. A failed campaign is repeated after a
-// random wait.
+// The order of campaigns after a leader has gone silent. A leader that loses power closes no connection, so only the election timeout
+// reveals its failure. Its followers have all heard the same last heartbeat, so they can take turns instead of waiting for random times
+// (§5.2). The first one campaigns right after the timeout. A longer wait would not save the leader, which steps down anyway when it hears
+// no majority for that long. A failed campaign is repeated after a random wait.
 
 extension RaftNode {
     /// How many voters campaign before this node when the leader is lost.
@@ -10,14 +10,14 @@ extension RaftNode {
     /// The wait from the leader's last message to this node's turn, between one and two election timeouts.
     mutating func turnTimeout() -> Duration {
         let slot = silenceLimit / (voters.count + 1)
-        // Voters that got the last heartbeat a little later would still refuse. The margin is random, because nodes with different
-        // configurations may have the same rank.
+        // Add a margin, because voters that got the last heartbeat a little later would still refuse. The margin is random, because nodes
+        // with different configurations may have the same rank.
         return silenceLimit + slot * campaignRank + random.duration(from: slot / 8, to: slot / 4)
     }
 
-    /// Gives up the turn after granting a pre-vote, because a candidate with a slow disk needs more than one slot.
+    /// Postpones this node's campaign after it has granted a pre-vote, because a candidate with a slow disk needs more than one slot.
     ///
-    /// No number of pre-votes delays this node beyond two election timeouts after the leader's last message.
+    /// However many pre-votes it grants, the node campaigns within two election timeouts of the leader's last message.
     mutating func yieldTurn() {
         guard role == .follower, !leaderCrashed, let contact = leaderContact else { return }
         let timeout = silenceLimit

@@ -1,18 +1,19 @@
-// Silence means less on a slow link. A lost packet holds back all that follows it for a few round trips, and so does a large message for as
-// long as it travels. Safety rests on none of these times.
+// Longer timeouts for slow links. On such a link, a lost packet delays everything behind it for a few round trips, and a large message does
+// so for as long as it is in transit. Safety depends on none of these times.
 
 extension RaftNode {
-    /// Enough for TCP to repeat a packet twice.
+    /// The minimum `silenceLimit`, in round trips. It is enough for TCP to retransmit a packet twice.
     private static let roundTripsOfSilence: Int = 8
     /// The longest `silenceLimit`, in election timeouts.
     private static let mostTimeoutsOfSilence: Int = 3
 
-    /// Tells the core the round trip to the voters that it needs, without the time that packets wait in queues.
+    /// Adapts `silenceLimit` to the round-trip time to the voters that this node needs. That time must exclude queueing delay.
     public mutating func measured(roundTrip: Duration) {
         silenceLimit = min(max(configuration.electionTimeout, roundTrip * RaftNode.roundTripsOfSilence), longestSilenceLimit)
     }
 
-    /// Tells the core that more of a large message from a peer has arrived. What the peer has sent since then waits behind it.
+    /// Tells the core that more bytes of a large message from a peer have arrived. This counts as contact, because the peer's heartbeats or
+    /// replies are queued behind that message.
     public mutating func receiving(from peer: NodeID, now: MonotonicInstant) {
         advance(to: now)
         if role.isLeader {
@@ -22,13 +23,15 @@ extension RaftNode {
             electionDeadline = deadlineForSilence() + transferGrace
             send(.heartbeatReply(HeartbeatReply(round: 0)), to: peer)
         } else if let abandonedLeader, abandonedLeader == (peer, term) {
-            // It stays until a majority has abandoned it, and needs this node for its quorum until then.
+            // The abandoned leader keeps leading until a majority has abandoned it, and needs this node's replies for its quorum until
+            // then.
             send(.heartbeatReply(HeartbeatReply(round: 0)), to: peer)
         }
         checkInvariants()
     }
 
-    /// Stops waiting for the leader's large message, because the other voters are connected much better: campaigns, and votes for them.
+    /// Stops waiting for the leader's large message, because the links to the other voters are much faster. The node then campaigns, and is
+    /// free to vote for another voter.
     public mutating func abandonLeader(now: MonotonicInstant) {
         advance(to: now)
         guard let leader, !role.isLeader, mayCampaign else { return }
@@ -38,7 +41,8 @@ extension RaftNode {
         checkInvariants()
     }
 
-    /// Any reply shows a leader that the peer follows it. One without a round says that a large message holds back the heartbeats.
+    /// Counts a peer's reply as contact with its leader. A heartbeat reply with round 0 means that the peer is still receiving a large
+    /// message, so that contact gets a grace period.
     mutating func noteContact(_ message: Message, from peer: NodeID) {
         guard message.term == term else { return }
         switch message.body {
@@ -48,13 +52,15 @@ extension RaftNode {
         }
     }
 
-    /// A peer whose store went back commits nothing in this term. If the majority needs that peer, only an election helps.
+    /// Records contact with a peer, unless its store was rolled back. Such a peer cannot help to commit in this term. So a leader whose
+    /// majority needs that peer must time out, and make way for an election.
     private mutating func heard(_ peer: NodeID, at instant: MonotonicInstant) {
         if role.leading?.progress[peer]?.storeWentBack == false { role.leading?.progress[peer]?.heardAt = instant }
     }
 
     var longestSilenceLimit: Duration { configuration.electionTimeout * RaftNode.mostTimeoutsOfSilence }
 
-    /// A transfer fills the queues on its way, which delays and drops packets. So contact during one counts as that much later.
+    /// The extra time that is added to a contact during a large message, because such a transfer fills the network's queues, which delays
+    /// and drops packets.
     private var transferGrace: Duration { longestSilenceLimit - silenceLimit }
 }

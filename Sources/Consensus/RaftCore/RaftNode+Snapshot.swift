@@ -3,7 +3,7 @@
 extension RaftNode {
     // MARK: At the start
 
-    /// Takes up what the store held.
+    /// Restores the snapshot and the configurations that the store held at the start.
     mutating func restore(_ recovered: RecoveredState) {
         if let found = recovered.snapshot {
             invariant(log.baseIndex <= found.position.index, "recovered log begins at \(log.baseIndex), behind snapshot \(found.position)")
@@ -21,9 +21,9 @@ extension RaftNode {
         }
     }
 
-    // MARK: Taking one
+    // MARK: Taking a snapshot
 
-    /// Whether so much was applied, or is held, since the last snapshot that another one is due.
+    /// Whether a new snapshot is due, because enough entries were applied since the last one or the log takes too much memory.
     public var isSnapshotDue: Bool {
         guard installing == nil, memberships.governing(at: handedOutIndex) != nil else { return false }
         let covered = max(snapshot?.position.index ?? .zero, snapshotAttempt)
@@ -32,10 +32,11 @@ extension RaftNode {
         return count >= UInt64(configuration.limits.compactEntries) || (log.bytes >= configuration.limits.compactBytes && count > tailCount)
     }
 
-    /// A log that is large in bytes for its tail alone is not snapshotted for each further entry.
+    /// How many entries must be applied before the log's size triggers another snapshot. Without this minimum, a log whose tail alone
+    /// exceeds the size limit would get a snapshot after every entry.
     private var tailCount: UInt64 { UInt64(configuration.limits.tailEntries) / 4 }
 
-    /// What a snapshot of the state machine at its applied index must say beside the state.
+    /// The metadata for a snapshot at the applied index: its log position, and the configuration in effect there.
     ///
     /// - Parameter index: the applied index: the last entry of `Ready.committed`, or the position of `Ready.snapshot`.
     /// - Returns: nil before the first configuration, or for an index whose entry is no longer held.
@@ -64,13 +65,14 @@ extension RaftNode {
         return true
     }
 
-    /// A snapshot has become durable: from now on it counts.
+    /// Records and counts a snapshot that has become durable.
     mutating func noteStored(_ stored: StoredSnapshot) {
         storedSnapshot = stored
         if stored.isReceived { counters.snapshotsReceived += 1 } else { counters.snapshotsTaken += 1 }
     }
 
-    /// How far the log is removed: a tail stays for followers a little behind, and what a follower needs that is being sent a snapshot.
+    /// The index through which the log is compacted. Compaction keeps a tail for followers that are slightly behind and, within limits, the
+    /// entries that follow a snapshot which is still being sent.
     private func compactionPoint(for index: LogIndex) -> LogIndex {
         let limits = configuration.limits
         let point = log.compactionPoint(below: index, tailEntries: limits.tailEntries, tailBytes: limits.tailBytes)
@@ -82,7 +84,7 @@ extension RaftNode {
 
     // MARK: The leader's side
 
-    /// The peer needs entries that are held no longer.
+    /// Starts sending the snapshot to a peer that needs compacted entries.
     mutating func beginSnapshot(to peer: NodeID) {
         guard let snapshot, role.leading?.progress[peer] != nil else { return }
         role.leading?.progress[peer]?.beginSnapshot(snapshot)
@@ -109,7 +111,8 @@ extension RaftNode {
         let hasLost = transfer.received(reply.receivedBytes)
         role.leading?.progress[sender]?.transfer = transfer
         guard hasLost else { return sendChunks(to: sender) }
-        // It begins anew with the next heartbeat's answer: one that is damaged here would otherwise be sent for ever without a pause.
+        // The transfer restarts only with the next heartbeat reply. Otherwise a snapshot that is corrupt on this leader would be resent
+        // endlessly without a pause.
         counters.snapshotsSentFailed += 1
     }
 
@@ -121,7 +124,7 @@ extension RaftNode {
         guard acceptLeader(sender, term: leaderTerm) else { return }
         guard !reportsFork(among: [chunk.position]), !isStorageStalled else { return }
         if log.term(at: chunk.position.index) == chunk.position.term, chunk.position.index > commitIndex {
-            // The log holds the snapshot's last entry, so all before it too: they are committed.
+            // The log already has the snapshot's last entry, and so all earlier ones. Committing them replaces the transfer.
             commit(through: chunk.position.index)
         }
         guard chunk.position.index > commitIndex else {
@@ -149,7 +152,7 @@ extension RaftNode {
         send(.snapshotReply(SnapshotReply(position: chunk.position, checksum: chunk.checksum, receivedBytes: receivedBytes)), to: sender)
     }
 
-    /// What is wrong with a chunk that no correct leader sends; nil when nothing is.
+    /// Describes what is malformed in a chunk, or returns nil if the chunk is well-formed.
     private func defect(of chunk: SnapshotChunk, term leaderTerm: Term) -> String? {
         let position = chunk.position
         if position.index == .zero || position.term == .zero || position.term > leaderTerm {
@@ -167,13 +170,13 @@ extension RaftNode {
         return nil
     }
 
-    /// Puts a leader's snapshot in the place of the log. The state machine gets it once it is durable; until then the store holds the old
-    /// log, and a crash goes back to that.
+    /// Replaces the log with a leader's snapshot. The state machine gets the snapshot once it is durable. Until then the store still holds
+    /// the old log, which a restart after a crash would use.
     private mutating func install(_ received: Snapshot) {
         let position = received.position
         let stored = commitIndex
         output.facts.append(.snapshotReceived(position: position))
-        // What is on its way to the store makes nothing durable beyond what both logs share.
+        // The writes in flight belong to the old log, so they count only through the committed entries, which both logs share.
         durableIndex = min(durableIndex, stored)
         for place in writesInFlight.indices { writesInFlight[place].through = min(writesInFlight[place].through, stored) }
         log = ReplicatedLog(baseIndex: position.index, baseTerm: position.term)

@@ -1,5 +1,5 @@
 extension RaftNode {
-    /// The node's state as others may see it.
+    /// The node's current state, for metrics and status reports.
     public var status: RaftStatus {
         RaftStatus(
             id: id, term: term, role: roleName, leader: leader, commitIndex: commitIndex, lastLogIndex: log.lastIndex,
@@ -36,37 +36,34 @@ extension RaftNode {
 }
 
 extension RaftNode {
-    /// Whether it leads.
     public var isLeader: Bool { role.isLeader }
 
-    /// Whether it campaigns in a term of its own, after a majority's pre-votes or on its leader's order.
+    /// Whether this node is a candidate in a real election, as opposed to a pre-vote.
     public var isCampaigning: Bool {
         if case .candidate = role { true } else { false }
     }
 
-    /// The node's term.
     public var currentTerm: Term { term }
 
-    /// Whom it follows or, when it leads, itself.
+    /// The leader that this node follows, or its own ID while it leads.
     public var currentLeader: NodeID? { leader }
 
-    /// The index of its log's last entry.
     public var lastLogIndex: LogIndex { log.lastIndex }
 
     /// An entry in memory, committed or not.
     public func entry(at index: LogIndex) -> LogEntry? { log.entry(at: index) }
 
-    /// The governing configuration; nil before the cluster's first entry arrived.
+    /// The configuration in effect, or nil before the cluster's first entry has arrived.
     public var membership: Membership? { memberships.current }
 
-    /// The members that only an uncommitted change leaves out. It may come to nothing.
+    /// The members that an uncommitted change removes. They become members again if the change is overwritten.
     public var membersInDoubt: [Membership.Member] {
         guard let newest = memberships.currentIndex, newest > commitIndex else { return [] }
         let former = memberships.governing(at: newest.previous)?.membership.members ?? []
         return former.filter { memberships.current?.member($0.id) == nil }
     }
 
-    /// Whether everything a leader called committed since this node started, by the leader's first word on it, is applied through an index.
+    /// Whether applying through `index` brings this node up to the first commit index that it learned from a leader after its start.
     public func hasCaughtUp(appliedThrough index: LogIndex) -> Bool { learnedCommitIndex.map { index >= $0 } ?? false }
 }
 

@@ -1,20 +1,21 @@
-// A disk that does not keep up. A sick disk is not a sick machine: heartbeats are answered as before, but nothing is promised that would
-// need a write. A leader gives way only to a majority that is clearly faster, because an election on slow disks helps nobody.
+// Handling of a slow disk. A node with a slow disk still responds to heartbeats, but makes no promise that needs another write. A leader
+// hands over only if a majority is clearly faster, because an election does not help when all disks are slow.
 
 extension RaftNode {
-    /// The others may take this many election timeouts less than the leader, if they are slow too.
+    /// The cap, in election timeouts, on the extra time allowed for slow disks: before a leader hands over, and before an election is
+    /// retried.
     static let longestLead = 4
 
-    /// Whether a write has taken an election timeout, and none has taken less than half of one since.
+    /// Whether the disk counts as slow. That begins when a write takes an election timeout, and ends when one takes less than half of it.
     public var hasSlowDisk: Bool { isDiskSlow }
 
-    /// Takes note of whether the oldest write under way is late.
+    /// Updates `isWriteLate` from the age of the oldest write in flight.
     mutating func noteStorageDelay() {
         isWriteLate = writesInFlight.first.map { now >= $0.since + configuration.electionTimeout } ?? false
         if isWriteLate { noteDisk(isSlow: true) }
     }
 
-    /// The oldest writes, through this one, are durable.
+    /// Measures how long the writes through `number` took, now that they are durable. A fast write clears `isDiskSlow`.
     mutating func noteSpeed(through number: WriteNumber) {
         guard let first = writesInFlight.first, writesInFlight.contains(where: { $0.number <= number && $0.hasData }) else { return }
         lastWriteDuration = now - first.since
@@ -27,7 +28,8 @@ extension RaftNode {
         output.facts.append(.storageStalled(isSlow))
     }
 
-    /// As leader: notes whether the others commit without this node, which shows that they are better off.
+    /// On a leader, records whether the other voters have committed entries that the leader has not stored yet. That shows that their disks
+    /// are faster.
     mutating func noteWhetherOutrun() {
         guard let state = role.leading else { return }
         guard commitIndex > durableIndex, commitIndex >= state.firstIndex else {
@@ -35,19 +37,21 @@ extension RaftNode {
             return
         }
         guard state.outrunAt == .never else { return }
-        // On shared storage all are slow, and any of them may finish last.
+        // On shared storage all disks are slow, and any node may finish last. So the leader gets a grace period of twice the time that the
+        // others took.
         let theirs = now - (state.appendTimes.last { $0.index <= commitIndex }?.at ?? state.since)
         role.leading?.outrunAt = now + min(theirs * 2, configuration.electionTimeout * RaftNode.longestLead)
     }
 
-    /// When something is due because of a late write.
+    /// The next deadline that a write in flight causes: when it becomes overdue, when the leader hands over, or when the leader steps down.
     var storageDeadline: MonotonicInstant {
         guard let oldest = writesInFlight.first else { return .never }
         guard isWriteLate else { return oldest.since + configuration.electionTimeout }
         return now < handoverTime ? handoverTime : handoverTime + configuration.electionTimeout
     }
 
-    /// An outrun leader whose write is late hands over. When nobody takes over within an election timeout, it stands down.
+    /// Hands leadership over if this leader's write is overdue and the other voters are faster. If no voter takes over within an election
+    /// timeout, the leader steps down.
     mutating func giveWayForStalledStorage() {
         guard let state = role.leading, now >= handoverTime else { return }
         if now >= handoverTime + configuration.electionTimeout { return becomeFollower(term: term, leader: nil, reason: .storageStalled) }
@@ -55,7 +59,7 @@ extension RaftNode {
         do {
             try beginTransfer(to: nil)
         } catch {
-            // Nobody is in contact: the deadline ends this leadership.
+            // No other voter can take over. The leader steps down when the deadline above passes.
         }
     }
 

@@ -1,21 +1,24 @@
-// Which voters a leader can count on when others fail. Heartbeats need no disk, so a response alone says too little.
+// Decides which voters a leader can rely on if others fail. A heartbeat reply is not enough for that, because a voter whose disk hangs
+// still responds to heartbeats.
 
 extension RaftNode {
-    /// The longest lag of a voter that keeps up. An entry may wait for one write before its own, and disks as slow as this one are no fault.
+    /// The longest lag with which a voter still counts as keeping up. It grows with this leader's write time, because an entry may wait for
+    /// one earlier write, and a disk as slow as the leader's is not a fault.
     private var longestLag: Duration { max(configuration.electionTimeout * 10, lastWriteDuration * 3) }
 
-    /// For so many election timeouts, a link that has worked under this leader still counts after a voter has reported its loss.
+    /// After a voter reports the loss of a link that has worked under this leader, the link still counts as working for this many election
+    /// timeouts.
     private static let timeoutsOfLinkGrace: Int = 5
 
-    /// Nil unless this node leads.
+    /// The voters with their lag and broken links, as this leader sees them. Nil on any other node.
     public var quorumReach: QuorumReach? {
         role.leading.map { state in reach(among: voters, state) { keepsUp($0, state, within: longestLag) } }
     }
 
-    /// As `QuorumReach.tolerance`. Nil unless this node leads.
+    /// How many more voters may fail without the loss of the quorum. Nil unless this node leads.
     public var failureTolerance: Int? { quorumReach?.tolerance }
 
-    /// Tells a leader whether a peer says that it hears another member.
+    /// Records on the leader whether `peer` reports that it hears `member`.
     public mutating func reported(by peer: NodeID, hears isHeard: Bool, member: NodeID, now: MonotonicInstant) {
         guard member != id, member != peer, membership?.member(member) != nil else { return }
         let known: MonotonicInstant? = role.leading?.progress[peer]?.linksBrokenFrom[member]
@@ -24,12 +27,13 @@ extension RaftNode {
         if brokenFrom != known { role.leading?.progress[peer]?.linksBrokenFrom[member] = brokenFrom }
     }
 
-    /// Whether these voters could go on as the only ones.
+    /// Whether the cluster could still commit if exactly these nodes were its voters.
     func hasWorkingMajority(of voters: [NodeID], _ state: LeaderState) -> Bool {
         reach(among: voters, state) { isReliable($0, state) }.survives(losing: [])
     }
 
-    /// Whether a change of the voters may rely on a node. It cannot be undone, so a disk that has just begun to hang does not count.
+    /// Whether a change of the voters may rely on a node. The allowed lag is shorter than usual, so that a disk that has just begun to hang
+    /// does not count. A change that loses the quorum cannot be undone.
     func isReliable(_ node: NodeID, _ state: LeaderState) -> Bool {
         let usual: Duration = max(lastWriteDuration, state.progress[node]?.lastWait ?? .zero)
         return keepsUp(node, state, within: min(longestLag, max(configuration.electionTimeout * 2, usual * 3)))
@@ -47,7 +51,8 @@ extension RaftNode {
         return QuorumReach(voters: voters, faults: faults)
     }
 
-    /// A new leader counts a peer only once it has stored an entry of this term, because its lag is unknown until then.
+    /// Whether a node stores entries within `lag`. A peer must first have stored an entry of this term, because a new leader does not know
+    /// its lag before that.
     private func keepsUp(_ node: NodeID, _ state: LeaderState, within lag: Duration) -> Bool {
         func isRecent(_ waitingSince: MonotonicInstant?) -> Bool { waitingSince.map { now < $0 + lag } ?? true }
         guard node != id else { return isRecent(writesInFlight.first?.since) }

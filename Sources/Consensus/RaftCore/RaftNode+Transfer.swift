@@ -4,7 +4,7 @@
 public enum TransferRefusal: Error, Equatable, Sendable {
     case notLeader
     case alreadyTransferring
-    /// The target is no other voter that is in contact.
+    /// The target is this node, is not a voter, or is not in contact with the leader.
     case noSuchVoter
 }
 
@@ -23,7 +23,8 @@ extension RaftNode {
         continueTransfer(with: target)
     }
 
-    /// Orders the target to campaign as soon as it is level; proposals are refused meanwhile, so that it gets there.
+    /// Tells the transfer's target to campaign once it has the whole log. The leader refuses proposals meanwhile, so that the target can
+    /// catch up.
     mutating func continueTransfer(with peer: NodeID) {
         guard let state = role.leading, let transfer = state.transfer, transfer.target == peer, !transfer.ordered else { return }
         guard state.progress[peer]?.match == log.lastIndex else { return }
@@ -31,8 +32,8 @@ extension RaftNode {
         send(.timeoutNow, to: peer)
     }
 
-    /// A member in maintenance is taken only when there is no other, because it may end at any moment. This core has no cluster time, so a
-    /// maintenance counts until the configuration drops it, also when it is over.
+    /// The usable voter with the most of the log. A voter in maintenance is the last choice, because it may exit at any moment. The core
+    /// does not know the cluster time, so an expired maintenance counts until the configuration drops it.
     private func mostCaughtUpVoter(of state: LeaderState) -> NodeID? {
         let candidates = voters.filter { $0 != id && isOfUse($0, state) }
         let undisturbed = candidates.filter { membership?.member($0)?.maintenance == nil }
@@ -40,7 +41,7 @@ extension RaftNode {
             .max { (state.progress[$0]?.match ?? .zero) < (state.progress[$1]?.match ?? .zero) }
     }
 
-    /// Whether a peer is in contact and may hold what it has acknowledged. It may still be far behind.
+    /// Whether a peer is in contact and its store is not known to be rolled back. The peer may still be far behind.
     func isOfUse(_ peer: NodeID, _ state: LeaderState) -> Bool {
         isInContact(peer, state) && state.progress[peer]?.storeWentBack == false
     }

@@ -1,8 +1,7 @@
-/// One node's consensus: a value that takes inputs and yields what they ask for. It does no input or output, reads no clock, draws no
-/// randomness but from its seed.
+/// The Raft state machine of one node. It does no I/O and reads no clock, and all its randomness comes from its seed.
 ///
-/// After each input call `takeReady()` and do what it says, in the order `Ready` gives. Inputs carry the instant they happened at;
-/// call `deadlineReached` once `nextDeadline` has passed.
+/// After each input, call `takeReady()` and carry out the result in the order that `Ready` describes. Each input carries the time at which
+/// it happened. Call `deadlineReached` once `nextDeadline` has passed.
 ///
 /// Source: Raft, extended version; pre-vote and leadership transfer from Ongaro's thesis, §9.6 and §3.10.
 public struct RaftNode: Sendable {
@@ -17,65 +16,65 @@ public struct RaftNode: Sendable {
     var log: ReplicatedLog
     var memberships = MembershipHistory()
     var commitIndex: LogIndex = .zero
-    /// The first commit index of its own term a leader named since the start, or its own first entry when it came to lead; nil before.
+    /// The index that this node must apply to have caught up after its start. Nil until a leader, possibly itself, has supplied one.
     var learnedCommitIndex: LogIndex?
-    /// The last entry handed out to be applied.
+    /// The index of the last entry that a `Ready` has given to the caller to apply.
     var handedOutIndex: LogIndex = .zero
-    /// The newest snapshot, taken here or received; what a follower that lacks entries is sent.
+    /// The newest snapshot, taken here or received. A leader sends it to followers that need compacted entries.
     var snapshot: Snapshot?
-    /// A received snapshot that is not durable yet: the state machine keeps its old state until it is.
+    /// The position of a received snapshot that is not durable yet. The state machine keeps its old state until then.
     var installing: LogPosition?
-    /// The last index a snapshot was taken at, or was too large to be taken at.
+    /// The index of the last attempt to take a snapshot, even if that snapshot was too large.
     var snapshotAttempt = LogIndex.zero
     /// The parts of a snapshot received so far.
     var assembly: SnapshotAssembly?
 
-    /// Through here the log, as it stands, is durable.
+    /// The index through which the current log is durable.
     var durableIndex: LogIndex
     /// The newest snapshot that is durable.
     var storedSnapshot: StoredSnapshot?
     var pendingWrite = PendingWrite()
-    /// Writes handed out and not yet confirmed, ascending.
+    /// The writes that the caller has been given and has not confirmed yet, oldest first.
     var writesInFlight: [WriteInFlight] = []
-    /// Of the last write with data.
+    /// How long the last write that contained data took.
     var lastWriteDuration: Duration = .zero
-    /// The oldest of them has been under way for longer than an election timeout.
+    /// Whether the oldest write in flight has taken longer than an election timeout.
     var isWriteLate = false
     var isDiskSlow = false
     /// The write with this node's vote in the current term, until it is durable.
     var voteWrite: VoteWrite?
-    /// Until then the election in which this node's durable vote was cast may still succeed.
+    /// Until this time the node refuses pre-votes, because the election in which it has just voted may still succeed.
     var voteSettlesAt: MonotonicInstant
     var lastWriteNumber = WriteNumber(0)
-    /// The last write with a term or a vote.
+    /// The number of the last write that contained a term or a vote.
     var hardStateWrite: WriteNumber = WriteNumber(0)
 
-    /// It does not know yet whether its store is complete, so it neither votes nor campaigns.
+    /// While set, the node neither votes nor campaigns, because it does not know yet whether its store was rolled back.
     var isHeldBack = false
-    /// Set from when it learns that its store went back until the store is whole again.
+    /// Set from when the node learns that its store was rolled back until the store has healed.
     var healing: Healing?
-    /// Of the other voters, since this node last began to follow a leader.
+    /// The latest pre-vote request of each other voter, since this node last began to follow a leader.
     var candidacies: NodeMap<Candidacy> = NodeMap()
-    /// A committed configuration had this node since its start. A snapshot may remove it, and tells nothing about the time before.
+    /// Whether a committed configuration has included this node since its start. Installing a snapshot erases that from `memberships`.
     var wasMember = false
-    /// Whom this node follows or, when it leads, itself.
+    /// The leader that this node follows, or its own ID while it leads.
     var leader: NodeID?
     /// When a leader of the current term was last heard from.
     var leaderContact: MonotonicInstant?
-    /// The leader's process is known to be gone; any message of its cancels that.
+    /// Whether the leader's process is believed to have exited. Any message from a leader clears the flag.
     var leaderCrashed = false
-    /// The last term in which this node campaigned on its leader's order.
+    /// The last term in which this node campaigned because its leader handed over to it.
     var handoverTerm: Term?
-    /// Of the last election that this node won.
+    /// The cause of the last election that this node won.
     var lastElectionCause: ElectionCause?
-    /// A leader whose message this node no longer waits for.
+    /// The leader that this node has stopped following because its link is too slow (see `abandonLeader`).
     var abandonedLeader: (id: NodeID, term: Term)?
     var electionDeadline: MonotonicInstant
-    /// The election timeout, stretched when voters are far away.
+    /// The effective election timeout, which is longer than the configured one when round trips are long.
     var silenceLimit: Duration
-    /// When a node that a committed change removed says so, unless a leader speaks to it before.
+    /// When this node reports that a committed change has removed it. Contact from a leader postpones the report.
     var removalDeadline = MonotonicInstant.never
-    /// Until then a failed campaign is repeated within milliseconds: the leader's process is gone, or there has never been one.
+    /// Until this time, a failed campaign is retried within milliseconds. It is set at a start and after a leader's crash, for example.
     var quickRetryUntil: MonotonicInstant
 
     var output = Ready()
@@ -91,19 +90,19 @@ public struct RaftNode: Sendable {
         var hardState = false
         var snapshot: SnapshotWrite?
         var firstEntry: LogIndex?
-        /// Leave once it, and every write before it, is durable.
+        /// The messages to send once this write and all earlier ones are durable.
         var messages: [OutboundMessage] = []
     }
 
     struct WriteInFlight: Equatable, Sendable {
         var number: WriteNumber
-        /// Through here it makes the log durable; less than it was when entries were replaced since.
+        /// The index through which this write makes the log durable. It is lowered if entries are replaced in the meantime.
         var through: LogIndex
-        /// The snapshot in it.
+        /// The snapshot that this write stores, if any.
         var snapshot: StoredSnapshot?
-        /// Without data it only keeps messages behind earlier writes.
+        /// False for a write that stores nothing, and only makes its messages wait for earlier writes.
         var hasData: Bool
-        /// When it was handed out or, when others were before it, the last of them was confirmed: it was not begun earlier.
+        /// The earliest time at which the store can have begun this write: when it was handed out, or when the previous one finished.
         var since: MonotonicInstant
     }
 
@@ -112,7 +111,7 @@ public struct RaftNode: Sendable {
         var castAt: MonotonicInstant
     }
 
-    /// What is told of a snapshot once it is durable.
+    /// What the status and the counters report about a durable snapshot.
     struct StoredSnapshot: Equatable, Sendable {
         var index: LogIndex
         var bytes: Int
@@ -122,7 +121,7 @@ public struct RaftNode: Sendable {
     /// - Parameters:
     ///   - id: this node.
     ///   - recovered: what the store held; empty at a first start. The caller has put the snapshot's state into its state machine.
-    ///   - seed: of its randomness; different on every node.
+    ///   - seed: the seed of its randomness, which must differ between nodes.
     ///   - now: the instant of the start.
     public init(id: NodeID, configuration: RaftConfiguration, recovered: RecoveredState, seed: UInt64, now: MonotonicInstant) {
         self.id = id
@@ -145,7 +144,7 @@ public struct RaftNode: Sendable {
 
     // MARK: Inputs
 
-    /// Takes a message. Malformed ones are ignored and named in `Ready.facts`.
+    /// Handles a message from another node. A malformed message is ignored and reported in `Ready.facts`.
     public mutating func receive(_ message: Message, from sender: NodeID, now: MonotonicInstant) {
         advance(to: now)
         guard sender != id else { return reject(from: sender, "a message from this node itself") }
@@ -155,8 +154,8 @@ public struct RaftNode: Sendable {
         guard admits(message, from: sender) else { return }
         if message.term > term, !isPeer(sender) {
             if message.body.isReply { return }
-            // A non-member cannot depose a leader that works. It may be a voter that this node does not know yet, so it resets no timer,
-            // and is followed once the former leader has been silent for an election timeout.
+            // A non-member must not depose a working leader. But the sender may be a voter that this node does not know yet, so this node
+            // follows it once the current leader has been silent for an election timeout.
             let hasLeader = role.leading.map { self.now < quorumDeadline(of: $0) } ?? isLeaderAlive
             switch message.body {
             case .append, .heartbeat, .timeoutNow, .snapshotChunk: if hasLeader { return }
@@ -180,19 +179,19 @@ public struct RaftNode: Sendable {
         checkInvariants()
     }
 
-    /// How far beyond its own a node believes a term. No cluster holds so many elections between two messages; one damaged or forged term
-    /// would be stored everywhere, and near the greatest one nobody could ever be elected again.
+    /// How far a received term may be ahead of this node's own. No cluster holds so many elections between two messages. Without the limit,
+    /// one corrupt or forged term near `UInt64.max` would spread to every store and prevent all further elections.
     static let maximumTermAdvance: UInt64 = 1 << 32
 
-    /// Whether an answer of this node is to be expected: it is a member, or about to be none. Of others, only requests can bring a later
-    /// term, since this node's configuration may be an old one.
+    /// Whether the node is a member, or a removed member that still has to be told. Replies from other nodes cannot raise the term. Their
+    /// requests can, because this node's configuration may be outdated.
     private func isPeer(_ node: NodeID) -> Bool { membership?.member(node) != nil || departing.contains(node) }
 
     /// Appends a command to the log, if this node leads.
     ///
     /// - Returns: the entry's index. It is committed once it comes back in `Ready.committed` with this node's term; otherwise it was
     ///   replaced.
-    /// - Throws: why it was not taken; nothing has changed then.
+    /// - Throws: the reason for a refusal, in which case the log is unchanged.
     public mutating func propose(_ command: [UInt8], now: MonotonicInstant) throws(ProposalRefusal) -> LogIndex {
         advance(to: now)
         counters.proposals += 1
@@ -207,10 +206,10 @@ public struct RaftNode: Sendable {
         return index
     }
 
-    /// Appends a change of the configuration to the log, if this node leads; it governs at once, committed or not.
+    /// Appends a membership change to the log, if this node leads. The change takes effect at once, before it is committed.
     ///
-    /// - Returns: the entry's index; committed, or replaced, as a command's.
-    /// - Throws: why it was not taken; nothing has changed then.
+    /// - Returns: the entry's index. The entry is later committed or replaced, as with `propose`.
+    /// - Throws: the reason for a refusal, in which case the log is unchanged.
     public mutating func proposeMembership(_ change: MembershipChange, now: MonotonicInstant) throws(MembershipRefusal) -> LogIndex {
         advance(to: now)
         counters.proposals += 1
@@ -228,10 +227,10 @@ public struct RaftNode: Sendable {
         return index
     }
 
-    /// Takes a snapshot of the state machine, which had applied everything through its position and nothing beyond; removes what it
-    /// covers from the log, but for a tail.
+    /// Stores a snapshot, and removes the entries that it covers from the log, except for a tail. The snapshot must reflect exactly the
+    /// entries through its position.
     ///
-    /// - Returns: false, with nothing changed, for one that is too large, or that an installed snapshot has overtaken meanwhile.
+    /// - Returns: false if the snapshot is too large, or if a newer one was received meanwhile. The log is then unchanged.
     @discardableResult
     public mutating func compact(_ snapshot: Snapshot, now: MonotonicInstant) -> Bool {
         advance(to: now)
@@ -240,16 +239,16 @@ public struct RaftNode: Sendable {
         return isTaken
     }
 
-    /// Asks for a proof that this node leads, by a round of heartbeats sent after this call.
+    /// Starts a leadership check (ReadIndex), which passes once a majority acknowledges a heartbeat sent after this call.
     ///
-    /// - Returns: the request; its answer comes in `Ready.proofs`.
-    /// - Throws: `ProofRefusal` when it does not lead or too many requests wait.
+    /// - Returns: the request's ID. The result arrives in `Ready.proofs`.
+    /// - Throws: `ProofRefusal` if this node does not lead, or too many requests are waiting.
     public mutating func requestProof(now: MonotonicInstant) throws(ProofRefusal) -> ProofID {
         advance(to: now)
         return try enqueueProof()
     }
 
-    /// Hands leadership to another voter: brings it level, then tells it to campaign. Aborted after an election timeout.
+    /// Transfers leadership: brings another voter up to date, then tells it to campaign. Gives up after an election timeout.
     ///
     /// - Parameter target: nil for the voter that has most of the log.
     /// - Throws: `TransferRefusal`; nothing has changed then.
@@ -259,12 +258,12 @@ public struct RaftNode: Sendable {
         checkInvariants()
     }
 
-    /// Founds a cluster: makes this configuration the first entry of an empty log, in a new term, and campaigns.
+    /// Bootstraps a cluster: appends the configuration as the first entry of an empty log, in a new term, and campaigns.
     ///
-    /// The caller vouches that no other node of the configuration belongs to a cluster or founds one. A term alone shows nothing: any
-    /// stranger may have brought it.
+    /// The caller must ensure that no other node of the configuration belongs to a cluster or bootstraps one. A term above zero does not
+    /// prevent a bootstrap, because any non-member may have raised the term.
     ///
-    /// - Throws: `BootstrapRefusal.alreadyBootstrapped` when this node has an entry; nothing has changed then.
+    /// - Throws: `BootstrapRefusal.alreadyBootstrapped` if the log is not empty. Nothing has changed then.
     public mutating func bootstrap(_ membership: Membership, now: MonotonicInstant) throws(BootstrapRefusal) {
         advance(to: now)
         guard log.lastIndex == .zero else { throw .alreadyBootstrapped }
@@ -275,18 +274,18 @@ public struct RaftNode: Sendable {
         checkInvariants()
     }
 
-    /// Tells the core that a peer's process is gone: every connection to it broke and a redial was refused, or another boot answers.
+    /// Tells the core that a peer's process has exited: its connections broke and a redial was refused, or a new process responds.
     ///
-    /// Only news of the leader matters. Any later message from it in its term cancels.
+    /// The call has no effect unless the peer is the leader. A later message from that leader cancels the effect.
     ///
-    /// - Parameter slot: how long each survivor of lower rank is given before this one campaigns.
+    /// - Parameter slot: how long this node waits for each remaining voter with a lower ID before it campaigns.
     public mutating func processGone(_ peer: NodeID, slot: Duration, now: MonotonicInstant) {
         advance(to: now)
         noteCrash(of: peer, slot: slot)
         checkInvariants()
     }
 
-    /// Tells the core that a connection to a peer has come up: what was sent before may be lost.
+    /// Tells the core that a new connection to a peer is open, so that earlier messages to that peer may have been lost.
     public mutating func peerConnected(_ peer: NodeID, now: MonotonicInstant) {
         advance(to: now)
         resume(with: peer)
@@ -321,15 +320,15 @@ public struct RaftNode: Sendable {
 
     // MARK: Outputs
 
-    /// When `deadlineReached` is to be called next.
+    /// When the caller must next call `deadlineReached`.
     public var nextDeadline: MonotonicInstant {
         let shared = min(storageDeadline, removalDeadline)
         guard let state = role.leading else { return min(electionDeadline, shared) }
         return min(state.nextHeartbeat, quorumDeadline(of: state), state.transfer?.deadline ?? .never, shared)
     }
 
-    /// What the inputs since the last call ask for. Empty when there is nothing; call again until it is, since what is handed out at
-    /// once is bounded.
+    /// Returns the work that the inputs since the last call have caused. Call it repeatedly until the result is empty, because one `Ready`
+    /// holds a limited number of committed entries.
     public mutating func takeReady() -> Ready {
         replicateProposals()
         if role.leading?.roundWanted == true { sendHeartbeats() }
@@ -383,7 +382,7 @@ public struct RaftNode: Sendable {
     }
 }
 
-/// Why a cluster cannot be founded here.
+/// Why this node cannot bootstrap a cluster.
 public enum BootstrapRefusal: Error, Equatable, Sendable {
     case alreadyBootstrapped
 }

@@ -1,27 +1,27 @@
-/// A node's consensus state as an observer may see it: one immutable value.
+/// A copy of a node's Raft state, for metrics and status reports.
 public struct RaftStatus: Equatable, Sendable {
     public var id: NodeID
     public var term: Term
     public var role: RoleName
-    /// Whom this node follows, or itself when it leads.
+    /// The leader that this node follows, or its own ID while it leads.
     public var leader: NodeID?
     public var commitIndex: LogIndex
     public var lastLogIndex: LogIndex
     public var firstLogIndex: LogIndex
     /// The last entry the newest snapshot covers; 0 without one.
     public var snapshotIndex: LogIndex
-    /// Of the newest snapshot's state; 0 without one.
+    /// The size of the newest snapshot's state, or 0 without a snapshot.
     public var snapshotBytes: Int
-    /// The governing configuration; nil before the cluster's first entry arrived.
+    /// The configuration in effect, or nil before the cluster's first entry has arrived.
     public var membership: Membership?
-    /// Voters that may still be lost without losing the quorum, as the leader sees the quorum now; nil elsewhere.
+    /// How many more voters may fail without the loss of the quorum. Nil unless this node leads.
     public var failureTolerance: Int?
     public var counters: Counters
     /// Entries proposed here and not yet committed.
     public var proposalsPending: Int
-    /// On the leader, each other node's replication.
+    /// The replication progress of each peer. Empty unless this node leads.
     public var progress: NodeMap<PeerProgress>
-    /// Set while there is no leader, and a store that went back waits to heal.
+    /// Set while there is no leader and a voter's rolled-back store is waiting to heal.
     public var healing: HealingStatus?
 
     public enum RoleName: UInt8, Equatable, Sendable, CaseIterable {
@@ -54,9 +54,9 @@ public struct RaftStatus: Equatable, Sendable {
         public var snapshotsReceivedFailed: UInt64 = 0
         /// Pre-votes of this node that others refused, in the order of `VoteRefusal.allCases`.
         public var preVotesRefused: [UInt64] = VoteRefusal.allCases.map { _ in 0 }
-        /// In the order of `StepDownReason.allCases`.
+        /// How often this node stepped down, for each reason in the order of `StepDownReason.allCases`.
         public var stepDowns: [UInt64] = StepDownReason.allCases.map { _ in 0 }
-        /// In the order of `ProposalRefusal.allCases`.
+        /// The failed proposals, for each reason in the order of `ProposalRefusal.allCases`.
         public var proposalsFailed: [UInt64] = ProposalRefusal.allCases.map { _ in 0 }
 
         public init() {}
@@ -66,7 +66,7 @@ public struct RaftStatus: Equatable, Sendable {
         public var matchIndex: LogIndex
         public var nextIndex: LogIndex
         public var lagEntries: UInt64
-        /// Age of the oldest entry not yet on the peer; zero when level.
+        /// The age of the oldest entry that the peer lacks, or zero if the peer is up to date.
         public var lag: Duration
         /// When the newest acknowledged heartbeat was sent.
         public var lastContact: MonotonicInstant?
@@ -104,7 +104,7 @@ public struct RaftStatus: Equatable, Sendable {
     }
 }
 
-/// Why a proposal was not taken.
+/// Why a proposal failed.
 public enum ProposalRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     /// This node does not lead.
     case notLeader = 1
@@ -114,8 +114,8 @@ public enum ProposalRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case tooLarge = 3
     /// Too many bytes wait for commitment, or too many writes for this node's own disk.
     case tooManyUncommitted = 4
-    /// It was appended and lost: another leader replaced it. Counted, never thrown.
+    /// The entry was appended, but another leader overwrote it. This case is only counted, and never thrown.
     case replaced = 5
-    /// A change of membership is in flight, or none of this term has been committed yet.
+    /// Another membership change is uncommitted, or the leader has not committed an entry of its own term yet.
     case membershipChangePending = 6
 }

@@ -15,7 +15,7 @@ public struct RandomSource: Equatable, Sendable {
         return mixed ^ (mixed >> 31)
     }
 
-    /// A number in 0 ..< bound, without modulo bias worth speaking of for bounds far below 2⁶⁴; 0 for a bound of 0.
+    /// A number in `0..<bound`, or 0 for a bound of 0. The bias is negligible for bounds far below 2⁶⁴.
     public mutating func number(below bound: UInt64) -> UInt64 { next().multipliedFullWidth(by: bound).high }
 
     /// A duration in the half-open interval, to the nanosecond; `low` when the interval is empty.

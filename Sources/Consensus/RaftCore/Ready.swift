@@ -1,46 +1,46 @@
-/// What the caller owes after an input, in this order:
+/// The work that the caller must do after an input, in this order:
 ///
-/// 1. send `messages`; they depend on nothing that is not yet durable;
-/// 2. make `write` durable, in the order of the numbers, then call `RaftNode.written` and, only then, send the write's messages;
-/// 3. put `snapshot` in the place of the state machine's state, then apply `committed`, in order;
-/// 4. answer `proofs`, each once the applied index has reached its read index;
-/// 5. log `facts` and follow `probes`.
+/// 1. Send `messages`. They depend on no pending write.
+/// 2. Make `write` durable, after all writes with lower numbers. Then call `RaftNode.written`, and send the write's messages.
+/// 3. Replace the state machine's state with `snapshot`, then apply `committed` in order.
+/// 4. Respond to each of `proofs` once the applied index has reached its read index.
+/// 5. Log `facts`, and test the connections to the peers in `probes`.
 public struct Ready: Equatable, Sendable {
-    /// May leave now.
+    /// The messages that may be sent at once.
     public var messages: [OutboundMessage] = []
     /// The next write, if anything must become durable.
     public var write: StorageWrite?
-    /// A leader's snapshot, durable here: it replaces the state machine's state.
+    /// A leader's snapshot that is now durable on this node. It must replace the state machine's state.
     public var snapshot: Snapshot?
-    /// Entries to apply: committed, durable here, contiguous with those handed out before.
+    /// The entries to apply. They are committed and durable on this node, and continue those of the previous `Ready`.
     public var committed: [LogEntry] = []
-    /// Requests for proof that were decided.
+    /// The results of the leadership checks that have finished.
     public var proofs: [ProofAnswer] = []
-    /// Peers whose connection should be tried at once: somebody has evidence that the process is gone.
+    /// The peers whose connections should be tested at once, because another node has evidence that their process has exited.
     public var probes: [NodeID] = []
-    /// What happened, worth a log line or a count.
+    /// The events to log or count.
     public var facts: [RaftFact] = []
 
     public init() {}
 
     public var isEmpty: Bool {
-        // Not `!= nil`, which would compare, and copy, whole writes and snapshots.
+        // `!= nil` would compare and copy whole writes and snapshots, so these checks use pattern matching.
         if case .some = write { return false }
         if case .some = snapshot { return false }
         return messages.isEmpty && committed.isEmpty && proofs.isEmpty && probes.isEmpty && facts.isEmpty
     }
 }
 
-/// One numbered write: durable as a whole or not at all, after all those of lower numbers.
+/// One numbered write. The store must make it durable atomically, and after all writes with lower numbers.
 public struct StorageWrite: Equatable, Sendable {
     public var number: WriteNumber
     /// The term and vote to store, when they changed.
     public var hardState: HardState?
-    /// The snapshot to store and what becomes of the log, before the entries are.
+    /// The snapshot to store, with its effect on the log. The store handles it before `entries`.
     public var snapshot: SnapshotWrite?
-    /// Entries to store, contiguous. Rows from the first one's index on are deleted first: they replace the log from there.
+    /// The contiguous entries to store. They replace all stored entries at and after the first one's index.
     public var entries: [LogEntry]
-    /// Leave only once this write is durable.
+    /// The messages to send once this write is durable.
     public var messages: [OutboundMessage]
 
     public init(
@@ -61,9 +61,9 @@ public struct ProofAnswer: Equatable, Sendable {
     public let result: Result
 
     public enum Result: Equatable, Sendable {
-        /// This node led after the request arrived; a state applied through `readIndex` is current.
+        /// This node was still the leader after the request arrived. A state that has applied the log through `readIndex` is up to date.
         case proven(readIndex: LogIndex, term: Term)
-        /// It stopped leading before the proof was complete.
+        /// The node stopped leading before the check had finished.
         case leadershipLost
     }
 
@@ -73,7 +73,7 @@ public struct ProofAnswer: Equatable, Sendable {
     }
 }
 
-/// Something that happened in the core; the shell words it.
+/// An event in the core. The caller turns it into a log line, or acts on it.
 public enum RaftFact: Equatable, Sendable {
     case becameFollower(term: Term, leader: NodeID?)
     case startedPreVote(term: Term, leaderCrashed: Bool)
@@ -84,33 +84,34 @@ public enum RaftFact: Equatable, Sendable {
     case leaderChanged(term: Term, leader: NodeID?)
     case logTruncated(from: LogIndex)
     case membershipChanged(Membership)
-    /// The log through an index is no longer held: a snapshot taken here covers it.
+    /// The entries through this index were removed from the log, because a snapshot taken on this node covers them.
     case logCompacted(through: LogIndex, snapshot: LogPosition)
     case snapshotSendingStarted(to: NodeID, position: LogPosition)
     /// A snapshot of a leader replaces log and state, as soon as it is durable.
     case snapshotReceived(position: LogPosition)
-    /// A snapshot of the own state is larger than allowed: the log is not compacted.
+    /// This node's snapshot exceeds the size limit, so the log is not compacted.
     case snapshotTooLarge(position: LogPosition, bytes: Int)
-    /// A snapshot's bytes are not what its checksum says; it is asked for again.
+    /// A received snapshot does not match its checksum, so this node asks for it again.
     case snapshotRefused(position: LogPosition)
-    /// A peer's log ends before an entry that it has acknowledged as durable: an older copy of its store was put back, or its disk lost
-    /// confirmed writes. It is sent nothing more, and is no spare.
+    /// A peer's log ends before an entry that the peer has acknowledged as durable: an old copy of its store was restored, or its disk lost
+    /// confirmed writes. The peer gets no more entries, and does not count towards the failure tolerance.
     case storeWentBack(NodeID, acknowledged: LogIndex, last: LogIndex)
-    /// This node's own store holds less than it has promised, so it begins to heal.
+    /// This node's own store is below its floor, so it was rolled back. The node begins to heal.
     case belowFloor(StoreFloor, stored: StoreFloor)
-    /// This node heard of its floor too late: a leader was elected without committed entries that this node once had.
+    /// This node learned too late that its store was rolled back. A leader has already been elected without committed entries that this
+    /// node once had.
     case entriesLost(through: LogIndex)
     /// The store has every committed entry again, and the node votes freely.
     case healed
-    /// The process must end.
+    /// This node's rolled-back store cannot heal, so the process must exit.
     case cannotHeal(HealingObstacle)
-    /// An entry of the leader contradicts one that is committed here. The process must end.
+    /// An entry of the leader contradicts one that is committed here. The process must exit.
     case forked(leaders: LogPosition, committed: LogPosition)
-    /// A node that was removed has been told, or given up: nothing more is sent to it.
+    /// The leader sends nothing more to a removed node, which has either been told of its removal or timed out.
     case departed(NodeID)
-    /// This node was removed from the cluster, and no leader speaks to it any more.
+    /// This node was removed from the cluster, and no leader contacts it any more.
     case removed
-    /// A write has been under way for longer than an election timeout, or is no longer.
+    /// The disk has become slow (true), or has recovered (false). See `RaftNode.hasSlowDisk`.
     case storageStalled(Bool)
     /// A message that no correct peer sends; it was ignored.
     case malformedMessage(from: NodeID, reason: String)

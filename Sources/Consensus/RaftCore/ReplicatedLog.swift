@@ -1,14 +1,14 @@
-/// The entries a node holds in memory: those after a position that a snapshot covers.
+/// The log entries that a node holds in memory. Earlier entries have been compacted into a snapshot.
 ///
 /// Source: Raft, extended version, §5.3 and §7.
 struct ReplicatedLog: Equatable, Sendable {
-    /// The index before the first entry, at or below the snapshot's; 0 without one.
+    /// The index before the first entry. It is at most the snapshot's index, and 0 without a snapshot.
     private(set) var baseIndex: LogIndex
     /// The term of the entry at `baseIndex`.
     private(set) var baseTerm: Term
-    /// Contiguous from `baseIndex.next`.
+    /// The entries, which start at `baseIndex.next` and have no gaps.
     private var entries: [LogEntry]
-    /// Of the entries together, as they are charged against the limits.
+    /// The sum of `LogEntry.size` over all entries.
     private(set) var bytes = 0
 
     init(baseIndex: LogIndex = .zero, baseTerm: Term = .zero, entries: [LogEntry] = []) {
@@ -22,7 +22,7 @@ struct ReplicatedLog: Equatable, Sendable {
     var lastIndex: LogIndex { LogIndex(baseIndex.rawValue + UInt64(entries.count)) }
     var lastTerm: Term { entries.last?.term ?? baseTerm }
 
-    /// The term at an index; nil where the log holds none: compacted, or beyond its end.
+    /// The term of the entry at an index. Nil if the entry has been compacted, or the index is beyond the log's end.
     func term(at index: LogIndex) -> Term? { index == baseIndex ? baseTerm : entry(at: index)?.term }
 
     func entry(at index: LogIndex) -> LogEntry? {
@@ -30,12 +30,13 @@ struct ReplicatedLog: Equatable, Sendable {
         return entries[offset(of: index)]
     }
 
-    /// Whether a log that ends in this entry is at least as up to date as this one (§5.4.1).
+    /// Whether another log with the given last index and term is at least as up to date as this log (§5.4.1).
     func isNoNewerThan(lastIndex otherIndex: LogIndex, lastTerm otherTerm: Term) -> Bool {
         otherTerm > lastTerm || (otherTerm == lastTerm && otherIndex >= lastIndex)
     }
 
-    /// Entries from an index on, at most so many and so many bytes, but at least one when there is one.
+    /// The entries from `index` through `end`, limited by `maximumCount` and `maximumBytes`. The first entry is returned even if it exceeds
+    /// a limit.
     func slice(from index: LogIndex, through end: LogIndex? = nil, maximumCount: Int = .max, maximumBytes: Int = .max) -> [LogEntry] {
         let last = min(end ?? lastIndex, lastIndex)
         guard index > baseIndex, index <= last else { return [] }
@@ -49,7 +50,7 @@ struct ReplicatedLog: Equatable, Sendable {
         return taken
     }
 
-    /// The greatest index at or below a bound whose term is not above another, and its term: where two logs may still agree.
+    /// The last position at which this log may agree with another: the greatest index up to `bound` whose term is at most `limit`.
     func lastAgreement(atOrBelow bound: LogIndex, termAtMost limit: Term) -> (index: LogIndex, term: Term) {
         var index = min(bound, lastIndex)
         while index > baseIndex, let term = term(at: index) {
@@ -78,7 +79,7 @@ struct ReplicatedLog: Equatable, Sendable {
         baseTerm = term
     }
 
-    /// How far entries may be removed so that at most so many, and so many bytes, are left up to an index.
+    /// The index through which to compact, so that at most `tailEntries` entries and `tailBytes` bytes remain up to `index`.
     func compactionPoint(below index: LogIndex, tailEntries: Int, tailBytes: Int) -> LogIndex {
         var point = min(index, lastIndex)
         var (count, bytes) = (0, 0)

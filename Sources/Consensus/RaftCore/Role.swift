@@ -1,4 +1,4 @@
-/// What a node is at the moment, with what only that role needs.
+/// A node's current Raft role, with the state that only this role needs.
 ///
 /// Legal transitions (Raft, extended version, figure 4; thesis §9.6): follower → pre-candidate → candidate → leader;
 /// follower → candidate when leadership is handed to it; pre-candidate → leader by late votes of its last campaign; any → follower.
@@ -8,7 +8,7 @@ enum Role: Equatable, Sendable {
     case candidate(CandidateState)
     case leader(LeaderState)
 
-    /// The leader's state; assigning replaces it while leading.
+    /// The leader's state, or nil in any other role. An assignment has an effect only while the node leads.
     var leading: LeaderState? {
         get {
             switch self {
@@ -21,7 +21,7 @@ enum Role: Equatable, Sendable {
         }
     }
 
-    /// The votes of this node's campaign in the current term; nil when it has none, or has given it up for another node.
+    /// The votes in this node's election of the current term. Nil if it has not campaigned, or has given up in favour of another node.
     var votesInTerm: NodeMap<Bool>? {
         switch self {
         case .candidate(let state): return state.votes
@@ -38,43 +38,45 @@ enum Role: Equatable, Sendable {
     }
 }
 
-/// A campaign, before or in its term.
+/// The state of a pre-vote or of an election.
 struct CandidateState: Equatable, Sendable {
-    /// The votes cast so far, its own included once it is durable.
+    /// The votes received so far. A candidate's own vote counts once it is durable.
     var votes: NodeMap<Bool> = NodeMap()
-    /// Somebody refused since a leader is alive: worth trying again soon.
+    /// A voter has refused because it still hears a leader, so the pre-vote is retried soon.
     var refusedForLiveLeader = false
     /// The campaign was ordered by the leader.
     var transfer = false
-    /// Of a pre-candidate that has campaigned in the current term: the votes of that campaign. A slow disk makes votes late.
+    /// The votes of a pre-candidate's earlier election in the current term. Late votes from slow disks can still win that election.
     var earlierVotes: NodeMap<Bool>?
 }
 
-/// A leadership.
+/// The state that a node keeps while it leads.
 struct LeaderState: Equatable, Sendable {
-    /// When it began.
+    /// When this node became the leader.
     var since: MonotonicInstant
-    /// The index of its first entry, a no-op.
+    /// The index of the no-op entry with which this leader began its term.
     var firstIndex: LogIndex
-    /// Every other node of the configuration.
+    /// The replication progress of each peer.
     var progress: NodeMap<Progress>
     var nextHeartbeat: MonotonicInstant
-    /// The newest proof round; 0 before the first.
+    /// The number of the newest heartbeat round, or 0 before the first.
     var round: UInt64 = 0
-    /// When recent rounds were sent, ascending, so that an acknowledgement proves contact at the time of sending.
+    /// When the recent rounds were sent, oldest first. An acknowledgement proves contact as of its round's send time.
     var roundsSent: [RoundSent] = []
-    /// Requests that arrived since the newest round was sent, then those that wait for acknowledgements.
+    /// The leadership checks that are waiting for a heartbeat round to be sent or acknowledged.
     var proofs: [PendingProof] = []
-    /// A proof is wanted that no round sent so far can give.
+    /// A leadership check is waiting for a new heartbeat round, which the next `Ready` sends.
     var roundWanted = false
     /// Something was proposed that has not been sent yet.
     var replicationWanted = false
     var transfer: Transfer?
-    /// From then on the others count as clearly faster. Set while they have committed what this node has not stored.
+    /// The time from which the other voters count as clearly faster than this leader's disk. It is `never` unless they have committed
+    /// entries that the leader has not stored.
     var outrunAt = MonotonicInstant.never
     /// Bytes of entries not yet committed.
     var uncommittedBytes = 0
-    /// When entries were appended, ascending, at a resolution of a heartbeat interval, for the lag in time.
+    /// When recent entries were appended, oldest first, with at most one record per heartbeat interval. A peer's lag is measured from
+    /// these.
     var appendTimes: [AppendTime] = []
 
     struct RoundSent: Equatable, Sendable {
@@ -84,12 +86,12 @@ struct LeaderState: Equatable, Sendable {
 
     struct PendingProof: Equatable, Sendable {
         var id: ProofID
-        /// Acknowledgements of this round or a later one prove it.
+        /// The check passes once a majority has acknowledged this round or a later one.
         var round: UInt64
         var readIndex: LogIndex
     }
 
-    /// Leadership on its way to another voter.
+    /// A leadership transfer in progress.
     struct Transfer: Equatable, Sendable {
         var target: NodeID
         var deadline: MonotonicInstant

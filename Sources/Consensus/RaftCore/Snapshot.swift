@@ -8,28 +8,28 @@ public struct LogPosition: Equatable, Sendable, CustomStringConvertible {
         self.term = term
     }
 
-    /// Before the first entry.
+    /// The position before the first entry.
     public static let origin = LogPosition(index: .zero, term: .zero)
 
     public var description: String { "\(index) of term \(term)" }
 }
 
-/// The state machine's state as of a position of the log, in place of all entries through there.
+/// The state machine's state at a log position. It replaces all entries through that position.
 ///
 /// Source: Raft, extended version, §7; thesis §5.1.
 public struct Snapshot: Equatable, Sendable {
-    /// The last entry it covers.
+    /// The position of the last entry that the snapshot covers.
     public let position: LogPosition
-    /// The configuration that governs there.
+    /// The configuration in effect at `position`.
     public let membership: Membership
-    /// Where that configuration stood in the log, at or below the position.
+    /// The log index of the entry that held `membership`. It is at most `position.index`.
     public let membershipIndex: LogIndex
-    /// The state, opaque to the core.
+    /// The encoded state, which the Raft core does not interpret.
     public let bytes: [UInt8]
-    /// Over position, configuration index and bytes: what was received, or read, is what was taken.
+    /// The checksum of `position`, `membershipIndex` and `bytes`. It detects corruption in transit and on disk.
     public let checksum: UInt64
 
-    /// A snapshot taken here.
+    /// Makes a snapshot and computes its checksum.
     public init(position: LogPosition, membership: Membership, membershipIndex: LogIndex, bytes: [UInt8]) {
         self.position = position
         self.membership = membership
@@ -38,7 +38,7 @@ public struct Snapshot: Equatable, Sendable {
         checksum = Snapshot.checksum(of: bytes, position: position, membershipIndex: membershipIndex)
     }
 
-    /// The checksum that a snapshot of these parts has.
+    /// Computes the checksum of a snapshot with these bytes, position and configuration index.
     public static func checksum(of bytes: [UInt8], position: LogPosition, membershipIndex: LogIndex) -> UInt64 {
         var checksum = WordChecksum(purpose: 4)
         checksum.add(position.index.rawValue)
@@ -49,17 +49,17 @@ public struct Snapshot: Equatable, Sendable {
     }
 }
 
-/// A snapshot to store, and what becomes of the stored log: one transaction with the write it belongs to.
+/// A snapshot to store, with its effect on the stored log. Both belong to the transaction of the enclosing `StorageWrite`.
 public struct SnapshotWrite: Equatable, Sendable {
-    /// Replaces the stored one.
+    /// The snapshot that replaces the stored one.
     public var snapshot: Snapshot
     public var log: Log
 
     /// What becomes of the rows of the log.
     public enum Log: Equatable, Sendable {
-        /// Taken here: rows through this index, at or below the snapshot's, are deleted; those after it stay.
+        /// For a snapshot taken on this node: the rows through this index are deleted. The index is at most the snapshot's.
         case keep(after: LogIndex)
-        /// Received from a leader: every row is deleted, and the log begins behind the snapshot's position.
+        /// For a snapshot received from a leader: all rows are deleted, and the log restarts after the snapshot's position.
         case replace
     }
 
@@ -73,12 +73,12 @@ public struct SnapshotWrite: Equatable, Sendable {
 public struct RecoveredState: Equatable, Sendable {
     public var hardState: HardState
     public var snapshot: Snapshot?
-    /// The position before the first entry; at or below the snapshot's, and the origin without one.
+    /// The position before the first entry. It is at most the snapshot's position, and `origin` without a snapshot.
     public var start: LogPosition
-    /// Contiguous from the start; they reach at least to the snapshot's position.
+    /// The contiguous entries after `start`. They reach at least the snapshot's position.
     public var entries: [LogEntry]
 
-    /// Nothing, at a first start.
+    /// The empty state of a first start.
     public init() { self.init(hardState: HardState(), entries: []) }
 
     public init(hardState: HardState, snapshot: Snapshot? = nil, start: LogPosition = .origin, entries: [LogEntry]) {

@@ -16,7 +16,7 @@ struct SnapshotAssembly: Equatable, Sendable {
         totalBytes = chunk.totalBytes
     }
 
-    /// Whether a chunk is a part of this snapshot, whoever sends it.
+    /// Whether a chunk belongs to this snapshot, whichever leader has sent it.
     func isOf(_ chunk: SnapshotChunk) -> Bool {
         position == chunk.position && checksum == chunk.checksum && totalBytes == chunk.totalBytes
             && membershipIndex == chunk.membershipIndex && membership == chunk.membership
@@ -24,14 +24,14 @@ struct SnapshotAssembly: Equatable, Sendable {
 
     var isComplete: Bool { bytes.count == totalBytes }
 
-    /// Takes what of a chunk continues the bytes held; one that leaves a gap, or brings nothing new, changes nothing.
+    /// Appends the part of a chunk that continues the bytes received so far. A chunk after a gap, or a duplicate, is ignored.
     mutating func add(_ chunk: SnapshotChunk) {
         let known = bytes.count - chunk.offset
         guard known >= 0, known < chunk.bytes.count else { return }
         bytes += chunk.bytes[known...]
     }
 
-    /// The snapshot, when its checksum is the one announced; nil for bytes that were damaged on the way or at the sender.
+    /// The assembled snapshot, or nil if it does not match the announced checksum because it was corrupted in transit or at the sender.
     var snapshot: Snapshot? {
         let snapshot = Snapshot(position: position, membership: membership, membershipIndex: membershipIndex, bytes: bytes)
         return snapshot.checksum == checksum ? snapshot : nil

@@ -1,15 +1,15 @@
-/// A snapshot on its way to one follower: in chunks, a bounded number of them unanswered, resumed at what the follower has.
+/// The transfer of a snapshot to one follower. It is sent in chunks, with a limited number in flight.
 ///
-/// The first chunk goes alone: its answer tells how much the follower has already, from this leader or an earlier one.
+/// The first chunk is sent alone, because its response tells how much the follower already has, from this leader or an earlier one.
 struct SnapshotTransfer: Equatable, Sendable {
     let snapshot: Snapshot
     /// Bytes the follower is known to have.
     private(set) var acknowledged = 0
     /// Where the next chunk begins.
     private var next = 0
-    /// Chunks on their way, ascending by where they end.
+    /// The chunks in flight, sorted by their end offset.
     private var inflight: [Inflight] = []
-    /// Nothing is known of what the follower has.
+    /// Whether the leader has yet to learn how much the follower has. Only one chunk is in flight until then.
     private var isProbing = true
 
     private struct Inflight: Equatable, Sendable {
@@ -22,7 +22,7 @@ struct SnapshotTransfer: Equatable, Sendable {
     /// Chunks sent and not yet answered.
     var chunksInFlight: Int { inflight.count }
 
-    /// The next chunk, when one may be sent now; it counts as sent.
+    /// Returns the next chunk and records it as sent, or returns nil if no chunk may be sent now.
     mutating func takeChunk(limits: RaftConfiguration.Limits, now: MonotonicInstant) -> SnapshotChunk? {
         let total = snapshot.bytes.count
         guard inflight.count < (isProbing ? 1 : limits.snapshotChunksInFlight), next < total || (total == 0 && inflight.isEmpty) else {
@@ -37,11 +37,11 @@ struct SnapshotTransfer: Equatable, Sendable {
         return chunk
     }
 
-    /// Notes how much the follower has, and goes on from there.
+    /// Records how many bytes the follower has, and continues from there.
     ///
-    /// A smaller number than one known already is an answer that was overtaken, unless it is none at all.
+    /// A count below the acknowledged one is a late response and is ignored, unless the count is zero.
     ///
-    /// - Returns: whether it has lost what it had: what arrived there was damaged, or it began anew.
+    /// - Returns: whether the follower has discarded its bytes, because they were corrupt or it has started over.
     mutating func received(_ bytes: Int) -> Bool {
         let hasLost = bytes == 0 && acknowledged > 0
         guard bytes >= acknowledged || hasLost || isProbing else { return false }
@@ -56,7 +56,7 @@ struct SnapshotTransfer: Equatable, Sendable {
         return hasLost
     }
 
-    /// Gives up waiting for chunks sent before an instant: they count as lost, and one chunk asks where to go on.
+    /// Treats the chunks in flight as lost if the oldest was sent before `limit`. A single chunk then asks the follower where to resume.
     mutating func expire(sentBefore limit: MonotonicInstant) {
         guard let oldest = inflight.first, oldest.sentAt < limit else { return }
         restart(at: 0)
@@ -64,7 +64,7 @@ struct SnapshotTransfer: Equatable, Sendable {
     }
 
     private mutating func restart(at offset: Int) {
-        // A follower that has all but did not say it installed is sent the last byte again: that one it answers.
+        // If the follower has all bytes but has not confirmed the installation, resend the last byte to get a response.
         acknowledged = offset
         next = min(offset, max(0, snapshot.bytes.count - 1))
         inflight = []

@@ -1,7 +1,8 @@
-/// A promise of a member's store that cannot be taken back: it holds all entries through an index, and has known a term.
+/// The minimum that a member's store must contain: all entries through `index`, and a term of at least `term`.
 ///
-/// The entries were committed when the member acknowledged them, so no later leader can replace them. A store below its floor is an older
-/// copy, or its disk has lost confirmed writes. Such a node could vote twice, so it must heal before it takes part.
+/// The member has acknowledged those entries and they are committed, so no later leader can replace them. A store below its floor was
+/// rolled back (it "went back"): it is an old copy, or its disk has lost confirmed writes. Such a node could vote twice, so it must heal
+/// before it takes part.
 public struct StoreFloor: Equatable, Sendable {
     public var index: LogIndex
     public var term: Term
@@ -11,7 +12,7 @@ public struct StoreFloor: Equatable, Sendable {
         self.term = term
     }
 
-    /// The stronger one of two promises of the same member.
+    /// Combines two floors of the same member, taking the greater index and the greater term.
     public func raised(by other: StoreFloor?) -> StoreFloor {
         guard let other else { return self }
         return StoreFloor(index: max(index, other.index), term: max(term, other.term))
@@ -19,7 +20,7 @@ public struct StoreFloor: Equatable, Sendable {
 }
 
 extension RaftNode {
-    /// The floors of the voters, as far as they have acknowledged entries to this leader. Empty on any other node.
+    /// The floor of each voter that has acknowledged entries to this leader. Empty on any other node.
     public var floors: NodeMap<StoreFloor> {
         var floors = NodeMap<StoreFloor>()
         guard let state = role.leading else { return floors }
@@ -30,10 +31,10 @@ extension RaftNode {
         return floors
     }
 
-    /// Neither votes nor campaigns from now on, until `release`.
+    /// Stops this node from voting and campaigning until `release` is called.
     public mutating func holdBack() { isHeldBack = true }
 
-    /// May vote and campaign again.
+    /// Lets this node vote and campaign again after `holdBack`.
     public mutating func release(now: MonotonicInstant) {
         guard isHeldBack else { return }
         isHeldBack = false

@@ -6,13 +6,12 @@
 public struct WordChecksum: Equatable, Sendable {
     @usableFromInline var state: UInt64
 
-    /// - Parameter purpose: what is summed: equal words for different purposes give different sums.
+    /// - Parameter purpose: a number for the kind of data, so that equal data of different kinds gets different checksums.
     @inlinable public init(purpose: UInt64) {
         state = 0xcbf2_9ce4_8422_2325
         add(purpose)
     }
 
-    /// Adds a word.
     @inlinable public mutating func add(_ word: UInt64) {
         let mixed = (state ^ word) &* 0x9e37_79b9_7f4a_7c15
         state = mixed << 29 | mixed >> 35
@@ -34,7 +33,7 @@ public struct WordChecksum: Equatable, Sendable {
         add(word)
     }
 
-    /// The sum of all that was added.
+    /// The checksum of everything added so far.
     @inlinable public var value: UInt64 {
         var mixed = state
         mixed = (mixed ^ mixed >> 32) &* 0xd6e8_feb8_6659_fd93
