@@ -1,7 +1,7 @@
 public import RaftCore
 public import WireFormat
 
-/// One connection of this process, in either direction. No two connections have the same number.
+/// Identifies one connection of this process, in either direction. IDs are never reused.
 public struct ConnectionID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 
@@ -20,13 +20,13 @@ public enum LinkDirection: UInt8, Equatable, Sendable, CaseIterable {
     case inbound = 2
 }
 
-/// A peer as its address and, as far as known, its name and identity.
+/// A peer's address, with its name and ID if they are known.
 public struct PeerEndpoint: Equatable, Sendable {
-    /// Its incarnation; nil until it is known by a membership or a hello.
+    /// The peer's incarnation. Nil until a configuration or a hello has supplied it.
     public var id: NodeID?
-    /// Its name; nil for an address that is dialled to join any node there.
+    /// The peer's name. Nil for an address to join by, at which any node is acceptable.
     public var name: String?
-    /// Where it is dialled, `host:port`.
+    /// The `host:port` to dial.
     public var address: String
 
     public init(id: NodeID? = nil, name: String?, address: String) {
@@ -36,14 +36,14 @@ public struct PeerEndpoint: Equatable, Sendable {
     }
 }
 
-/// The first words of a new connection's other side, with everything the transport knows about it.
+/// The hello from the other side of a new connection, with everything that the transport knows about that connection.
 public struct Greeting: Equatable, Sendable {
     public var hello: Hello
     /// The endpoint that this node has dialled; nil when the other side dialled.
     public var dialled: PeerEndpoint?
-    /// The machine at the other end, as an address in digits without a port.
+    /// The numeric IP address of the other side, without a port.
     public var host: String
-    /// Why the certificate does not speak for the name in the hello; nil when it does, and without TLS.
+    /// Why the certificate is not valid for the name in the hello. Nil if it is valid, and without TLS.
     public var certificateProblem: String?
 
     public init(hello: Hello, dialled: PeerEndpoint? = nil, host: String, certificateProblem: String? = nil) {
@@ -58,9 +58,9 @@ public struct Greeting: Equatable, Sendable {
 
 /// An event on the network, in the order in which it happened.
 public enum NetworkEvent: Equatable, Sendable {
-    /// A new connection's other side has said hello. The node answers with `NodeEffect.accept` or `.refuse`.
+    /// The other side of a new connection has sent its hello. The node responds with `NodeEffect.accept` or `.refuse`.
     case greeted(ConnectionID, Greeting)
-    /// A connection that was greeted has ended, for any reason but the node's own order.
+    /// A connection has closed after its hello. Connections that the node itself closes or refuses are not reported.
     case closed(ConnectionID)
     /// A frame on an accepted connection. The transport answers pings itself.
     case frame(Frame, on: ConnectionID)
@@ -68,19 +68,19 @@ public enum NetworkEvent: Equatable, Sendable {
     case pinged(ConnectionID, waitsToHeal: Bool)
     /// The answer to a ping, which proves the same. The round trip is nil if the ping is too old.
     case contact(ConnectionID, roundTrip: Duration?)
-    /// More of a large frame has arrived on an accepted connection. At most about once per heartbeat.
+    /// More bytes of a large frame have arrived on an accepted connection. This is reported at most about once per heartbeat interval.
     ///
-    /// The second value is nil while the frame's length is unknown.
+    /// The `PartialFrame` is nil while the frame's length is unknown.
     case progress(ConnectionID, PartialFrame?)
     /// A dial failed, or its connection ended before the hellos were exchanged.
     ///
-    /// `isRefused`: the machine answered that no process listens there.
+    /// `isRefused` means that the machine refused the connection, so no process listens there.
     case dialFailed(PeerEndpoint, problem: String, isRefused: Bool)
-    /// The other side of a dialled connection will not talk, and says why.
+    /// The dialled peer has rejected the connection, and says why.
     case refusedByPeer(PeerEndpoint, Rejection)
 }
 
-/// A frame that is arriving, in bytes.
+/// How many bytes of a frame have arrived so far, and how many it has in total.
 public struct PartialFrame: Equatable, Sendable {
     public let received: Int
     public let length: Int

@@ -1,18 +1,18 @@
 import RaftCore
 
-/// When a node believes leaders that turn it away: they say that it was removed, and it has not applied that itself.
+/// Decides when a node believes a leader's refusal which says that the node was removed, although it has not applied such a change.
 struct Expulsion: Equatable, Sendable {
-    /// Since when leaders have been saying so, while none has spoken to it otherwise.
+    /// When the first such refusal arrived. It is reset whenever this node has a leader.
     private var toldSince: MonotonicInstant?
 
-    /// A leader speaks to this node, or it leads itself.
+    /// Discards the earlier refusals, because this node follows a leader or leads itself.
     mutating func follows() { toldSince = nil }
 
-    /// A leader says that this node was removed. One that has itself been deposed may be wrong about a newer member, but not for two
-    /// election timeouts: by then it has stood down, and another one has spoken to this node.
+    /// Records a leader's claim that this node was removed. A deposed leader may be wrong about a new member, so the claim must last for
+    /// two election timeouts. By then a deposed leader has stepped down, and its successor has contacted this node.
     ///
-    /// - Parameter leader: whom this node follows, if anybody.
-    /// - Returns: whether that is to be believed.
+    /// - Parameter leader: the leader that this node follows, if any.
+    /// - Returns: whether the node should believe the claim.
     mutating func told(at now: MonotonicInstant, leader: NodeID?, electionTimeout: Duration) -> Bool {
         guard leader == nil else { return false }
         guard let since = toldSince else {

@@ -2,27 +2,27 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// Judges the other side of a connection by its hello alone.
+/// Decides from the other side's hello alone whether to refuse a connection.
 struct HelloCheck {
     /// The hello that this node sends.
     let own: Hello
-    /// The incarnation of each member's name. Empty before a membership is known, and while no leader confirms it.
+    /// The incarnation that belongs to each member's name. Empty before a configuration is known, and while there is no leader.
     var members: [(name: String, id: NodeID)] = []
-    /// The name of the member at each address, once a leader confirms it.
+    /// The name of the member at each address. Empty while there is no leader.
     var addresses: [(address: String, name: String)] = []
     /// Whether `members` is certainly complete. Only the leader can tell.
     var isComplete = false
     /// Incarnations that this node has seen removed.
     var removed: [NodeID] = []
-    /// The least `FeatureLevel` that understands the log.
+    /// The lowest `FeatureLevel` that a node needs to understand the log.
     var requiredLevel: UInt32 = 0
     /// The endpoint that this node has dialled; nil on an inbound connection.
     let expected: PeerEndpoint?
 
     /// The reason to refuse the connection; nil when there is none.
     ///
-    /// The order of the checks matters, because one cause often explains the next: another protocol comes first, a wiped member last. A
-    /// member without a cluster identity is let in, because it is about to found or to join a cluster.
+    /// The checks run from the most basic cause to the most specific, because an earlier cause often explains a later one. A node without a
+    /// cluster ID is accepted, because it is about to bootstrap or join a cluster.
     func refusal(of hello: Hello) -> Refusal? {
         protocolRefusal(hello) ?? clusterRefusal(hello) ?? levelRefusal(hello) ?? nameRefusal(hello) ?? incarnationRefusal(hello)
             ?? addressRefusal(hello)
@@ -56,10 +56,12 @@ struct HelloCheck {
         return nil
     }
 
-    /// Both nodes log the text, so it names them, and is the same whichever of them refuses.
+    /// Advises which of two clusters with the same name to keep. Both nodes log the text, so it uses their names and reads the same on
+    /// both.
     private func sideToWipe(_ hello: Hello) -> String {
         let sides: [(one: Hello, other: Hello)] = [(own, hello), (hello, own)]
-        // Only `recover` takes an incarnation into another cluster. The former members still count it as a voter.
+        // Only `recover` moves an incarnation into another cluster. So the recovered node is the one that the other side still lists as a
+        // voter, but not the other way round.
         for (one, other) in sides where other.voters.contains(one.incarnation) && !one.voters.contains(other.incarnation) {
             return "Keep \"\(one.memberName)\", unless it was recovered by mistake. Stop the former members, such as "
                 + "\"\(other.memberName)\", and start them"
@@ -112,7 +114,7 @@ struct HelloCheck {
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {
             return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" has the store of member \"\(other)\"")
         }
-        // A node that asks to join may hold entries of a leader whose change came to nothing.
+        // A joining node may have a cluster ID without ever having been a member, if the change that added it was overwritten.
         let hasBelonged = (hello.clusterID != nil && !hello.asksToJoin) || removed.contains(hello.incarnation)
         if known == nil, isComplete, hasBelonged, !members.isEmpty {
             return Refusal(
@@ -123,7 +125,8 @@ struct HelloCheck {
         return nil
     }
 
-    /// A dialled node is where it was dialled. A guest that has dialled says itself where it wants to be dialled.
+    /// Refuses a non-member that advertises a member's address. Only inbound connections are checked, because on an outbound one the peer's
+    /// address is the one that was dialled.
     private func addressRefusal(_ hello: Hello) -> Refusal? {
         guard expected == nil, !members.contains(where: { $0.name == hello.memberName }),
             let holder = addresses.first(where: { $0.address == hello.listenAddress })?.name, holder != hello.memberName

@@ -1,31 +1,30 @@
 import RaftCore
 import WireFormat
 
-/// The nodes around this one: the connections with them, the endpoints to dial, and the nodes to refuse.
+/// This node's connections to other nodes.
 ///
-/// Each of these questions is answered here and nowhere else:
+/// Each of these questions is decided here and nowhere else:
 /// - Which endpoints does this node dial? `endpoints`, by the rules of `PeerPolicy`.
 /// - Which connections does it refuse? `refusal(of:)`, by the rules of `HelloCheck`.
 /// - Which nodes count as removed? `removed`, by the applied changes.
 struct Neighbours: Equatable, Sendable {
-    /// The hello for the next connections.
+    /// The hello that this node sends on new connections.
     private(set) var hello: Hello
     private(set) var policy: PeerPolicy
     /// The accepted connections, in the order in which they came.
     private var connections: [Neighbour] = []
     /// The endpoints to dial before a membership is known.
     let firstPeers: [PeerEndpoint]
-    /// Whether a membership is known.
     private var hasMembership = false
     private(set) var removed: [NodeID] = []
     /// The configuration that was last applied, and so is certainly committed.
     private var applied: Membership?
-    /// Removed members that must still hear of their removal.
+    /// The removed members that still have to be told of their removal.
     private var outgoing: [Membership.Member] = []
     private var twins = TwinWatch()
-    /// When a node with another store last greeted under the name of each member.
+    /// For each member, when a node with a different store (incarnation) last used that member's name.
     private var otherStores = NodeMap<MonotonicInstant>()
-    /// The least `FeatureLevel` of other nodes.
+    /// The lowest `FeatureLevel` that this node accepts from other nodes.
     private var requiredLevel: UInt32 = 0
     private let maximumGuests: Int
 
@@ -33,9 +32,9 @@ struct Neighbours: Equatable, Sendable {
     struct Neighbour: Equatable, Sendable {
         let connection: ConnectionID
         var greeting: Greeting
-        /// Whether frames of full size are taken from it.
+        /// Whether the peer may send frames of full size. Non-members may send only small ones.
         var isTrusted: Bool
-        /// How often the member's stored address has failed while this connection `isProvisional`.
+        /// How often dialling the member's stored address has failed while this connection was provisional (see `isProvisional`).
         var failuresAtStoredAddress: Int = 0
 
         var id: NodeID { greeting.hello.incarnation }
@@ -46,7 +45,7 @@ struct Neighbours: Equatable, Sendable {
 
     /// - Parameters:
     ///   - hello: this node's first hello.
-    ///   - maximumGuests: connections from nodes that are no members. Members always have room.
+    ///   - maximumGuests: the limit on inbound connections from non-members. Members are not limited.
     init(hello: Hello, firstPeers: [PeerEndpoint], maximumGuests: Int) {
         self.hello = hello
         self.firstPeers = firstPeers
@@ -54,9 +53,9 @@ struct Neighbours: Equatable, Sendable {
         policy = PeerPolicy(id: hello.incarnation)
     }
 
-    // MARK: Questions
+    // MARK: Queries
 
-    /// The name that a node has given on a connection that it dialled; nil without one.
+    /// The name that a node gave in the hello of its inbound connection, or nil without such a connection.
     func greetedName(of node: NodeID) -> String? { inbound.last { $0.id == node }?.name }
 
     /// The hello of the node that this one has dialled at an address; nil while there is no connection.
@@ -64,18 +63,18 @@ struct Neighbours: Equatable, Sendable {
         connections.first { $0.greeting.dialled?.address == address }?.greeting.hello
     }
 
-    /// The hello of a node that this one has dialled and reached, and that has dialled this one; nil without both connections.
+    /// A node's hello, if connections with it are open in both directions. Otherwise nil.
     ///
-    /// Both must be of the same process. A connection to an earlier one may not have noticed its end.
+    /// Both connections must lead to the same process, because a connection to an earlier process may still look open.
     func answer(of node: NodeID) -> Hello? {
         let hello = connections.first { $0.id == node && $0.greeting.direction == .outbound }?.greeting.hello
         return inbound.contains { $0.id == node && $0.greeting.hello.boot == hello?.boot } ? hello : nil
     }
 
-    /// The nodes that answer on connections which this one has dialled.
+    /// The hellos of the nodes that this node has dialled and reached.
     var answering: [Hello] { connections.filter { $0.greeting.direction == .outbound }.map(\.greeting.hello) }
 
-    /// The nodes that have dialled this one, and so can send to it.
+    /// The hellos of the nodes that have dialled this node, and so can send to it.
     var senders: [Hello] { inbound.map(\.greeting.hello) }
 
     /// The members among `senders` that give another address than the stored one.
@@ -85,7 +84,7 @@ struct Neighbours: Equatable, Sendable {
         }.map { Move(member: $0.incarnation, address: $0.listenAddress) }
     }
 
-    /// The connections with nodes that are not among these.
+    /// The connections with all nodes that are not in `members`.
     func connections(besides members: [Membership.Member]) -> [ConnectionID] {
         connections.filter { neighbour in !members.contains { $0.id == neighbour.id } }.map(\.connection)
     }
@@ -93,16 +92,16 @@ struct Neighbours: Equatable, Sendable {
     /// The node at the other end of a connection; nil for a connection that has ended.
     subscript(connection: ConnectionID) -> Neighbour? { connections.first { $0.connection == connection } }
 
-    /// Whether a connection with a node stands in a direction.
+    /// Whether a connection with the node is open in the given direction.
     func isConnected(_ node: NodeID, _ direction: LinkDirection) -> Bool {
         connections.contains { $0.id == node && $0.greeting.direction == direction }
     }
 
     private var inbound: [Neighbour] { connections.filter { $0.greeting.direction == .inbound } }
 
-    /// The endpoints to hold connections with.
+    /// The endpoints that this node should dial and stay connected to.
     ///
-    /// - Parameter looks: addresses that an operator asks about.
+    /// - Parameter looks: additional endpoints, which an operator's `NodeLookup` is checking.
     func endpoints(looks: [PeerEndpoint]) -> [PeerEndpoint] {
         let candidates = policy.peers
         let peers = candidates.filter { peer in
@@ -117,7 +116,7 @@ struct Neighbours: Equatable, Sendable {
             + looks.sorted { $0.address < $1.address }
     }
 
-    /// Whether a member responds at an address, and its stored address has had its chance.
+    /// Whether this node has reached a member at `address`, and is no longer waiting to see if the member's stored address works.
     func hasSettled(on address: String, for member: NodeID) -> Bool {
         connections.contains { $0.id == member && $0.greeting.dialled?.address == address && !isProvisional($0) }
     }
@@ -141,7 +140,7 @@ struct Neighbours: Equatable, Sendable {
         return AddressRule.isNumeric(AddressRule.host(of: stored))
     }
 
-    /// The reason to refuse a new connection; nil when it is welcome.
+    /// The reason to refuse a new connection, or nil if it is acceptable.
     func refusal(of greeting: Greeting) -> Refusal? {
         if let refusal = check(expecting: greeting.dialled).refusal(of: greeting.hello) { return aboutMember(refusal, greeting.hello) }
         if let problem = greeting.certificateProblem {
@@ -161,11 +160,11 @@ struct Neighbours: Equatable, Sendable {
         return refusal
     }
 
-    /// The incarnation that each name must show.
+    /// The incarnation that a hello must carry for each member's name.
     private var members: [(name: String, id: NodeID)] {
         guard hasMembership else { return [] }
         let names = policy.names
-        // A removed member may still have to hear of its removal, while its name was given to another node.
+        // Include removed members that still have to be told, unless their name now belongs to another node.
         let leaving = names.isEmpty ? [] : outgoing.filter { old in !names.contains { $0.name == old.name } }
         return names + leaving.map { (name: $0.name, id: $0.id) }
     }
@@ -176,22 +175,22 @@ struct Neighbours: Equatable, Sendable {
             isComplete: isComplete, removed: removed, requiredLevel: requiredLevel, expected: endpoint)
     }
 
-    /// The log now holds content that nodes below a level do not understand.
+    /// Raises the required feature level, because the log now has content that nodes below `level` do not understand.
     ///
-    /// - Returns: whether connections must be judged again.
+    /// - Returns: whether the open connections must be checked again.
     mutating func demand(_ level: UInt32) -> Bool {
         defer { requiredLevel = max(requiredLevel, level) }
         return level > requiredLevel
     }
 
-    /// Whether a node that is missing in the configuration is certainly no member.
+    /// Whether a node that is missing from the configuration is certainly not a member.
     ///
-    /// A leader has every change that was ever committed. But its newest one may still come to nothing.
+    /// Only a leader knows every committed change. Its newest change must be applied too, because an uncommitted one may be overwritten.
     private var isComplete: Bool { hasMembership && policy.leads && policy.governing == applied }
 
-    /// The members in whose place a node with another store answers: their disks were emptied or replaced.
+    /// The members whose name is now used by a node with a different store, because their disks were wiped or replaced.
     ///
-    /// A node that is refused greets again about once a second. One that has not done so for long may have ended.
+    /// A refused node reconnects about once a second. One that has not done so for 10 s may have exited, and no longer counts.
     func membersWithoutTheirStore(at now: MonotonicInstant) -> [NodeID] {
         (policy.governing?.members ?? []).filter { member in
             guard let greetedAt = otherStores[member.id], !connections.contains(where: { $0.id == member.id }) else { return false }
@@ -199,7 +198,7 @@ struct Neighbours: Equatable, Sendable {
         }.map(\.id)
     }
 
-    /// Takes note of whose store a node shows, welcome or not.
+    /// Records whether a node uses a member's name with a different store. This also applies to connections that are refused.
     mutating func noteStore(in greeting: Greeting, at now: MonotonicInstant) {
         let hello = greeting.hello
         guard greeting.certificateProblem == nil, hello.clusterName == self.hello.clusterName,
@@ -210,19 +209,18 @@ struct Neighbours: Equatable, Sendable {
 
     // MARK: Connections
 
-    /// The news of a connection that was accepted.
+    /// The consequences of accepting a connection.
     struct Acceptance: Equatable {
-        /// Older connections of the same node. They end, because a node has one connection in each direction.
+        /// The older connections of the same node, which must be closed. A node has only one connection in each direction.
         var replaced: [Neighbour] = []
-        /// Set when two processes speak for the node.
+        /// An error message, if two processes claim to be this peer.
         var twins: String?
-        /// Whether frames of full size are taken at once.
+        /// Whether the peer may send frames of full size from the start.
         var isTrusted: Bool
-        /// Whether this node should dial other endpoints now.
+        /// Whether the endpoints to dial may have changed.
         var hasNewPeers = false
     }
 
-    /// Accepts a connection.
     mutating func accept(_ connection: ConnectionID, _ greeting: Greeting, at now: MonotonicInstant) -> Acceptance {
         let hello = greeting.hello
         var news = Acceptance(isTrusted: isTrusted(hello.incarnation))
@@ -249,15 +247,17 @@ struct Neighbours: Equatable, Sendable {
 
     /// Another node has passed on the address that a member gives.
     ///
-    /// - Returns: whether this node should dial other endpoints now.
+    /// Records the address that a node gives in its request to join.
+    ///
+    /// - Returns: whether the endpoints to dial have changed.
     mutating func heard(_ move: Move) -> Bool {
         guard let member = policy.governing?.member(move.member) else { return false }
         return policy.heard(of: PeerPolicy.Peer(id: member.id, name: member.name, address: move.address))
     }
 
-    /// A dial has failed, or one side has refused the other.
+    /// Records that a dial to `address` has failed, or that one side has refused the other.
     ///
-    /// - Returns: whether this node may have to dial other endpoints now.
+    /// - Returns: whether the endpoints to dial may have changed.
     mutating func failed(at address: String) -> Bool {
         let waiting: [Int] = connections.indices.filter {
             isProvisional(connections[$0]) && policy.governing?.member(connections[$0].id)?.address == address
@@ -266,9 +266,9 @@ struct Neighbours: Equatable, Sendable {
         return !waiting.isEmpty
     }
 
-    /// A connection has ended.
+    /// Forgets a connection that has closed.
     ///
-    /// - Returns: the node at its other end, and whether this node should dial other endpoints now; nil when that was known.
+    /// - Returns: the peer, and whether the endpoints to dial may have changed. Nil if the connection was already forgotten.
     mutating func closed(_ connection: ConnectionID) -> (neighbour: Neighbour, hasNewPeers: Bool)? {
         guard let position = connections.firstIndex(where: { $0.connection == connection }) else { return nil }
         let neighbour = connections.remove(at: position)
@@ -278,9 +278,9 @@ struct Neighbours: Equatable, Sendable {
         }
     }
 
-    /// Judges every connection by the present knowledge, after a change of that knowledge.
+    /// Checks all open connections again, after the members, the leader or the required level have changed.
     ///
-    /// - Returns: those to refuse. They are forgotten here.
+    /// - Returns: the connections that must now be refused. They are removed from this table.
     mutating func refuseAgain(dialling endpoints: [PeerEndpoint]) -> [(neighbour: Neighbour, refusal: Refusal)] {
         for position in connections.indices {
             guard let dialled = connections[position].greeting.dialled else { continue }
@@ -299,7 +299,7 @@ struct Neighbours: Equatable, Sendable {
     /// Members and the leader may send frames of full size. Guests may not, because many of them could fill the memory.
     private func isTrusted(_ node: NodeID) -> Bool { !hasMembership || policy.isKnown(node) }
 
-    /// The connections whose nodes have become members, or the leader, since they were accepted.
+    /// Marks and returns the connections whose peers have become members, or the leader, since they were accepted.
     mutating func newlyTrusted() -> [ConnectionID] {
         var trusted: [ConnectionID] = []
         for position in connections.indices where !connections[position].isTrusted && isTrusted(connections[position].id) {
@@ -309,18 +309,18 @@ struct Neighbours: Equatable, Sendable {
         return trusted
     }
 
-    // MARK: News from the replica
+    // MARK: Updates from the replica
 
-    /// The peers that the replica wants, and the governing configuration.
+    /// Records the peers that the replica wants to be connected to, and the current configuration.
     mutating func connect(_ members: [Membership.Member], governing membership: Membership) {
         hasMembership = true
         outgoing = members.filter { membership.member($0.id) == nil }
         policy.connect(members, governing: membership)
     }
 
-    /// The hello of further connections.
+    /// Updates what the hello of new connections says about this node's cluster.
     ///
-    /// - Returns: whether it has changed.
+    /// - Returns: whether the hello has changed.
     mutating func introduce(clusterID: ClusterID?, asksToJoin: Bool, voters: [NodeID], foundsAlone: Bool = false) -> Bool {
         let former = hello
         hello.clusterID = clusterID ?? hello.clusterID
@@ -330,17 +330,17 @@ struct Neighbours: Equatable, Sendable {
         return hello != former
     }
 
-    /// Tells another URL in further hellos.
+    /// Changes the web URL in the hello of new connections.
     ///
-    /// - Returns: the connections on which a leader would still read the former one.
+    /// - Returns: the inbound connections, whose hellos still show the former URL to a leader.
     mutating func tell(webURL: String) -> [ConnectionID] {
         hello.webURL = webURL
         return inbound.map(\.connection)
     }
 
-    /// Tells the members' floors in further hellos.
+    /// Changes the members' store floors in the hello of new connections.
     ///
-    /// - Returns: whether they have changed.
+    /// - Returns: whether the floors have changed.
     mutating func tell(_ floors: NodeMap<StoreFloor>) -> Bool {
         guard floors != hello.floors else { return false }
         hello.floors = floors
@@ -355,9 +355,9 @@ struct Neighbours: Equatable, Sendable {
         return waitsToHeal != hello.waitsToHeal
     }
 
-    /// The leader that this node follows, the applied configuration, and the incarnations that were removed.
+    /// Records the leader that this node follows, the applied configuration, and the removed incarnations.
     ///
-    /// - Returns: whether connections must be judged again.
+    /// - Returns: whether the open connections must be checked again.
     mutating func follows(_ leader: NodeID?, applied membership: Membership?, removed incarnations: [NodeID]) -> Bool {
         let former = (removed, isComplete)
         removed = incarnations

@@ -3,28 +3,28 @@ import RaftCore
 /// The rules for the nodes to dial, and for the names and addresses that others may use.
 ///
 /// A node dials the members of its configuration. That configuration may be out of date, because the node replays old entries or was away.
-/// So it also dials back its guests. A guest is:
-/// 1. a node that connects and is no member. It may lead the cluster by now, perhaps under the name of a member whose disk was lost.
-/// 2. a member that a change removes while it is connected. It may become the leader and undo that change.
+/// So it also dials back its guests. A guest is one of these:
+/// 1. A non-member that has connected. It may lead the cluster by now, perhaps under the name of a member whose disk was lost.
+/// 2. A member that a change removes while it is connected. It may become the leader and undo that change.
 ///
 /// A member that gives another address than the configured one is dialled at both, because it may have moved.
 ///
-/// A node that follows a leader refuses an unknown incarnation under a member's name, and a guest that gives a member's address as its
-/// own. It never refuses its leader.
+/// A node that follows a leader refuses an unknown incarnation under a member's name, and a guest that gives a member's address as its own.
+/// It never refuses its leader.
 struct PeerPolicy: Equatable, Sendable {
     private let id: NodeID
-    /// The peers that the configuration asks for.
+    /// The peers that the replica wants to be connected to.
     private var wanted: [Membership.Member] = []
     private(set) var governing: Membership?
     private var leader: NodeID?
-    /// In the order in which they came.
+    /// The non-members to dial back, in the order of their arrival.
     private var guests: [Peer] = []
-    /// All nodes, members included, with a connection that they dialled. Each has the address that it gives.
+    /// All nodes with an inbound connection, including members, each with the address that it advertises.
     private var callers: [Peer] = []
-    /// The members that give another address than the configured one, with that address.
+    /// The members that advertise an address other than the configured one, each with the advertised address.
     private var moved: [Peer] = []
 
-    /// Guests that are dialled back at once.
+    /// The maximum number of guests that are dialled back at the same time.
     static let maximumGuests = 16
 
     /// A node to hold a connection with.
@@ -40,22 +40,22 @@ struct PeerPolicy: Equatable, Sendable {
         }
     }
 
-    /// - Parameter id: this node.
+    /// - Parameter id: this node's own ID.
     init(id: NodeID) { self.id = id }
 
     // MARK: Events
 
-    /// The peers of `ReplicaEffect.connect`, and the configuration that governs there.
+    /// Records the peers of a `ReplicaEffect.connect`, and the configuration in effect at that time.
     mutating func connect(_ members: [Membership.Member], governing membership: Membership) {
-        // The leader stays connected, because this configuration may be old or come to nothing. So do the nodes that have dialled, because
-        // they send no new hello.
+        // A dropped member becomes a guest if it is the leader, because this configuration may be outdated or be overwritten. It also does
+        // if it is connected, because it will send no new hello that would make it a guest.
         let dropped = (governing?.members ?? []).filter { member in
             member.id != id && membership.member(member.id) == nil && (member.id == leader || isCaller(member.id))
         }
         wanted = members
         governing = membership
-        // A guest that has become a member may have moved since the configuration was written. And a change of an address may come to
-        // nothing: the former configuration governs again, though the member is at its new address.
+        // Find the members whose advertised address differs from this configuration. A guest that has become a member may have moved since
+        // the entry was written. Or a change of address was overwritten, although the member is at its new address.
         for peer in guests + callers where membership.member(peer.id) != nil && !peer.address.isEmpty {
             if !moved.contains(where: { $0.id == peer.id }) { moved.append(peer) }
         }
@@ -64,15 +64,15 @@ struct PeerPolicy: Equatable, Sendable {
         for member in dropped { receive(Peer(id: member.id, name: member.name, address: member.address)) }
     }
 
-    /// The leader that the node follows: itself when it leads, nil when it knows none.
+    /// Records the leader that this node follows: its own ID while it leads, and nil if it knows none.
     ///
-    /// - Returns: whether it is another one than before.
+    /// - Returns: whether the leader has changed.
     mutating func follows(_ newLeader: NodeID?) -> Bool {
         defer { leader = newLeader }
         return leader != newLeader
     }
 
-    /// A node has dialled this one, and its hello was accepted. A member takes the place of a guest at its address.
+    /// Records an accepted inbound connection. The peer displaces any guest that advertises the same address.
     ///
     /// - Returns: whether the peers have changed.
     mutating func greeted(by peer: Peer) -> Bool {
@@ -88,7 +88,8 @@ struct PeerPolicy: Equatable, Sendable {
         return true
     }
 
-    /// Another node has passed on the address that a member gives. The member's own hello counts more.
+    /// Records a member's address from a request to join. It is ignored while the member is connected, because its own hello takes
+    /// precedence.
     ///
     /// - Returns: whether the peers have changed.
     mutating func heard(of peer: Peer) -> Bool {
@@ -96,7 +97,9 @@ struct PeerPolicy: Equatable, Sendable {
         return note(peer, of: member)
     }
 
-    /// - Returns: whether the member gives another address than before.
+    /// Records the address that a member advertises, if it differs from the configured one.
+    ///
+    /// - Returns: whether the list of moved members has changed.
     private mutating func note(_ peer: Peer, of member: Membership.Member) -> Bool {
         let former = moved
         moved.removeAll { $0.id == peer.id }
@@ -107,20 +110,20 @@ struct PeerPolicy: Equatable, Sendable {
     /// Whether this node leads.
     var leads: Bool { leader == id }
 
-    /// Whether a node is a member, the leader, or to be told that it was removed.
+    /// Whether a node is a member, the leader, or a removed member that still has to be told.
     func isKnown(_ node: NodeID) -> Bool {
         node == leader || governing?.member(node) != nil || wanted.contains { $0.id == node }
     }
 
     private func isCaller(_ node: NodeID) -> Bool { callers.contains { $0.id == node } }
 
-    /// Takes a guest in the place of an earlier one at its address.
+    /// Adds a guest, replacing any earlier guest with the same ID or address.
     private mutating func receive(_ peer: Peer) {
         guests.removeAll { $0.id == peer.id || $0.address == peer.address }
         guests.append(peer)
     }
 
-    /// The connection that a node has dialled has ended.
+    /// Records that a node's inbound connection has closed.
     ///
     /// - Returns: whether the peers have changed.
     mutating func parted(_ peer: NodeID) -> Bool {
@@ -133,7 +136,8 @@ struct PeerPolicy: Equatable, Sendable {
 
     // MARK: Rules
 
-    /// The nodes to dial, at most one at each address. A guest is preferred to the member that was there when this node last heard.
+    /// The nodes to dial, at most one per address. If a guest and a member share an address, the guest wins, because this node's
+    /// configuration may be outdated.
     var peers: [Peer] {
         var peers = guests.filter { guest in
             known(by: guest.name, other: guest.id) == nil && !wanted.contains { $0.id == guest.id } && !isAtAnothersAddress(guest)
@@ -149,9 +153,10 @@ struct PeerPolicy: Equatable, Sendable {
 
     private func isTaken(_ address: String) -> Bool { governing?.members.contains { $0.address == address } ?? false }
 
-    /// Whether a guest gives the address of this node, or of a connected member with another name, as its own.
+    /// Whether a guest advertises the address of this node, or that of a connected member with another name.
     ///
-    /// A member that is not connected may have been removed since, and the guest may have taken its place. The leader is always believed.
+    /// A disconnected member does not count, because it may have been removed, and the guest may have taken its place. The leader's address
+    /// is always believed.
     private func isAtAnothersAddress(_ guest: Peer) -> Bool {
         guard guest.id != leader, let governing else { return false }
         return governing.members.contains { member in
@@ -159,14 +164,15 @@ struct PeerPolicy: Equatable, Sendable {
         }
     }
 
-    /// The incarnation that a hello with a name must show; nil when it shows the right one.
+    /// The incarnation that is expected for `name`, if it differs from `shown`. Nil if there is no conflict, or if `shown` is the leader.
     func known(by name: String, other shown: NodeID) -> NodeID? {
         guard shown != leader else { return nil }
         let expected = names.first { $0.name == name }?.id
         return expected == shown ? nil : expected
     }
 
-    /// The incarnations that hellos with these names must show. Empty without a leader, because only a leader confirms them.
+    /// The incarnation that a hello must carry for each member's name. Empty without a leader, because the configuration may then be
+    /// outdated.
     var names: [(name: String, id: NodeID)] {
         guard let leader, let governing else { return [] }
         let guest = guests.first { $0.id == leader }
@@ -174,7 +180,7 @@ struct PeerPolicy: Equatable, Sendable {
         return members + (guest.map { [(name: $0.name, id: $0.id)] } ?? [])
     }
 
-    /// The members at their addresses. A guest that gives one of them as its own is refused. Empty without a leader.
+    /// The address of each member. A guest that advertises one of these addresses is refused. Empty without a leader.
     var addresses: [(address: String, name: String)] {
         guard let leader, let governing else { return [] }
         let guest = guests.first { $0.id == leader }

@@ -1,35 +1,35 @@
 public import WireFormat
 
-/// Why a connection is cut off by this side; the label `reason` of `quorum_transport_rejected_connections_total`.
+/// Why this node rejects a connection. It is the label `reason` of `quorum_transport_rejected_connections_total`.
 public enum RejectionCause: String, Equatable, Sendable, CaseIterable {
-    /// Bytes that are no frame, or a frame out of place.
+    /// The peer sent bytes that are not a frame, or a frame that is not allowed at that point.
     case garbage
     /// A frame longer than allowed.
     case oversized
     case protocolVersion = "protocol_version"
     case clusterName = "cluster_name"
     case clusterID = "cluster_id"
-    /// Another member than the one expected there, a name of this very node, or a role that does not take part.
+    /// The peer is not the member that was dialled, uses this node's own name, or is an agent instead of a node.
     case memberName = "member_name"
     /// The name belongs to another incarnation: the member lost its store.
     case incarnation
-    /// A node that is no member would be dialled where a member is.
+    /// A non-member advertises the address of a member.
     case address
-    /// It belonged to the cluster, and is no member now.
+    /// The peer was a member, and has been removed.
     case removed
-    /// No certificate of the authority, or one that names another cluster, role or member.
+    /// The peer has no certificate from the cluster's CA, or one that names another cluster, role or member.
     case certificate
-    /// Plaintext where TLS is spoken.
+    /// The peer sent plaintext, but this node uses TLS.
     case plaintext
-    /// TLS where plaintext is spoken.
+    /// The peer began a TLS handshake, but this node uses plaintext.
     case unexpectedTLS = "unexpected_tls"
     case tooManyConnections = "too_many_connections"
-    /// No valid hello in time.
+    /// The peer sent no valid hello before the timeout.
     case helloTimeout = "hello_timeout"
     /// The node reached itself.
     case selfConnection = "self_connection"
 
-    /// The reason as the other side is told.
+    /// The coarser reason that is sent to the other side.
     fileprivate var wireReason: Rejection.Reason {
         switch self {
         case .garbage, .oversized, .plaintext, .unexpectedTLS, .helloTimeout: return .malformed
@@ -47,9 +47,9 @@ public enum RejectionCause: String, Equatable, Sendable, CaseIterable {
 /// The reason to end a connection.
 public struct Refusal: Error, Equatable, Sendable {
     public let cause: RejectionCause
-    /// One line for people.
+    /// A one-line explanation for the logs of both sides.
     public let text: String
-    /// The member that the refusal is about. Nil when no member has the name, because a guest may use any.
+    /// The name of the member that was refused. Nil if the name is not a member's, because a guest may choose any name.
     public var member: String?
 
     public init(cause: RejectionCause, text: String, member: String? = nil) {
@@ -58,12 +58,12 @@ public struct Refusal: Error, Equatable, Sendable {
         self.member = member
     }
 
-    /// The refusal as the other side is told.
+    /// The frame content that tells the other side of this refusal.
     public var rejection: Rejection { Rejection(reason: cause.wireReason, text: text) }
 
     public static let noHello = Refusal(cause: .garbage, text: "the first frame is no hello")
 
-    /// Why this node does not talk to the other one, for people.
+    /// A message for users that says why this node refuses the peer.
     public var words: String {
         switch cause {
         case .certificate: "certificate refused: \(text)"
@@ -76,7 +76,7 @@ public struct Refusal: Error, Equatable, Sendable {
 }
 
 extension Rejection {
-    /// Why the other node does not talk to this one, for people.
+    /// A message for users that says why the peer refuses this node.
     public var words: String {
         switch reason {
         case .certificateMismatch: "this node's certificate is refused: \(text)"

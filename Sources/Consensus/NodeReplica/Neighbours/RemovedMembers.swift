@@ -1,20 +1,20 @@
 public import RaftCore
 
-/// Who was removed, by the changes that this node has applied.
+/// The members that were removed by the changes which this node has applied.
 ///
-/// It takes every configuration in turn: of one that came and went between two looks at the state, nothing would be left to see.
-/// It begins with the oldest configuration that the store still holds: a removal that is only in a snapshot is not known after a start.
+/// It must see every configuration, because it would otherwise miss a member that was added and removed in between. After a start it begins
+/// with the oldest configuration in the store, so a removal whose entries have been compacted is forgotten.
 public struct RemovedMembers: Equatable, Sendable {
-    /// Incarnations that belonged and no longer do, newest last. By committed changes only: one that is undone has removed nobody.
+    /// The incarnations of the former members, newest last. Only committed changes count.
     public private(set) var incarnations: [NodeID] = []
     private var membership: Membership?
 
-    /// So many are remembered.
+    /// The maximum number of removed members that are remembered.
     public static let maximum = 64
 
     init() {}
 
-    /// What a start takes from a store: the entries from before its snapshot, then the configuration in it.
+    /// Rebuilds the list at a start, from the stored entries that the snapshot covers and then from the snapshot's configuration.
     init(recovered: RecoveredState, applied: Membership?) {
         let end = recovered.snapshot?.position.index ?? .zero
         for entry in recovered.entries.prefix(while: { $0.index <= end }) {
@@ -23,7 +23,7 @@ public struct RemovedMembers: Equatable, Sendable {
         if let applied { self.applied(applied) }
     }
 
-    /// A configuration was applied in the place of the one before.
+    /// Records the members that a newly applied configuration has removed.
     mutating func applied(_ next: Membership) {
         let gone = (membership?.members ?? []).map(\.id).filter { next.member($0) == nil }
         membership = next

@@ -1,18 +1,18 @@
 import RaftCore
 
-/// Notices two processes that speak for one node, because one of them was started with a copy of the other's store.
+/// Detects two processes that claim to be the same node, because one of them was started with a copy of the other's store.
 ///
-/// 1. Both show the same incarnation, so each new connection takes the place of the other's.
-/// 2. A boot returns after another one has taken its place. A node that only started again never shows an earlier boot.
+/// Both have the same incarnation, so each new connection of one replaces the other's. A boot ID therefore comes back after it has been
+/// replaced. That never happens when a node merely restarts.
 struct TwinWatch: Equatable, Sendable {
     private var replaced: [Replaced] = []
     private var lastTold = NodeMap<MonotonicInstant>()
 
-    /// Boots that are remembered.
+    /// The maximum number of replaced boot IDs that are remembered.
     static let maximumReplaced = 64
-    /// One late packet of a dead process may look like a return. Two do not.
+    /// How often a boot ID must come back to prove a clone. Once is not enough, because a dead process's late packet can look the same.
     static let returnsThatProve = 2
-    /// Between two lines about one node.
+    /// The minimum time between two log lines about the same node.
     static let pause = Duration.seconds(600)
 
     private struct Replaced: Equatable {
@@ -21,9 +21,9 @@ struct TwinWatch: Equatable, Sendable {
         var returns = 0
     }
 
-    /// A connection of one boot of a node takes the place of another boot's.
+    /// Records that a node's connection with the boot ID `boot` has replaced one with the boot ID `older`.
     ///
-    /// - Returns: whether to say now that two processes speak for the node.
+    /// - Returns: whether to log now that two processes claim to be this node.
     mutating func replaced(_ node: NodeID, boot older: BootID, by boot: BootID, at now: MonotonicInstant) -> Bool {
         if !replaced.contains(where: { $0.node == node && $0.boot == older }) {
             replaced.append(Replaced(node: node, boot: older))
