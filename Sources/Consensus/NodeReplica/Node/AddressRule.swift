@@ -4,11 +4,11 @@ import WireFormat
 ///
 /// The table is in docs/membership.md, under "Which address counts".
 struct AddressRule {
-    /// Without certificates, any node that shows a member's incarnation could take its address.
+    /// Whether certificates prove the nodes' names. Without them, any node that claims a member's incarnation could change its address.
     let provesNames: Bool
-    /// Whether the member is the only one, so that nobody could try its guess.
+    /// Whether the member is the cluster's only one, so that no other node could test the address that it has guessed.
     let isAlone: Bool
-    /// Whether a member is stored with the address in the hello.
+    /// Whether the configuration already has a member at the address in the hello.
     let isTaken: Bool
     /// Whether the leader has reached the member at the address in the hello, and not at the stored one.
     let isReached: Bool
@@ -20,14 +20,15 @@ struct AddressRule {
         return isReached && !hello.guessesAnotherName(than: stored) ? hello.listenAddress : stored
     }
 
-    /// An IPv6 address keeps its brackets.
+    /// The host part of `host:port`. An IPv6 address keeps its brackets.
     static func host(of address: String) -> Substring { address[..<(address.lastIndex(of: ":") ?? address.endIndex)] }
 
     static func isNumeric(_ host: Substring) -> Bool { host.first == "[" || host.allSatisfy { $0.isNumber || $0 == "." } }
 }
 
 extension Hello {
-    /// Such a name never replaces the stored address. The leader may resolve it through a search domain that the other members lack.
+    /// Whether the sender's address is a guessed host name that differs from the stored host. Such a name never replaces the stored
+    /// address, because the leader may resolve it through a search domain that the other members lack.
     func guessesAnotherName(than stored: String) -> Bool {
         let guess: Substring = AddressRule.host(of: listenAddress)
         return isAddressGuessed && !AddressRule.isNumeric(guess) && guess != AddressRule.host(of: stored)

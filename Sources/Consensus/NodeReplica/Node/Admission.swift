@@ -1,33 +1,34 @@
 import RaftCore
 import WireFormat
 
-/// How a node comes to belong: it founds a cluster, joins one, or learns that it was removed.
+/// The state of this node's entry into a cluster and its exit from it: bootstrapping, joining, and learning of its removal.
 struct Admission: Sendable {
     let own: Membership.Member
     let newClusterID: ClusterID
     let provesNames: Bool
-    /// Set while this node may found a cluster.
+    /// Set while this node may bootstrap a cluster.
     var bootstrap: Bootstrap?
-    /// The addresses to join by that are no initial member's. The cluster may have grown to them, and outlived its initial members.
+    /// The `--cluster.join` addresses that belong to no initial member. A cluster may already run there, if it has grown and has lost its
+    /// initial members since.
     private(set) var laterMembers: [String] = []
-    /// Whether all ports of this node are open, and `laterMembers` have had their time to respond.
+    /// Whether all ports of this node are open, and the wait for a response from `laterMembers` is over.
     var isFoundingAllowed = false
-    /// Whether this node asks to be taken in when the others have founded the cluster without it.
+    /// Whether this node asks to join if the other nodes have already bootstrapped the cluster without it.
     let mayJoin: Bool
-    /// Set while this node asks to be taken in.
+    /// Set while this node asks to join a cluster.
     var joining: Joining?
     /// Decides whether this node believes that it was removed.
     var expulsion = Expulsion()
     /// Requests to join that were passed on to the leader.
     private(set) var forwarded: [ForwardedJoin] = []
-    /// Refusals that were told already.
+    /// The refusals that have been logged, so that each is logged only once.
     private var refusals: [String] = []
 
     private static let maximumRefusals = 64
 
-    /// A request to join on its way to the leader, or its answer on its way back.
+    /// A request to join that this node has forwarded to the leader, and whose response is outstanding.
     struct ForwardedJoin: Equatable, Sendable {
-        /// Its number on the way to the leader.
+        /// The sequence number under which the request was forwarded.
         let sequence: UInt64
         let leader: NodeID
         let request: JoinRequest
@@ -49,22 +50,22 @@ struct Admission: Sendable {
         }
     }
 
-    /// Whether this node is its only initial member. Other founders must not count on it.
+    /// Whether this node is the only initial member in its own list. Other nodes must then not count on it for their bootstrap.
     var foundsAlone: Bool { bootstrap?.initialNames == [own.name] }
 
     mutating func forward(_ join: ForwardedJoin) { forwarded.append(join) }
 
     mutating func forgetForwarded(_ sequence: UInt64) { forwarded.removeAll { $0.sequence == sequence } }
 
-    /// Takes the request that an answer belongs to, if the answer comes from the leader that was asked.
+    /// Removes and returns the forwarded request that a response belongs to, if the response comes from the leader that was asked.
     mutating func takeForwarded(_ sequence: UInt64, from leader: NodeID) -> ForwardedJoin? {
         guard let position = forwarded.firstIndex(where: { $0.sequence == sequence && $0.leader == leader }) else { return nil }
         return forwarded.remove(at: position)
     }
 
-    /// A peer will not talk to this node.
+    /// Records that a peer has refused this node.
     ///
-    /// - Returns: a line for the log; nil when it was told already.
+    /// - Returns: a line for the log, or nil if the refusal has been logged already.
     mutating func refused(by peer: PeerEndpoint, _ rejection: Rejection) -> String? {
         let line = "refused by \(peer.name ?? peer.address): \(rejection.text)"
         guard refusals.count < Admission.maximumRefusals, !refusals.contains(line) else { return nil }

@@ -1,16 +1,16 @@
 public import RaftCore
 public import WireFormat
 
-/// Watches the hellos of a first start's initial members until a cluster may be founded.
+/// Collects the hellos of the initial members at a first start, until the cluster may be bootstrapped.
 ///
-/// Only the first of them by name founds it, and only when **every** one has answered and none has ever belonged to a cluster: two
-/// wiped disks out of three would found a second one otherwise.
+/// Only the member whose name sorts first bootstraps, and only when **every** initial member has responded and none has ever belonged to a
+/// cluster. Otherwise two wiped nodes out of three would bootstrap a second cluster.
 public struct Bootstrap: Equatable, Sendable {
     private let own: Membership.Member
     let initialNames: [String]
-    /// As each last said of itself.
+    /// The initial members that have responded, as their latest hellos describe them.
     private var answered: [Membership.Member] = []
-    /// Why this node will not found a cluster; one line.
+    /// A one-line reason why this node will not bootstrap a cluster, or nil.
     public private(set) var refusal: String?
 
     /// - Parameter initialNames: all initial members, this one included.
@@ -19,21 +19,21 @@ public struct Bootstrap: Equatable, Sendable {
         self.initialNames = initialNames.sorted()
     }
 
-    /// The members to found a cluster of, once it is this node's turn; nil before.
+    /// The members of the new cluster, once this node may bootstrap it. Otherwise nil.
     public var founders: [Membership.Member]? {
         guard refusal == nil, initialNames.first == own.name else { return nil }
         let members = initialNames.compactMap { $0 == own.name ? own : answered(by: $0) }
         return members.count == initialNames.count ? members : nil
     }
 
-    /// Who has not answered yet.
+    /// The names of the initial members that have not responded yet.
     public var missing: [String] { initialNames.filter { $0 != own.name && answered(by: $0) == nil } }
 
-    /// Takes note of what a node says of itself.
+    /// Records an initial member's hello. One that already belongs to a cluster prevents the bootstrap.
     public mutating func take(_ hello: Hello) {
         guard initialNames.contains(hello.memberName), hello.memberName != own.name else { return }
         if hello.clusterID != nil || hello.bootstrapped {
-            // Whoever does not found waits to be told: the founder may just have done so.
+            // A node that does not bootstrap itself keeps waiting, because the first member may just have bootstrapped this very cluster.
             guard initialNames.first == own.name else { return }
             refusal =
                 "\(hello.memberName) already belongs to cluster \(hello.clusterID?.description ?? "of another time"): this node will "

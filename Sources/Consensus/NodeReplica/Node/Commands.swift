@@ -5,27 +5,28 @@ import WireFormat
 struct Commands: Equatable, Sendable {
     /// Requests that this node's replica decides.
     private(set) var requests: [Request] = []
-    /// Commands on their way to the leader, or their answers on the way back.
+    /// The commands that were forwarded to the leader, and whose response is outstanding.
     private(set) var forwarded: [Forwarded] = []
-    /// Addresses that an operator asks about.
+    /// The lookups in progress, each for a node that an operator has named by its address.
     private(set) var lookups: [Lookup] = []
     private var lastNumber: UInt64 = 0
 
-    /// Requests of each kind that may wait at once.
+    /// The maximum number of waiting requests of each kind.
     static let maximumRequests = 32
     /// The time that a leader has for a request that another node forwarded.
     static let forwardedBudget = Duration.seconds(10)
-    /// The same for an operator's list of more than `longListBytes`, which takes long on a slow machine or link.
+    /// The leader's time for an operator's list of more than `longListBytes`, which takes long on a slow machine or link.
     static let longListBudget: Duration = .seconds(150)
     static let longListBytes: Int = 64 << 10
-    /// How long to wait for an answer that may still be on its way once the leader has changed or its connection broke.
+    /// How much longer to wait for a response after the leader has changed or its connection has broken.
     static let doubtfulBudget = Duration.milliseconds(500)
-    /// The transport encodes a long list on another thread, and pings overtake it meanwhile.
+    /// The time allowed for the transport to encode a long list on another thread. Pings overtake the list meanwhile, so only a ping sent
+    /// after this time proves that the list has arrived.
     static let longestEncoding: Duration = .seconds(5)
-    /// A waiting node must answer within this time.
+    /// The time within which the node at a looked-up address must respond.
     static let lookupBudget = Duration.seconds(3)
 
-    /// The one that waits for an outcome.
+    /// Who is waiting for a request's outcome.
     enum Asker: Equatable, Sendable {
         /// An operator at this node.
         case `operator`(ticket: UInt64)
@@ -33,13 +34,13 @@ struct Commands: Equatable, Sendable {
         case transfer(ticket: UInt64)
         /// A member that has forwarded a command.
         case member(NodeID, OperatorRequest)
-        /// The leader itself.
+        /// The leader itself, when it updates a member's address or URL.
         case leader
-        /// This node, for its own list of servers to watch.
+        /// This node, for the target list in its own files.
         case ownList
         /// This node, for a poll of the source at this position in `Node.ownSources`.
         case ownSource(Int)
-        /// A node that wants to join, and the node that has brought its request.
+        /// A node that wants to join. `sender` is the node that delivered the request, which may be the newcomer itself.
         case newcomer(JoinRequest, sender: NodeID)
     }
 
@@ -48,9 +49,9 @@ struct Commands: Equatable, Sendable {
         let asker: Asker
         /// The command; nil for a request to join.
         let command: OperatorRequest.Command?
-        /// The names as they were before the change.
+        /// Words the outcome, using the members' names from before the change.
         let words: OperatorWords
-        /// Until then, a command waits for an obstacle that soon goes away by itself.
+        /// Until this time, a command that was refused for a temporary reason is retried.
         var retriesUntil: MonotonicInstant?
     }
 
@@ -62,9 +63,9 @@ struct Commands: Equatable, Sendable {
         let sentAt: MonotonicInstant
         /// When the asker stops waiting.
         var deadline: MonotonicInstant = .never
-        /// The leader may be gone, so the wait is short.
+        /// Whether the leader has changed or disconnected since the command was sent. The wait for the response is then shortened.
         var isDoubtful = false
-        /// It had not arrived when its time was last up.
+        /// Whether the command was still in transit to the leader when its timeout last expired.
         var wasInTransit: Bool = false
     }
 
@@ -93,8 +94,9 @@ struct Commands: Equatable, Sendable {
         return forwarded.remove(at: position)
     }
 
-    /// Whether a command whose time is up gets more. A long list takes long on a narrow link, and this node would send it again. So its
-    /// own commands wait until the leader has had its whole time. An operator has chosen how long to wait.
+    /// Whether to extend the timeout of a forwarded command. A long list takes long on a slow link, and after a timeout this node would
+    /// send it again. So the node's own commands wait until they have arrived and the leader has had its full time. An operator's command
+    /// keeps the timeout that the operator chose.
     mutating func extend(_ sequence: UInt64, hasArrived: (Forwarded) -> Bool) -> Bool {
         guard let position = forwarded.firstIndex(where: { $0.sequence == sequence }), !forwarded[position].isDoubtful else { return false }
         switch forwarded[position].asker {
@@ -106,9 +108,9 @@ struct Commands: Equatable, Sendable {
         return wasInTransit || forwarded[position].wasInTransit
     }
 
-    /// Marks the commands that were sent to a node which leads no more, or whose connection has ended.
+    /// Marks as doubtful the commands that were sent to a node which no longer leads, or whose connection has closed.
     ///
-    /// - Returns: the numbers of those that were not marked before.
+    /// - Returns: the sequence numbers of the newly marked commands.
     mutating func doubt(leader: NodeID?, lost: NodeID?) -> [UInt64] {
         var doubtful: [UInt64] = []
         for position in forwarded.indices where !forwarded[position].isDoubtful {

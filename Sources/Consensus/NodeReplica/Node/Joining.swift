@@ -1,47 +1,47 @@
 import RaftCore
 import WireFormat
 
-/// A node that asks to be taken in by a running cluster, until it is a voter.
+/// The state of a node that asks to join a running cluster. It keeps asking until it is a voter.
 ///
-/// It asks the nodes that have answered its dials, in turn. Each of them passes the request on to the leader.
+/// It asks the nodes that it has reached in turn. Each of them forwards the request to the leader.
 struct Joining: Sendable {
     let own: Membership.Member
-    /// The nodes that have answered and may be asked, with their names.
+    /// The nodes that this node has reached and may ask, with their names.
     private var contacts = NodeMap<String>()
     private var lastAsked: NodeID?
-    /// Requests that may still be answered, with the nodes that were asked; the oldest first.
+    /// The requests that may still get a response, oldest first, each with the node that was asked.
     private var pending: [(sequence: UInt64, peer: NodeID)] = []
-    /// Requests since the last answer.
+    /// The number of requests sent since the last response.
     private var unanswered = 0
-    /// Whether a committed configuration had this node. An uncommitted one may come to nothing.
+    /// Whether a committed configuration has included this node. An uncommitted one does not count, because it may be overwritten.
     private(set) var hasBelonged = false
-    /// Lines that were told already.
+    /// The lines that have been logged, so that each is logged only once.
     private var said: [String] = []
     private(set) var isOver = false
-    /// Why the node was not taken in when it last had an answer.
+    /// The reason in the last response, if that response was a refusal.
     private(set) var latestRefusal: String?
 
-    /// How often it asks.
+    /// The time between two requests to join.
     static let interval = Duration.milliseconds(500)
-    /// After so many requests without an answer, it tells the likely cause.
+    /// After this many requests without a response, the node logs the likely cause.
     static let patience = 6
-    /// More than are sent while one of them may still be answered.
+    /// The limit on `pending`. It exceeds the number of requests that are sent before the oldest one times out.
     private static let maximumPending = 32
     private static let maximumContacts = 64
     private static let maximumSaid = 64
 
-    /// The meaning of an answer.
+    /// What the node must do after a response.
     enum News: Equatable, Sendable {
         case nothing
-        /// A line for the log.
+        /// The node must log this line.
         case line(String)
-        /// This node was removed: its process ends.
+        /// This node was removed, so its process must exit.
         case removed
     }
 
     init(own: Membership.Member) { self.own = own }
 
-    /// A node has answered a dial.
+    /// Adds a node that this node has dialled and reached to those that it may ask.
     mutating func greeted(by hello: Hello) {
         guard contacts.count < Joining.maximumContacts else { return }
         contacts[hello.incarnation] = hello.memberName
@@ -52,15 +52,15 @@ struct Joining: Sendable {
     /// The next request and its receiver; nil while no node can be asked, and once this node is a voter.
     ///
     /// - Parameters:
-    ///   - sequence: a number that no other request of this process has, not even one that was passed on.
+    ///   - sequence: a number that no other request of this process has, including forwarded ones.
     ///   - governing: the newest configuration in this node's log; nil before it has one.
-    ///   - applied: the newest one that it knows to be committed.
+    ///   - applied: the newest configuration that it knows to be committed.
     mutating func next(
         sequence: UInt64, governing: Membership?, applied: Membership?
     ) -> (to: NodeID, request: JoinRequest)? {
         learn(applied: applied)
         guard !isOver else { return nil }
-        // About to be removed before it was a voter: asking now might undo that.
+        // An uncommitted change removes this node before it has become a voter. Asking now might add it again.
         if hasBelonged, governing?.member(own.id) == nil { return nil }
         let known = contacts.nodes
         guard let peer = known.first(where: { $0 > lastAsked ?? NodeID(0) }) ?? known.first else { return nil }
@@ -74,18 +74,19 @@ struct Joining: Sendable {
 
     /// Learns the newest configuration that this node knows to be committed.
     ///
-    /// - Returns: whether this node has just become a member by it.
+    /// - Returns: whether this node has just become a member through that configuration.
     @discardableResult
     mutating func learn(applied: Membership?) -> Bool {
         let role = applied?.member(own.id)?.role
-        // A node that only replays old entries has not belonged yet. One that did was removed, and asking again would undo that.
+        // Stop asking once this node is a voter, or has been removed, because another request would undo the removal. A node that is still
+        // replaying entries from before its addition has not been a member yet, and keeps asking.
         if role == .voter || (role == nil && hasBelonged) { isOver = true }
         guard role != nil, !hasBelonged else { return false }
         hasBelonged = true
         return true
     }
 
-    /// A line for the log when there has been no answer for long.
+    /// Returns a log line, once, when `patience` requests in a row have had no response.
     mutating func complaint() -> String? {
         guard unanswered >= Joining.patience, let lastAsked else { return nil }
         unanswered = 0
@@ -94,7 +95,7 @@ struct Joining: Sendable {
                 + "\(own.address)? See --cluster.advertise-address")
     }
 
-    /// An answer. It counts only from the node that was asked.
+    /// Handles a response to a request to join. It is ignored unless it comes from the node that was asked.
     mutating func received(_ reply: JoinReply, from sender: NodeID) -> News {
         guard !isOver, let asked = pending.firstIndex(where: { $0 == (reply.sequence, sender) }) else { return .nothing }
         pending.remove(at: asked)

@@ -1,20 +1,23 @@
 import RaftCore
 import WireFormat
 
-/// A large frame that is arriving from the leader. The view may wait for it, so a follower asks whether it is worth the wait.
+/// Watches a large frame that is arriving from the leader, and decides whether the leader's link is too slow. The view may stall until the
+/// frame has arrived.
 ///
-/// When the rest will take long, the follower sends padding to the other voters. If a majority without the leader gets that clearly faster,
-/// the leader's link is to blame, and the follower abandons it. On links that are all narrow, a successor would be just as slow.
+/// If the rest of the frame will take long, the follower sends padding to the other voters. If a majority without the leader receives that
+/// clearly faster, the leader's link is to blame, and the follower abandons the leader. If all links are slow, it keeps waiting, because a
+/// successor would be just as slow.
 struct LeaderLink: Equatable, Sendable {
     let connection: ConnectionID
     let term: Term
     private var state: State
     private var racesLeft: Int = 3
 
-    /// `received`: of the frame, when the state began.
+    /// In each state, `received` is how many bytes of the frame had arrived when the state began.
     private enum State: Equatable, Sendable {
         case measuring(since: MonotonicInstant, received: Int)
-        /// The padding is clearly faster if it arrives before the frame has reached `goal`.
+        /// Padding is in flight to the other voters. Their links are clearly faster if it arrives before the frame has reached `goal`
+        /// bytes.
         case racing(since: MonotonicInstant, received: Int, goal: Int)
         case decided
     }
@@ -24,25 +27,28 @@ struct LeaderLink: Equatable, Sendable {
         case abandon
     }
 
-    /// In election timeouts: how long the rate is measured, and the longest wait that is better than an election.
+    /// Both are in election timeouts. The frame's rate is measured for `measuringTime`. A remaining wait of up to `tolerableWait` is better
+    /// than an election.
     private static let (measuringTime, tolerableWait): (Int, Int) = (2, 5)
-    /// The padding has at most this share of the frame's bytes, and at most so many.
+    /// The padding is at most the frame's length divided by `paddingDivisor`, and at most `mostPaddingBytes`.
     private static let (paddingDivisor, mostPaddingBytes): (Int, Int) = (4, 1 << 20)
 
     init(_ part: PartialFrame, on connection: ConnectionID, term: Term, at now: MonotonicInstant) {
         (self.connection, self.term, state) = (connection, term, .measuring(since: now, received: part.received))
     }
 
+    /// Handles the frame's progress, and returns the next step, if any.
+    ///
     /// - Parameters:
-    ///   - followers: how many share the leader's uplink.
-    ///   - isDelivered: whether a majority without the leader has all that was sent until an instant.
+    ///   - followers: how many nodes share the leader's uplink.
+    ///   - isDelivered: whether a majority without the leader has received everything that this node sent until the given time.
     mutating func received(
         _ part: PartialFrame, followers: Int, electionTimeout: Duration, at now: MonotonicInstant, isDelivered: (MonotonicInstant) -> Bool
     ) -> Step? {
         func isFarOff(since: MonotonicInstant, received: Int) -> Bool {
             (now - since) * (part.length - part.received) > electionTimeout * LeaderLink.tolerableWait * (part.received - received)
         }
-        // Twice what the leader's whole uplink carries.
+        // "Clearly faster" means twice the rate of the leader's whole uplink, which all followers share.
         let clearly: Int = 2 * followers
         switch state {
         case .measuring(let since, let received):
@@ -56,7 +62,7 @@ struct LeaderLink: Equatable, Sendable {
         case .racing(let since, let received, let goal):
             guard isDelivered(since) else { return nil }
             let isLeaving: Bool = part.received <= goal && isFarOff(since: since, received: received)
-            // A lost packet may have cost the padding its lead.
+            // If the padding was not faster, measure again, because a lost packet may have delayed it.
             state = isLeaving || racesLeft == 0 ? .decided : .measuring(since: since, received: received)
             return isLeaving ? .abandon : nil
         case .decided: return nil
@@ -68,7 +74,7 @@ extension Node {
     mutating func watchLeadersLink(_ part: PartialFrame, from sender: NodeID, on connection: ConnectionID) {
         let status: RaftStatus = published.status
         if let link = leaderLink, link.connection == connection, link.term < status.term, status.leader != nil {
-            // The rest of the frame is useless now, and holds back all that the former leader has to say.
+            // Another leader has been elected. The rest of the frame is useless, and blocks all later messages of the former leader.
             leaderLink = nil
             emit(.close(connection, saying: nil))
             return closed(connection)

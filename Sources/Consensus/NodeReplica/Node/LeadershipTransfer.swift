@@ -2,26 +2,27 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// An operator's transfer of leadership, on the node that was asked. It alone decides what the operator is told.
+/// An operator's transfer of leadership, on the node that was asked. This type decides which outcome the operator is told.
 ///
 /// The former leader's reply says only whether it has stepped down, which is before the election, and the reply can be lost. So the result
 /// is the leader that this node follows in a later term.
 struct LeadershipTransfer: Equatable, Sendable {
     let ticket: UInt64
-    /// When to decide with what is known.
+    /// When the operator gets an outcome at the latest, based on what is known by then.
     private(set) var deadline: MonotonicInstant
     /// What the former leader has replied, or why there is no reply. Nil while this node waits for it.
     var reply: OperatorOutcome?
-    /// Nil for any other voter.
+    /// The voter that should take over, or nil if any other voter will do.
     private let target: NodeID?
     private let formerLeader: NodeID?
     private let formerTerm: Term
-    /// The voters that did not keep up before. Nil under a leader before 0.5.0, which does not say so.
+    /// The voters that lagged before the transfer, and are therefore not waited for. Nil under a leader before 0.5.0, which does not report
+    /// them.
     private let excused: [NodeID]?
-    /// The wanted voter, once it has won.
+    /// The requested voter, once it has won the election.
     private var winner: NodeID?
 
-    /// A voter may have failed during the election, and would never follow the winner.
+    /// How long to wait for the voters to follow the winner. The limit is needed because a voter may have failed during the election.
     private static let longestWaitForVoters: Duration = .seconds(5)
 
     init(ticket: UInt64, to target: NodeID?, from state: ReplicaSnapshot, deadline: MonotonicInstant) {
@@ -33,7 +34,7 @@ struct LeadershipTransfer: Equatable, Sendable {
         excused = state.tolerance?.faults?.lagging
     }
 
-    /// - Returns: nil while the operator must wait, which is never after the `deadline`.
+    /// The outcome to tell the operator, or nil while it is still open. It is never nil once the `deadline` has passed.
     mutating func outcome(in state: ReplicaSnapshot, at now: MonotonicInstant) -> OperatorOutcome? {
         let elected: NodeID? = state.status.term > formerTerm ? state.status.leader : nil
         let words: OperatorWords = OperatorWords(membership: state.status.membership)
@@ -46,7 +47,8 @@ struct LeadershipTransfer: Equatable, Sendable {
             guard winner == elected else { return .unknown("\(words.name(of: winner)) took over, but leads no more. \(Self.advice)") }
             return isLate || votersFollow(in: state) ? .done(nil) : nil
         }
-        // Every version refuses in these words to hand over to itself. So they show that the leader responds, and is not handing over.
+        // This is how every version refuses a transfer to the leader itself. That refusal shows that the leader responds and is not handing
+        // over, so it counts as success.
         let stays: OperatorOutcome = words.outcome(.transferRefused(.noSuchVoter), of: .transferLeadership(formerLeader))
         switch reply {
         case nil:
@@ -70,7 +72,8 @@ struct LeadershipTransfer: Equatable, Sendable {
 
     private func isWanted(_ node: NodeID) -> Bool { target.map { $0 == node } ?? (node != formerLeader) }
 
-    /// A new leader refuses a command that needs a voter which has none of its entries yet.
+    /// Whether all voters that kept up before now keep up with the new leader. Until then, the leader would refuse an operator's next
+    /// command that relies on one of them.
     private func votersFollow(in state: ReplicaSnapshot) -> Bool {
         guard let excused else { return true }
         return state.tolerance?.faults?.lagging.allSatisfy(excused.contains) ?? false

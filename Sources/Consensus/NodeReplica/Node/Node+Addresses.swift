@@ -1,10 +1,10 @@
 public import RaftCore
 import WireFormat
 
-// Members whose address or web URL has changed. The leader writes that into the configuration.
+// Updates of a member's address or web URL. The leader detects a change, and writes it into the configuration.
 
 extension Node {
-    /// Looks once an election timeout, while this node leads, whether a member gives another address or URL than the configuration.
+    /// Proposes a change if a member advertises an address or URL other than the configured one. A leader checks once per election timeout.
     mutating func checkAddresses() {
         guard published.status.role == .leader, let membership = published.status.membership else { return }
         scheduleAddressCheck()
@@ -13,12 +13,13 @@ extension Node {
         _ = ask(for: .leader, .changeMembership(change), within: Commands.forwardedBudget) { .changeMembership(change, ticket: $0) }
     }
 
-    /// Whether this node's stored address is meant to differ from its own, so that the difference is no sign of a move.
+    /// Whether the stored address of this node deliberately differs from its guessed one, so that the difference does not mean a move.
     public var keepsStoredAddress: Bool {
         published.status.membership?.member(own.id).map { neighbours.hello.guessesAnotherName(than: $0.address) } ?? false
     }
 
-    /// The connected members that give another address than the stored one. Their connections do not show whether the stored one works.
+    /// The connected members that advertise an address other than the stored one. Being connected does not show that their stored address
+    /// works.
     public var membersWithAnotherAddress: [Membership.Member] {
         neighbours.moves.compactMap { published.status.membership?.member($0.member) }
     }
@@ -50,10 +51,11 @@ extension Node {
         if isNews { refreshPeers() }
     }
 
-    /// Each leader stores the URL in this node's hello. So after a change, the others must dial again.
+    /// Updates the URL in this node's hello when its stored host has changed. A leader stores the URL that it reads in the hello, so the
+    /// inbound connections are closed, and the peers read the new hello when they dial again.
     mutating func followStoredHost() {
         let instant: MonotonicInstant = now
-        // A node that is being removed keeps its connections, on which it hears of the commit.
+        // A node that is being removed keeps its connections, because it needs them to learn that the removal is committed.
         guard let url = ownURL?.follow(published, at: instant), url != neighbours.hello.webURL else { return }
         let outdated: [ConnectionID] = neighbours.tell(webURL: url)
         emit(.greetWith(neighbours.hello))

@@ -24,7 +24,7 @@ extension Node {
         if !ask(for: asker, command, within: budget, command.input) { answer(asker, .unavailable(OperatorWords.tooMany)) }
     }
 
-    /// A node that was frozen computes the end of a maintenance from an old time.
+    /// Refuses a maintenance whose end has already passed. A node that was frozen computes that end from an outdated cluster time.
     private func pastMaintenance(_ command: OperatorRequest.Command) -> String? {
         guard let maintenance = command.maintenance, let now = published.view.clusterTime,
             maintenance.endMilliseconds <= now.milliseconds
@@ -34,7 +34,7 @@ extension Node {
 
     /// Hands a request to the replica.
     ///
-    /// - Returns: false when too many wait already. Then it was not handed over and is never answered.
+    /// - Returns: false if too many requests are waiting. The request is then dropped, and gets no response.
     mutating func ask(
         for asker: Commands.Asker, _ command: OperatorRequest.Command? = nil, within budget: Duration,
         _ input: (_ ticket: UInt64) -> ReplicaInput
@@ -49,9 +49,9 @@ extension Node {
         return true
     }
 
-    /// The replica has decided a request.
+    /// Responds to a request that the replica has decided, or schedules a retry.
     ///
-    /// - Parameter outcome: nil when the time is up.
+    /// - Parameter outcome: nil if the request has timed out.
     mutating func finish(_ ticket: UInt64, _ outcome: RequestOutcome?) {
         if retries(ticket, after: outcome) { return timers.set(.retry(ticket), at: now + replica.configuration.raft.heartbeatInterval) }
         guard let request = commands.takeRequest(ticket) else { return }
@@ -60,8 +60,8 @@ extension Node {
         if let command = request.command { conclude(command, for: request.asker, request.words.outcome(outcome, of: command)) }
     }
 
-    /// Whether a command waits for an obstacle that soon goes away by itself: another change, such as that of a node that joins, or a
-    /// successor that has just joined and needs a moment to catch up.
+    /// Whether to retry a command that was refused for a temporary reason. Either another change is uncommitted, such as a node's join, or
+    /// the replacing node has just joined and is still catching up.
     private func retries(_ ticket: UInt64, after outcome: RequestOutcome?) -> Bool {
         guard case .membershipRefused(let refusal)? = outcome, let request = commands.requests.first(where: { $0.ticket == ticket }),
             let command = request.command, let end = request.retriesUntil, now < end
@@ -74,13 +74,14 @@ extension Node {
         hand(command.input(ticket: ticket))
     }
 
-    /// Nil unless the command replaces a member by a node that is a member already.
+    /// The two nodes of a `replace` command whose successor is already a member. Nil for any other command.
     func replacementByMember(in command: OperatorRequest.Command) -> (old: NodeID, successor: NodeID)? {
         guard case .changeMembership(.replace(let old, let successor)) = command else { return nil }
         return replica.membership?.member(successor.id).map { (old, $0.id) }
     }
 
-    /// A new node may join by itself as soon as the lookup has dialled it. If it has the wanted address, the operator's wish has come true.
+    /// Delivers a command's outcome. A new node may join by itself as soon as the lookup has dialled it. So an operator's `add` that is
+    /// refused as `alreadyMember` counts as done if the member has the requested address.
     private mutating func conclude(_ command: OperatorRequest.Command, for asker: Commands.Asker, _ outcome: OperatorOutcome) {
         guard outcome.code == .alreadyMember, case .operator = asker, case .changeMembership(.add(let wanted)) = command else {
             return answer(asker, outcome)
@@ -103,7 +104,7 @@ extension Node {
         }
     }
 
-    /// A member has forwarded a command.
+    /// Handles a command that a member has forwarded to this node.
     mutating func received(_ request: OperatorRequest, from sender: NodeID) {
         guard let member = published.status.membership?.member(sender) else { return }
         let asker = Commands.Asker.member(sender, request)
@@ -119,12 +120,12 @@ extension Node {
         decide(command, for: asker, within: Commands.forwardedBudget)
     }
 
-    // MARK: Elsewhere
+    // MARK: On a follower
 
     private mutating func forward(
         _ command: OperatorRequest.Command, to leader: NodeID, for asker: Commands.Asker, within budget: Duration
     ) {
-        // A leader with an older program ignores the command, so that the outcome would be unknown.
+        // Refuse here, because a leader of an older version would ignore the command, and the outcome would be unknown.
         if case .changeRoster(let change) = command, let refusal = published.view.levelRefusal(of: change) {
             let words = OperatorWords(membership: published.status.membership)
             return answer(asker, words.outcome(.rosterRefused(refusal), of: command))
@@ -149,14 +150,15 @@ extension Node {
             let waiting = commands.takeForwarded(reply.sequence)
         else { return }
         timers.cancel(.commandForwarded(reply.sequence))
-        // The new node has joined while the command was on its way. A refusal has changed nothing, so the removal alone may follow.
+        // A leader before 0.5.0 refused because the new node joined while the command was in transit. The refusal changed nothing, so it is
+        // safe to try again, and `adapted` then sends only the removal.
         if reply.refusal != nil, followsFormerVersion, replacementByMember(in: waiting.command) != nil {
             return begin(waiting.command, for: waiting.asker, within: waiting.deadline - now)
         }
         conclude(waiting.command, for: waiting.asker, OperatorOutcome(reply))
     }
 
-    /// Shortens the wait for a leader that leads no more, or whose connection has ended.
+    /// Shortens the timeout of the commands that were forwarded to a node which no longer leads, or whose connection has closed.
     mutating func doubtForwarded(lost peer: NodeID? = nil) {
         guard !commands.forwarded.isEmpty else { return }
         for sequence in commands.doubt(leader: published.status.leader, lost: peer) {
@@ -164,7 +166,7 @@ extension Node {
         }
     }
 
-    /// The time for a forwarded command is up.
+    /// Handles the timeout of a forwarded command: extends it, or reports that the outcome is unknown.
     mutating func giveUp(_ sequence: UInt64) {
         let hasArrived: (Commands.Forwarded) -> Bool = { [replica] in
             replica.hasDelivered(to: $0.leader, sentAt: $0.sentAt + Commands.longestEncoding)
@@ -191,7 +193,7 @@ extension Node {
         if let replacing { emit(.probe(replacing)) }
     }
 
-    /// Ends the lookups that an event decides.
+    /// Finishes each pending lookup for which `finding` returns a result.
     mutating func endLookups(_ finding: (NodeLookup) -> NodeLookup.Finding?) {
         for pending in commands.lookups {
             if let found = finding(pending.lookup) { end(pending.ticket, found) }
@@ -215,7 +217,7 @@ extension OperatorRequest.Command {
         }
     }
 
-    /// The maintenance that it begins; nil for any other command.
+    /// The maintenance that this command starts, or nil for any other command.
     fileprivate var maintenance: Membership.Maintenance? {
         switch self {
         case .changeMembership(.maintain(_, let maintenance)), .changeRoster(.maintain(_, let maintenance)): maintenance

@@ -2,25 +2,26 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// Stores that went back. Each hello carries the floors of all members, and a node whose store is below its own floor heals or ends.
+// Detection of stores that were rolled back. Each hello carries the floors of all members, and a node whose store is below its own floor
+// heals or exits.
 
 extension Node {
-    /// Holds this node back if its store may be an older copy.
+    /// Keeps this node from voting and campaigning while its store might be an old copy (see `Restart`).
     mutating func beginRestart() {
         if restart.isHeldBack { hand(.heldBack) }
     }
 
-    /// Puts the newest floors into the hello of further connections.
+    /// Puts the newest floors into the hello of new connections.
     mutating func tellFloors() {
         if neighbours.tell(replica.knownFloors) { emit(.greetWith(neighbours.hello)) }
     }
 
-    /// Another node's hello tells how much this node has stored.
+    /// Compares this node's store with the floor in a peer's hello, and counts that peer towards the end of the wait after a restart.
     mutating func learnFloor(from hello: Hello) {
         let floor: StoreFloor? = hello.floors[own.id]
         if replica.raft.isHealing || floor.map(replica.raft.isBelow) == true {
             hand(.greeted(by: hello.incarnation, floor: floor, voters: hello.voters))
-            // Healing depends on the voters that each peer names, also one that greeted before the loss was known.
+            // Healing needs every peer's list of voters, so also pass on the hellos that arrived before the rollback was detected.
             for other in neighbours.senders where other.incarnation != hello.incarnation {
                 hand(.greeted(by: other.incarnation, floor: nil, voters: other.voters))
             }
@@ -36,34 +37,38 @@ extension Node {
         if restart.end() { hand(.released) }
     }
 
-    /// The leader replaces entries. After a start, only the floors in the former log tell that some of them were committed.
+    /// Asks for the store to be saved if the leader overwrites committed entries. After a start, only the floors from the former log show
+    /// that some of those entries were committed.
     mutating func noteTruncation(from index: LogIndex) {
         if neighbours.hello.floors.contains(where: { $0.value.index >= index }) { emit(.keepReplacedHistory) }
     }
 
-    /// A clone gets no heartbeats, because the others go on dialling its original. It learns of the original when that connects again.
+    /// Exits if this node is healing and another process has taken over its name, so that it must be a clone. A clone gets no heartbeats,
+    /// because the other nodes keep dialling the original. It finds out only when the original's new connection displaces its own.
     mutating func endIfClone(_ rejection: Rejection, by peer: PeerEndpoint) {
-        // A peer that knows only this node's predecessor refuses for the same reason, but it does so before the connection stands.
+        // A peer that knows the name under an earlier incarnation also refuses with `nameTaken`, but before the connection is established.
         let isDisplaced: Bool = rejection.reason == .nameTaken && neighbours.hello(at: peer.address) != nil
         if isDisplaced, replica.raft.isHealing { emit(.end(.storeWentBack(own.name, .nameTaken))) }
     }
 }
 
 extension Replica {
-    /// The voters of the governing configuration; empty before the first one.
+    /// The voters of the current configuration. Empty before the first configuration.
     var voters: [NodeID] { raft.membership?.voters ?? [] }
 
     /// Whether this node knows that it cannot take part. Once it follows a leader again, its acknowledgements and reports count.
     var waitsToHeal: Bool { raft.isHealing && raft.currentLeader == nil }
 
-    /// The newest floors in this node's log, committed or not. They were true when the entry was written.
+    /// The newest floors in this node's log, committed or not. An uncommitted entry counts too, because its floors were true when it was
+    /// written.
     var knownFloors: NodeMap<StoreFloor> {
         var floors = view.floors
         for (member, floor) in loggedFloors { floors[member] = floor.raised(by: floors[member]) }
         return floors
     }
 
-    /// Reads the floors of the log's last round, unless the view has them already. After a start, the view is only the snapshot's.
+    /// Reads the floors of the log's last round, unless that round has been applied. After a start, the view has only the snapshot's
+    /// floors.
     mutating func readLoggedFloors() {
         loggedFloors = NodeMap()
         var index = raft.lastLogIndex
@@ -73,7 +78,7 @@ extension Replica {
             do {
                 loggedFloors = try HealthRoundCoding.floors(in: bytes)
             } catch {
-                // The node ends when it applies this entry.
+                // Ignore the error here. The node exits when it tries to apply this entry.
             }
         }
     }

@@ -2,14 +2,15 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// A leader before 0.5.0 cannot replace a member by another member, and promotes a learner whose disk hangs. Under such a leader, the node
-// that was asked decides both by what it sees itself.
+// Compatibility with leaders before 0.5.0. Such a leader cannot replace a member by another member, and would promote a learner whose disk
+// hangs. So the node that receives the command makes both checks itself, from what it can see.
 
 extension Node {
-    /// The heartbeats tell it, because the view may still have a sample from before the leader's upgrade or downgrade.
+    /// Whether the leader is older than 0.5.0, and so reports no faults in its heartbeats. The view cannot tell, because it may still have
+    /// a sample from before the leader's upgrade or downgrade.
     var followsFormerVersion: Bool { published.tolerance?.faults == nil }
 
-    /// The command that has the wanted effect under the present leader.
+    /// Translates a command into one that has the requested effect under the current leader's version.
     func adapted(_ command: OperatorRequest.Command) throws(MembershipRefusal) -> OperatorRequest.Command {
         guard followsFormerVersion, let membership = published.status.membership else { return command }
         if case .changeMembership(.promote(let node)) = command, !membership.voters.contains(node), hasSlowerDisk(node) { throw .behind }
@@ -23,7 +24,7 @@ extension Node {
         return isConnected && published.view.rows[member]?.isUp != false && !hasSlowerDisk(member)
     }
 
-    /// A disk that is as slow as the leader's is no fault.
+    /// Whether a member reports a slow disk and the leader does not. A disk that is as slow as the leader's is not a fault.
     private func hasSlowerDisk(_ member: NodeID) -> Bool {
         func isSlow(_ node: NodeID) -> Bool {
             published.view.rows[node]?.sample?.degradedReasons.contains(HealthSample.slowStorage) == true

@@ -1,16 +1,14 @@
 import RaftCore
 import WireFormat
 
-// The first start of an initial member: it founds the cluster with the others, or finds it founded.
+// The first start of an initial member. It bootstraps ("founds") the cluster with the others, or discovers that they already have.
 
 extension Node {
     /// The reason why this node waits, before it belongs to a cluster.
     public enum Waiting: Equatable, Sendable {
-        /// Initial members have not answered yet, or the one that founds the cluster has not done so.
+        /// Some initial members have not responded yet, or the first of them has not bootstrapped the cluster yet.
         case founding(Bootstrap)
-        /// No cluster has taken this node in.
-        ///
-        /// `refusal`: the last answer, if it was a refusal.
+        /// No cluster has added this node yet. `refusal` is the reason in the last response, if that was a refusal.
         case joining(refusal: String?)
     }
 
@@ -30,24 +28,24 @@ extension Node {
         foundIfPossible()
     }
 
-    /// Founds the cluster once every initial member has answered.
+    /// Bootstraps the cluster once every initial member has responded.
     mutating func foundIfPossible() {
         guard admission.isFoundingAllowed, let founders = admission.bootstrap?.founders else { return }
         admission.bootstrap = nil
         hand(.bootstrap(Membership(clusterID: admission.newClusterID, members: founders)))
-        // Others have greeted a node without a cluster. They greet again, and learn to which one it belongs.
+        // Other connected nodes have seen a hello without a cluster ID. Close their connections, so that they reconnect and learn the ID.
         for connection in neighbours.connections(besides: founders) {
             emit(.close(connection, saying: nil))
             closed(connection)
         }
     }
 
-    /// The hello of another node may show that the cluster can be founded, or that the others have founded it.
+    /// Checks whether a peer's hello shows that the cluster can now be bootstrapped, or that other nodes have already done so.
     mutating func learnOfFounding(from hello: Hello) {
         guard admission.bootstrap != nil else { return }
         let wasRefused = admission.bootstrap?.refusal != nil
         admission.bootstrap?.take(hello)
-        // Two nodes that are each about to found a cluster alone must not wait for each other.
+        // Two nodes that are each about to bootstrap a cluster alone must not wait for each other.
         let isFounded: Bool = hello.clusterID != nil || (hello.bootstrapped && !admission.foundsAlone)
         if admission.mayJoin, isFounded { return joinInstead() }
         if let refusal = admission.bootstrap?.refusal {
@@ -57,19 +55,21 @@ extension Node {
         }
     }
 
-    /// A cluster that knows this node's name with another store sends a refusal in the place of its hello.
+    /// Joins instead of bootstrapping if a later member refuses this node's name. A cluster that knows the name with another store sends
+    /// this refusal instead of a hello.
     mutating func learnOfFounding(from rejection: Rejection, by peer: PeerEndpoint) {
         if admission.bootstrap != nil, rejection.reason == .nameTaken, admission.laterMembers.contains(peer.address) { joinInstead() }
     }
 
     private mutating func joinInstead() {
         admission.bootstrap = nil
-        // From now on, a configuration that comes to nothing does not make this node one that has belonged.
+        // As a joining node, this node is not mistaken for a removed member if a change that adds it is overwritten.
         admission.joining = Joining(own: admission.own)
         timers.set(.foundersWaitedFor, at: now + Node.foundersPatience)
     }
 
-    /// By now, the leader has told each founder that it belongs.
+    /// Starts to join, unless this node has become a voter meanwhile. By now the leader has replicated the configuration to every member of
+    /// the bootstrap.
     mutating func joinUnlessFounder() {
         guard replica.membership?.member(admission.own.id)?.role != .voter else { return }
         for hello in neighbours.answering { admission.joining?.greeted(by: hello) }
@@ -78,7 +78,8 @@ extension Node {
 
     private static let foundersPatience = Duration.seconds(3)
 
-    /// A configuration has arrived. The node that founds the cluster goes by its own list, which may be another than this node's.
+    /// Ends the bootstrap because a configuration has arrived. Warns if initial members are missing from it, since the bootstrapping node
+    /// used its own list, which may differ from this node's.
     mutating func endFounding(in membership: Membership) {
         guard admission.bootstrap != nil else { return }
         admission.bootstrap = nil

@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// Nodes that ask to be taken in.
+// How a new node joins a running cluster:
 //
 // 1. The new node sends a request to any member, and repeats it until it has a vote.
 // 2. A member that does not lead passes the request on to the leader.
@@ -49,7 +49,8 @@ extension Node {
         let isDirect = request.incarnation == sender
         guard isDirect ? neighbours.greetedName(of: sender) == request.name : status.membership?.member(sender) != nil else { return }
         guard let membership = status.membership else { return refuse(request, of: sender, "this node belongs to no cluster itself") }
-        // The node may not have applied its own addition, so its hello need not show that it ever belonged.
+        // Check the list of removed members, because a node that has not applied its own addition does not show in its hello that it ever
+        // was a member.
         if replica.removed.incarnations.contains(request.incarnation), membership.member(request.incarnation) == nil {
             return reply(.removed("this node was removed: to bring it back, empty its storage path first"), to: request, of: sender)
         }
@@ -73,7 +74,7 @@ extension Node {
     private mutating func admit(_ request: JoinRequest, for sender: NodeID) {
         let member: Membership.Member? = published.status.membership?.member(request.incarnation)
         if let member, member.role == .learner, !neighbours.isConnected(member.id, .outbound) {
-            // A learner without the log does not know the leader, so no hello brings its corrected address here.
+            // A learner without the log does not know the leader and never dials it. So only this request can bring its corrected address.
             if admission.provesNames, member.name == request.name, neighbours.heard(Move(member: member.id, address: request.address)) {
                 return refreshPeers()
             }
@@ -86,7 +87,7 @@ extension Node {
         }
         let newcomer = Membership.Member(
             id: request.incarnation, name: request.name, role: .learner, address: request.address, webURL: request.webURL)
-        // Without an answer, the node asks again.
+        // If too many requests are waiting, this one is dropped, and the node asks again.
         _ = ask(for: .newcomer(request, sender: sender), within: Commands.forwardedBudget) { .join(newcomer, ticket: $0) }
     }
 
@@ -97,7 +98,7 @@ extension Node {
             + "--cluster.advertise-address, and \(remedy)"
     }
 
-    /// Answers a request to join by its outcome.
+    /// Turns the replica's outcome into the response to a request to join.
     mutating func answer(_ request: JoinRequest, of sender: NodeID, _ outcome: RequestOutcome?) {
         let membership = published.status.membership
         switch outcome {

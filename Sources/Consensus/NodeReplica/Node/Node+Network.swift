@@ -26,7 +26,8 @@ extension Node {
         case .contact(let connection, let roundTrip):
             if let peer = neighbours[connection]?.id { hand(.contact(peer, roundTrip: roundTrip)) }
         case .progress(let connection, let part):
-            // A leader of 0.2.0 would answer the news by sending everything again.
+            // Ignore the progress of a 0.2.0 peer. As a leader, it would react to the resulting heartbeat reply by sending everything
+            // again.
             guard let hello = neighbours[connection]?.greeting.hello, hello.featureLevel >= FeatureLevel.decisions else { return }
             hand(.receiving(from: hello.incarnation))
             giveTurn(to: hello.incarnation, for: UploadTurn.afterProgress)
@@ -67,10 +68,10 @@ extension Node {
         if waitsToHeal != replica.observer.waitsToHeal(peer) { hand(.said(by: peer, waitsToHeal: waitsToHeal)) }
     }
 
-    /// A newer connection of the same node takes the place of one that has not noticed its end, or of another process.
+    /// Closes a connection that a newer one of the same node has replaced. The old one is either dead, or belongs to another process.
     private mutating func replaced(_ older: Neighbours.Neighbour, by greeting: Greeting) {
         let hello = greeting.hello
-        // Should the older process still live, it hears why, and waits before it dials again.
+        // If the older process is still running, it learns why it was disconnected, and waits before it dials again.
         let text = "another process claims to be \"\(hello.memberName)\" from \(greeting.host)"
         let isOther = older.greeting.hello.boot != hello.boot && greeting.direction == .inbound
         emit(.close(older.connection, saying: isOther ? Rejection(reason: .nameTaken, text: text) : nil))
@@ -78,17 +79,17 @@ extension Node {
     }
 
     mutating func closed(_ connection: ConnectionID) {
-        // The node has answered until now.
+        // Record the peer's store once more, because the peer was present until now.
         if let greeting = neighbours[connection]?.greeting { neighbours.noteStore(in: greeting, at: now) }
         guard let (neighbour, hasNewPeers) = neighbours.closed(connection) else { return }
         lost(neighbour)
         if hasNewPeers { refreshPeers() }
     }
 
-    /// A connection has ended, from either side.
+    /// Handles the loss of a connection, whichever side has closed it.
     mutating func lost(_ neighbour: Neighbours.Neighbour) {
         let direction = neighbour.greeting.direction
-        // A member that has moved may answer at two addresses for a moment.
+        // The peer is not lost while another connection is open. A member that has moved may be connected at two addresses for a moment.
         guard !neighbours.isConnected(neighbour.id, direction) else { return }
         hand(.linkClosed(neighbour.id, boot: neighbour.greeting.hello.boot, direction: direction))
         doubtForwarded(lost: neighbour.id)
@@ -109,7 +110,7 @@ extension Node {
         }
     }
 
-    /// A peer will not talk to this node.
+    /// Handles a peer's refusal of this node's connection.
     private mutating func refused(by peer: PeerEndpoint, _ rejection: Rejection) {
         endIfClone(rejection, by: peer)
         learnOfFounding(from: rejection, by: peer)

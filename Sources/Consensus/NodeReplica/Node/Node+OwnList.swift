@@ -2,44 +2,46 @@ public import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// This node's own list of servers to watch, as its files have it.
+/// The target list in this node's own files, and the state of offering it to the leader.
 ///
 /// The cluster remembers the content that each node last had. So a file takes effect when its content changes, and an old copy on another
 /// machine cannot undo a newer list. A follower offers the content's digest, and uploads the content only when the leader asks for it.
 struct OwnList: Equatable, Sendable {
-    /// Nil without files.
+    /// The list that the files contain, or nil if the node has no target files.
     private(set) var content: TargetList?
     private(set) var formerReadings: [ListDigest] = []
-    /// `--watch.protect`. The node holds a stale content itself, so that holds under any leader, and the cluster never records it.
+    /// `--watch.protect`. The node itself holds back a stale list, so the protection works under any leader, and the cluster never records
+    /// that list.
     var isProtected: Bool = false
-    /// The log has said that this content is held, or superseded.
+    /// Whether the node has logged that the current list is held back or superseded.
     var isHoldLogged: Bool = false
-    /// A command about it is under way.
+    /// Whether a command about this list is in flight.
     var isBeingSent = false
-    /// The content that was sent last, and the last one of which a leader has said that it knows it.
+    /// The digest of the list that was sent last. `confirmed` is the last digest that a leader reported as already known.
     var sent: ListDigest?
     var confirmed: ListDigest?
-    /// The last refusal that the log has told.
+    /// The reason for the last refusal, which has been logged.
     private(set) var refusal: String?
-    /// The leader has just taken the content in. The log does not say yet whether it is in force.
+    /// Set when the leader has accepted the list, until `explainOwnList` has checked whether it became the active one.
     var isNews = false
-    /// Some member's program was too old for the content when it was last sent.
+    /// Whether some member's version was too old for the list when it was last sent.
     var awaitsUpgrade = false
-    /// The leader has asked for the content once, and gets time to read its own files.
+    /// Set once the leader has asked for the full list. The upload is delayed, so that the leader can find the same list in its own files.
     var awaitsLeadersFiles: Bool = false
-    /// The time until the next question.
+    /// The time until the list is offered again.
     private(set) var pause = OwnList.shortestPause
 
-    /// The time that the leader has for an answer.
+    /// The time that the leader has to respond.
     static let budget = Duration.seconds(10)
-    /// After an answer, and when there was none. It grows while the leader refuses the list for the same reason, because a list is long.
+    /// The bounds of `pause`. It doubles while the leader refuses the list for the same reason, because a list is expensive to send.
     static let (shortestPause, longestPause) = (Duration.seconds(5), Duration.seconds(60))
-    /// Files usually change on all nodes together, and a node reads a change within two seconds.
+    /// How long an upload waits for the leader to read its own files. Files usually change on all nodes together, and a node reads a change
+    /// within two seconds.
     static let leadersFilesDelay: Duration = .seconds(3)
-    /// A list of up to this size is not worth that wait.
+    /// A list of up to this size is uploaded at once, without `leadersFilesDelay`.
     static let shortListBytes: Int = 16 << 10
 
-    /// The files have another content.
+    /// Takes the new content of the files, and resets the state of the offer.
     mutating func received(_ list: TargetList, formerReadings: [ListDigest]) {
         (content, self.formerReadings) = (list, formerReadings)
         isHoldLogged = false
@@ -49,7 +51,9 @@ struct OwnList: Equatable, Sendable {
         pause = OwnList.shortestPause
     }
 
-    /// - Returns: whether the log should tell the refusal.
+    /// Records a refusal, and lengthens the pause if its reason is unchanged.
+    ///
+    /// - Returns: whether the reason is new and should be logged.
     mutating func refused(_ reason: String) -> Bool {
         let isKnown = reason == refusal
         pause = isKnown ? min(pause * 2, OwnList.longestPause) : OwnList.shortestPause
@@ -57,7 +61,7 @@ struct OwnList: Equatable, Sendable {
         return !isKnown
     }
 
-    /// There was no refusal.
+    /// Resets the refusal and the pause after any outcome other than a refusal.
     mutating func answered() {
         refusal = nil
         pause = OwnList.shortestPause
@@ -83,20 +87,21 @@ extension Node {
         ownList.content.map { published.view.roster.supersedes($0.digest, formerReadings: ownList.formerReadings, of: own.id) } ?? false
     }
 
-    /// A follower that returns from a partition knows its leader before it knows the active list. The leader's heartbeats name an entry
-    /// that a majority has lately applied.
+    /// Whether this node has applied less than a majority, judging by the digest in the leader's heartbeats. A follower that returns from a
+    /// partition knows its leader before it knows the active list.
     private var isBehindMajority: Bool { replica.digests.agreed.map { $0.index > published.appliedIndex } ?? false }
 
     /// Whether telling the leader of this node's list would change nothing.
     private var isOwnListKnown: Bool {
         guard let digest = ownList.content?.digest else { return true }
         guard let known = published.view.roster.files[own.id], known.checksum == digest.checksum else { return false }
-        // A snapshot from version 0.2.0 lacks the SHA-256, although the leader may have it.
+        // This node's view lacks the SHA-256 if it came from a 0.2.0 snapshot, although the leader may have it. Then rely on the leader's
+        // confirmation.
         if known == digest || (known.sha256 == nil && ownList.confirmed == digest) { return true }
         return !(published.status.leader.map { published.view.member($0, hasLevel: FeatureLevel.decisions) } ?? false)
     }
 
-    /// Whether the last member that kept this node's list waiting has been upgraded or removed.
+    /// Whether the list was waiting for members with old versions, and the last of them has now been upgraded or removed.
     var isAwaitedUpgradeDone: Bool {
         guard ownList.awaitsUpgrade, let content = ownList.content else { return false }
         return published.view.member(below: content.requiredLevel) == nil
@@ -112,7 +117,7 @@ extension Node {
         ownList.isHoldLogged = false
         (ownList.isBeingSent, ownList.sent) = (true, content.digest)
         ownList.awaitsUpgrade = published.view.member(below: content.requiredLevel) != nil
-        // A list that awaits an upgrade is refused before it leaves this node.
+        // A list that awaits an upgrade is not offered by its digest. The full command is refused before it leaves this node.
         let offers: Bool =
             !isNeeded && !ownList.awaitsUpgrade && leader != own.id && published.view.member(leader, hasLevel: FeatureLevel.decisions)
         let command: RosterCommand = offers ? .offer(content.digest, of: own.id) : .file(content, of: own.id, name: own.name)
@@ -144,7 +149,7 @@ extension Node {
         }
         if case .done = outcome { ownList.isNews = true }
         if outcome == .done(nil) { ownList.confirmed = ownList.sent }
-        // Until this node has applied the change, it would ask again.
+        // Pause first, because the node would otherwise offer the list again before it has applied the change.
         timers.set(.tellOwnList, at: now + ownList.pause)
     }
 
@@ -157,7 +162,7 @@ extension Node {
         timers.set(.tellOwnList, at: now + OwnList.leadersFilesDelay)
     }
 
-    /// Says so when the leader knows this node's list, and another one stays in force. That is the rule for a node's first list.
+    /// Logs a warning if the leader has accepted this node's list but another list stays active. That is the rule for a node's first list.
     mutating func explainOwnList() {
         guard ownList.isNews, let content = ownList.content, isOwnListKnown else { return }
         ownList.isNews = false
@@ -171,7 +176,7 @@ extension Node {
 }
 
 extension Node {
-    /// Has the targets of the roster probed. Only voters do that, and each takes its turn.
+    /// Tells the prober which targets to probe, and this node's position among the voters. A node that is not a voter probes nothing.
     mutating func watchTargets() {
         let voters = published.view.membership?.voters ?? []
         let turn = voters.firstIndex(of: own.id)
@@ -181,11 +186,11 @@ extension Node {
         order.members = roster.hasNamedProbers ? published.view.membership : nil
         guard !order.roster.rows.isEmpty || !watchOrder.roster.rows.isEmpty else { return }
         if !order.isSame(as: watchOrder) { emit(.watch(order)) }
-        // Arrays that share their storage compare at once, so the newest order is kept even when it means the same.
+        // Keep the newest order even if it is equivalent, because arrays that share their storage compare in constant time.
         watchOrder = order
     }
 
-    /// Hands the prober the view's requests for probes.
+    /// Passes the extra probes that the view requests on to the prober, if they have changed.
     mutating func requestProbes() {
         let requests = ProbeWishes(of: published.view, holds: replica.appliedHolds ?? replica.configuration.holds)
         guard requests != wantedProbes else { return }

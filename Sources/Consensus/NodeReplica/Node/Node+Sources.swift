@@ -2,18 +2,18 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// This node's polls of one source, on their way to the leader.
+/// The state of reporting this node's polls of one target source to the leader.
 struct OwnSource: Equatable, Sendable {
     let name: String
     /// The newest poll that was not sent yet.
     var waiting: SourcePoll?
     var inFlight: SourcePoll?
-    /// Why the cluster refused the last one.
+    /// Why the cluster refused the last poll, or nil if it accepted it.
     var refusal: String?
-    /// Why the last one that was sent has failed.
+    /// The error of the last poll that was sent, or nil if that poll succeeded.
     var failure: String?
 
-    /// Before a poll is sent again that no leader could take.
+    /// The pause before a poll is sent again that no leader could accept.
     static let retryPause = Duration.seconds(1)
 }
 
@@ -21,7 +21,7 @@ extension Node {
     /// Why the cluster refuses this node's polls; nil when it does not.
     public var sourceRefusal: String? { ownSources.compactMap(\.refusal).first }
 
-    /// Why this node's latest poll of a source has failed. The log has only the error that made the source stale.
+    /// Why this node's latest poll of a source has failed. The Raft log has only the error that made the source stale.
     public func latestFailure(ofSource name: String) -> String? { ownSources.first { $0.name == name }?.failure }
 
     mutating func polled(_ poll: SourcePoll) {
@@ -35,7 +35,7 @@ extension Node {
         reportPolls()
     }
 
-    /// Sends the polls that wait, once this node has a leader and a current target set to compare them with.
+    /// Sends the waiting polls, once this node has a leader and a current target set to compare them with.
     mutating func reportPolls() {
         for position in ownSources.indices where ownSources[position].inFlight == nil {
             guard let poll = ownSources[position].waiting, published.caughtUp, published.status.leader != nil,
@@ -70,7 +70,7 @@ extension Node {
         case .unavailable:
             ownSources[position].waiting = source.waiting ?? source.inFlight
             timers.set(.reportPolls, at: now + OwnSource.retryPause)
-        // The poll may have counted, so it is not sent again.
+        // The leader may have applied the poll, so it is not sent again.
         case .unknown: break
         }
     }

@@ -13,14 +13,14 @@ extension Node {
         followTransfers()
     }
 
-    /// A reply that comes after the result changes nothing.
+    /// Passes the former leader's reply to its transfer. A reply is ignored if the operator already has the outcome.
     mutating func transferAnswered(_ ticket: UInt64, _ reply: OperatorOutcome) {
         guard let position = transfers.firstIndex(where: { $0.ticket == ticket }) else { return }
         transfers[position].reply = reply
         followTransfers()
     }
 
-    /// Tells the operators the results that are known now.
+    /// Responds to each transfer whose outcome is now known, and sets the timer for the others.
     mutating func followTransfers() {
         guard !transfers.isEmpty else { return }
         for var transfer in exchange(&transfers, with: []) {

@@ -2,13 +2,14 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// A follower's replies wait behind a long list that it sends to the leader. If all followers sent one at once, the leader could commit
-/// nothing. So the leader gives one follower the turn, and its heartbeats say which. An operator's list does not wait for a turn.
+/// The right of one follower to upload a long list to the leader. A follower's Raft replies queue behind its upload, so the leader could
+/// commit nothing if all followers uploaded at once. The leader's heartbeats say whose turn it is. An operator's list does not wait for a
+/// turn.
 struct UploadTurn: Equatable, Sendable {
     let member: NodeID
     let end: MonotonicInstant
 
-    /// A turn lasts this long beyond the last bytes that have arrived.
+    /// How long a turn lasts after the latest bytes of the upload have arrived.
     static let afterProgress: Duration = .seconds(3)
 }
 
@@ -35,7 +36,7 @@ extension Node {
 
     // MARK: On a follower
 
-    /// A leader before 0.5.0 gives no turns.
+    /// Whether this node may upload its list now. A leader before 0.5.0 gives no turns, so the node need not wait for one.
     var hasUploadTurn: Bool { toldUploader == own.id || followsFormerVersion }
 
     var isAnotherUploading: Bool { published.status.role != .leader && toldUploader != nil && toldUploader != own.id }

@@ -2,7 +2,7 @@ import ClusterHealth
 public import RaftCore
 import WireFormat
 
-/// One node of a cluster, without input or output.
+/// One node of a cluster, as a pure value that does no I/O.
 ///
 ///     var node = Node(settings: settings, replica: replica)
 ///     var effects = node.start(at: moment)
@@ -12,7 +12,7 @@ import WireFormat
 /// It is made of four parts:
 /// - `Replica`: consensus and the view.
 /// - `Neighbours`: the endpoints to dial, the nodes to refuse, and the removed ones.
-/// - `Admission`: founding a cluster, joining one, and taking others in.
+/// - `Admission`: bootstrapping a cluster, joining one, and adding other nodes.
 /// - `Commands`: requests of operators, done here or forwarded to the leader.
 ///
 /// It reads no clock and draws no random numbers, so a simulator runs exactly the node that production runs.
@@ -30,22 +30,22 @@ public struct Node: Sendable {
     var ownSources: [OwnSource] = []
     var leaderLink: LeaderLink?
     var uploadTurn: UploadTurn?
-    /// Who has the turn, by the leader's last heartbeat.
+    /// The member whose turn it is to upload a long list, according to the leader's last heartbeat.
     var toldUploader: NodeID?
-    /// The targets last asked for.
+    /// The targets that the prober was last told to probe.
     var watchOrder = WatchOrder(roster: Roster(), turn: 0, places: 1)
     var wantedProbes: ProbeWishes = ProbeWishes()
-    /// The newest state that readers have.
+    /// The state that was last published to readers.
     public private(set) var published: ReplicaSnapshot
 
     private(set) var moment: Moment
-    /// Inputs that the replica takes next.
+    /// The inputs that are queued for the replica.
     private var steps: [ReplicaInput] = []
     private var effects: [NodeEffect] = []
-    /// The endpoints last asked for.
+    /// The endpoints of the last `NodeEffect.connect`.
     private var endpoints: [PeerEndpoint]?
     private var replicaDeadline = MonotonicInstant.never
-    /// The deadline last asked for; nil once it has passed.
+    /// The deadline of the last `NodeEffect.setDeadline`, or nil once it has passed.
     private var deadline: MonotonicInstant?
     public private(set) var hasEnded = false
 
@@ -67,7 +67,7 @@ public struct Node: Sendable {
 
     var now: MonotonicInstant { moment.monotonic }
 
-    /// The members in whose place a node with another store answers: their disks were emptied or replaced.
+    /// The members whose name is now used by a node with a different store, because their disks were wiped or replaced.
     public var membersWithoutTheirStore: [NodeID] { neighbours.membersWithoutTheirStore(at: now) }
 
     // MARK: Inputs
@@ -92,7 +92,7 @@ public struct Node: Sendable {
 
     // MARK: In single steps
 
-    // The same as above, for a recorder or the checkers of a simulator, which watch the replica.
+    // `start` and `handle`, split into steps, so that the recorder and the simulator's checkers can observe each input of the replica.
 
     /// Starts the node. Call `step` while there is a `nextStep`, then `takeEffects`.
     ///
@@ -100,7 +100,7 @@ public struct Node: Sendable {
     @discardableResult
     public mutating func beginStart(at moment: Moment) -> [ReplicaEffect] {
         advance(to: moment)
-        // The hello has news from the store, such as the members' floors.
+        // Send the transport the hello first, because it now includes data from the store, such as the members' floors.
         emit(.greetWith(neighbours.hello))
         let effects = replica.start(at: moment)
         route(effects)
@@ -142,17 +142,17 @@ public struct Node: Sendable {
         case .lookup(let lookup, let member, let ticket): look(lookup, replacing: member, ticket: ticket)
         case .stopping:
             hand(.stopping)
-            // A node without a cluster has no member to tell.
+            // A node without a cluster has nobody to announce its stop to.
             if replica.membership == nil { emit(.stopAnnounced) }
         }
     }
 
-    /// The next input of the replica; nil when it has taken all.
+    /// The next queued input of the replica, or nil if there is none.
     public var nextStep: ReplicaInput? { hasEnded ? nil : steps.first }
 
-    /// Lets the replica take its next input.
+    /// Passes the next queued input to the replica.
     ///
-    /// - Returns: its effects. They are part of `takeEffects` already.
+    /// - Returns: the replica's effects, for observation only. `takeEffects` returns what the caller must carry out.
     public mutating func step() -> [ReplicaEffect] {
         guard !hasEnded, !steps.isEmpty else { return [] }
         let effects = replica.handle(steps.removeFirst(), at: moment)
@@ -173,7 +173,7 @@ public struct Node: Sendable {
 
     // MARK: Shared by all parts
 
-    /// Has the replica take an input after those that wait already.
+    /// Queues an input for the replica.
     mutating func hand(_ input: ReplicaInput) { steps.append(input) }
 
     mutating func emit(_ effect: NodeEffect) {
@@ -236,7 +236,7 @@ public struct Node: Sendable {
             emit(.send(.raft(message, health), to: peer))
         case .setDeadline(let deadline): replicaDeadline = deadline
         case .answerProof(let ticket, let outcome):
-            // Its time may have ended in this very moment.
+            // The request may just have timed out, in which case it has had its response already.
             if timers.cancel(.proof(ticket)) { emit(.answerProof(ticket: ticket, outcome)) }
         case .publish(let snapshot): publish(snapshot)
         case .probe(let peer): emit(.probe(peer))
@@ -284,7 +284,7 @@ public struct Node: Sendable {
         followStoredHost()
     }
 
-    /// The replica wants connections with these members, and with those that must still hear of their removal.
+    /// Handles `ReplicaEffect.connect`. `members` may include removed members that still have to be told of their removal.
     private mutating func connect(_ members: [Membership.Member]) {
         guard let membership = replica.membership else { return }
         endFounding(in: membership)
@@ -294,7 +294,7 @@ public struct Node: Sendable {
         refreshPeers()
     }
 
-    /// Tells further connections to which cluster this node belongs.
+    /// Updates the hello of new connections with this node's cluster and its voters.
     private mutating func introduce() {
         guard let membership = replica.membership else { return }
         let isNews = neighbours.introduce(
@@ -302,7 +302,7 @@ public struct Node: Sendable {
         if isNews { emit(.greetWith(neighbours.hello)) }
     }
 
-    /// Dials the right endpoints, and judges all connections again.
+    /// Updates the endpoints to dial, and checks all open connections again.
     mutating func refreshPeers() {
         let refused = neighbours.refuseAgain(dialling: dialEndpoints())
         for (neighbour, refusal) in refused {
@@ -323,10 +323,10 @@ public struct Node: Sendable {
         return wanted
     }
 
-    // MARK: News
+    // MARK: Log messages
 
     private mutating func tell(_ transition: ClusterHealthView.Transition) {
-        // Most suspicions are over in a moment: the member is down, or it was reached again.
+        // Delay the warning, because most suspicions end in a moment: the member is declared down, or is reached again.
         if transition.to == .suspect { timers.set(.suspicion(transition.member), at: now + Node.suspicionPatience) }
         emit(.transition(transition))
     }
@@ -338,7 +338,7 @@ public struct Node: Sendable {
 
     private static let suspicionPatience = Duration.seconds(3)
 
-    /// A leader that stops finds no successor. A cluster of one has none to find.
+    /// Lets a stopping leader go on without a successor. It logs a warning, unless it is the only voter.
     private mutating func cannotHandOver(_ refusal: TransferRefusal) {
         if refusal == .noSuchVoter, replica.membership?.voters.count ?? 0 > 1 {
             emit(.tell(.warning, "cannot hand over leadership: no other voter responds"))
@@ -349,10 +349,10 @@ public struct Node: Sendable {
     /// This node as a member of a cluster.
     public var own: Membership.Member { admission.own }
 
-    /// The endpoints that it dials before a membership is known.
+    /// The endpoints that this node dials before it knows a configuration.
     public var firstPeers: [PeerEndpoint] { neighbours.firstPeers }
 
-    /// The name of a node, also of one that has only greeted this one.
+    /// The name of a member, or of a non-member that has connected to this node.
     public func name(of node: NodeID) -> String? {
         published.status.membership?.member(node)?.name ?? neighbours.greetedName(of: node)
     }

@@ -2,14 +2,14 @@ public import RaftCore
 
 /// The reason why a node stops by itself.
 public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
-    /// A replica of the same rule version would have decided otherwise, or the leader has another history.
+    /// This replica disagrees with the cluster: its view or its decisions differ, or the leader's log contradicts its own.
     case diverged(String, member: String)
     /// A committed change removed this node.
     case removed
     /// The store of the member with this name is an older copy, or has lost confirmed writes, and it cannot heal.
     case storeWentBack(String, HealingObstacle)
 
-    /// The exit status of a node that cannot take part any more. Starting it again is of no use.
+    /// The exit status of a node that can no longer take part in its cluster. Restarting it does not help.
     public static let finalExitStatus: Int32 = 3
 
     public var exitStatus: Int32 {

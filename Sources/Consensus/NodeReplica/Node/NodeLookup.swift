@@ -1,7 +1,7 @@
 public import RaftCore
 import WireFormat
 
-/// A look at the node that waits at an address, before an operator takes it in.
+/// A query for the node that runs at an address, made before an operator adds that node.
 public struct NodeLookup: Equatable, Sendable {
     public let name: String
     public let address: String
@@ -11,17 +11,18 @@ public struct NodeLookup: Equatable, Sendable {
         self.address = address
     }
 
-    /// The outcome: the node, which waits or is a member already, or the reason why there is none, in one line.
+    /// The lookup's result: the node, which is waiting or is already a member, or a one-line reason why no suitable node was found.
     public enum Finding: Equatable, Sendable {
         case node(Membership.Member)
         case nothing(String)
     }
 
-    /// The outcome that a failed dial shows; nil when the event is about another address.
+    /// The lookup's result if the event is a failed or refused dial of its address. Otherwise nil.
     func finding(in event: NetworkEvent) -> Finding? {
         switch event {
         case .refusedByPeer(let peer, let rejection) where peer.address == address:
-            // The peer's own advice is for a recovered cluster, and would have the operator wipe the members.
+            // For another cluster, do not repeat the peer's text. Its advice is meant for a recovered cluster, and would have the operator
+            // wipe the members.
             guard rejection.reason == .otherCluster else { return .nothing("it refuses: \(rejection.text)") }
             return .nothing("it belongs to another cluster, or has another --cluster.name")
         case .dialFailed(let peer, let problem, let isRefused) where peer.address == address:
@@ -30,10 +31,10 @@ public struct NodeLookup: Equatable, Sendable {
         }
     }
 
-    /// The outcome once a node has answered at the address.
+    /// The lookup's result once a node has responded at the address.
     ///
-    /// - Parameter refusal: the reason why this node refuses the connection. A node that takes the place of a member with its name shows
-    ///   another incarnation than the known one, so that is no reason here.
+    /// - Parameter refusal: why this node refuses the connection, if it does. A different incarnation does not fail the lookup, because a
+    ///   node that replaces a member of the same name has one.
     func finding(_ hello: Hello, refusal: Refusal?, members: Membership? = nil) -> Finding {
         if let refusal, ![.incarnation, .memberName, .clusterID].contains(refusal.cause) { return .nothing(refusal.text) }
         guard hello.memberName == name else { return .nothing("the node there calls itself \(hello.memberName)") }

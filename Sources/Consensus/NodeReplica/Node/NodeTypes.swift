@@ -6,36 +6,36 @@ public import WireFormat
 public struct NodeSettings: Equatable, Sendable {
     /// This node as a member of a cluster.
     public var own: Membership.Member
-    /// Its first hello.
+    /// The first hello that this node sends.
     public var hello: Hello
     public var start: Start
     /// The endpoints to dial before a membership is known.
     public var firstPeers: [PeerEndpoint]
-    /// The identity of the cluster, should this node found one. Drawn at random.
+    /// The random ID that the cluster gets if this node bootstraps it.
     public var newClusterID: ClusterID
     /// Whether certificates prove the names of all nodes that connect. Without that, only an operator can give a guest a vote.
     public var provesNames: Bool
-    /// Connections from nodes that are no members. Members always have room.
+    /// The limit on inbound connections from non-members. Members are not limited.
     public var maximumGuests = 256
-    /// Whether the node holds back its own list while that is stale.
+    /// Whether the node holds back its own target list while that list is stale (`--watch.protect`).
     public var protectsList: Bool = false
-    /// Whether the node's URL takes the host of its stored address.
+    /// Whether the node's web URL uses the host of its stored cluster address, instead of the machine's host name.
     public var prefersStoredHost: Bool = false
 
-    /// The first step of a node, which depends on its store and its flags.
+    /// How a node starts, which depends on its store and its flags.
     public enum Start: Equatable, Sendable {
-        /// The store names the members.
+        /// The store has a configuration, so the node resumes as a member.
         case member
-        /// Found a cluster with these initial members, this node included.
+        /// Bootstrap a cluster with these initial members, which include this node.
         ///
-        /// `mayJoin`: when the others have founded it already, ask to be taken in.
+        /// With `mayJoin`, the node asks to join if the others have already bootstrapped the cluster.
         case founding(initialNames: [String], mayJoin: Bool)
-        /// Ask to be taken in.
+        /// Ask to join a running cluster.
         case joining
 
-        /// The first step of a node whose store names the members.
+        /// How a node starts whose store has a configuration.
         ///
-        /// A node that joins may hold a configuration that came to nothing. So it goes on asking until it has a vote.
+        /// A joining node may have stored a configuration that was never committed. So it keeps asking until it is a voter.
         ///
         /// - Parameters:
         ///   - membership: the last configuration in the store, committed or not.
@@ -60,7 +60,7 @@ public struct NodeSettings: Equatable, Sendable {
 /// An event that a node takes, one at a time.
 public enum NodeInput: Sendable {
     case network(NetworkEvent)
-    /// All ports of this node are open, so that it may found a cluster. A start that finds a port taken must not leave a cluster behind.
+    /// All ports of this node are open, so it may bootstrap a cluster. A start that fails on a busy port must not leave a cluster behind.
     case portsOpened
     /// The deadline last set has passed.
     case deadline
@@ -68,26 +68,27 @@ public enum NodeInput: Sendable {
     case written(WriteNumber, duration: Duration)
     /// The snapshot that `NodeEffect.encodeSnapshot` asked for.
     case snapshotEncoded(Snapshot)
-    /// What `NodeEffect.run` asked for.
+    /// The outcome of a job that `NodeEffect.run` started.
     case finished(Job.Outcome)
-    /// The machine has slept for so long, and the monotonic clock with it. Handed in before any other event after the sleep.
+    /// The machine was suspended for this long, during which the monotonic clock stood still. This precedes any other event after the
+    /// suspend.
     case slept(Duration)
     /// The latest measurements of this machine.
     case sample(HealthSample)
-    /// The newest report of this node's prober about the watched servers.
+    /// The newest report of this node's prober about the targets.
     case targetsObserved(TargetReport)
-    /// The content of this node's own list of servers to watch. Handed in again whenever the files have changed, or read
-    /// differently; see `Roster.supersedes`.
+    /// The target list in this node's own files. It is passed in again whenever the files have changed, or are interpreted differently (see
+    /// `Roster.supersedes`).
     case ownList(TargetList, formerReadings: [ListDigest] = [])
     /// This node has polled a source of targets. Handed in after every poll, also when nothing has changed.
     case polled(SourcePoll)
-    /// A reader asks for a proof of leadership. Answered by `NodeEffect.answerProof` with the same ticket, within the time.
+    /// A reader requests a leadership check. `NodeEffect.answerProof` responds with the same ticket, within the given time.
     case proofRequested(ticket: UInt64, within: Duration)
-    /// An operator's command. Answered by `NodeEffect.answerCommand` with the same ticket, within the time.
+    /// An operator's command. `NodeEffect.answerCommand` responds with the same ticket, within the given time.
     case command(OperatorRequest.Command, ticket: UInt64, within: Duration)
-    /// An operator names a node by its address. Answered by `NodeEffect.answerLookup` with the same ticket.
+    /// An operator names a node by its address. `NodeEffect.answerLookup` responds with the same ticket.
     ///
-    /// `replacing`: the member whose place it takes; nil when it is added.
+    /// `replacing` is the member that the node is to replace, or nil if the node is to be added.
     case lookup(NodeLookup, replacing: NodeID?, ticket: UInt64)
     /// The process was told to stop: hand over leadership, and say so to the others.
     case stopping
@@ -97,71 +98,70 @@ public enum NodeInput: Sendable {
 public enum NodeEffect: Equatable, Sendable {
     // MARK: Disk and time
 
-    /// Make this durable, then answer with `NodeInput.written`. Never more than one is outstanding.
+    /// Make the batch durable, then respond with `NodeInput.written`. At most one batch is outstanding.
     case write(StorageBatch)
-    /// Encode this elsewhere, then answer with `NodeInput.snapshotEncoded`. Never more than one is outstanding.
+    /// Encode the snapshot on another thread, then respond with `NodeInput.snapshotEncoded`. At most one is outstanding.
     case encodeSnapshot(SnapshotRequest)
-    /// Run this elsewhere, then answer with `NodeInput.finished`. A few may be outstanding, and may finish in any order.
+    /// Run the job on another thread, then respond with `NodeInput.finished`. Several jobs may be outstanding, and may finish in any order.
     case run(Job)
-    /// Replace the timer: hand in `.deadline` then.
+    /// Reset the timer, so that it delivers `NodeInput.deadline` at this time.
     case setDeadline(MonotonicInstant)
 
     // MARK: Network
 
-    /// Greet further connections with this hello.
+    /// Send this hello on all new connections.
     case greetWith(Hello)
     /// Hold connections with exactly these endpoints.
     case connect([PeerEndpoint])
     /// Try the connection to a peer at once.
     case probe(NodeID)
-    /// Accept a connection that was greeted.
-    ///
-    /// `isTrusted`: whether to take frames of full size.
+    /// Accept a connection whose hello has arrived. With `isTrusted`, the peer may send frames of full size.
     case accept(ConnectionID, isTrusted: Bool)
-    /// Take frames of full size from now on.
+    /// Accept frames of full size on this connection from now on.
     case trust(ConnectionID)
     /// End a connection, say why, and count it as rejected.
     case refuse(ConnectionID, Refusal)
     /// End a connection that a newer one replaces.
     case close(ConnectionID, saying: Rejection?)
-    /// Hand to the connection that was dialled to a node; may be lost.
+    /// Send the frame on the outbound connection to a node. The frame may be lost.
     case send(Frame, to: NodeID)
 
-    // MARK: Watched servers
+    // MARK: Targets
 
     /// Probe exactly the targets of this roster, and hand in each report as `NodeInput.targetsObserved`.
     case watch(WatchOrder)
-    /// Pages wait for newer probes of exactly these targets. Ascending by target.
+    /// Request new probes of exactly these targets, because pages are waiting for their results. The list is sorted by target.
     case requestProbes(ProbeWishes)
 
-    // MARK: Answers
+    // MARK: Responses
 
-    /// The answer to a proof request. Its snapshot was taken after the proof, at or above its read index.
+    /// The response to `proofRequested`. If the check passed, its snapshot was taken afterwards, at or above the read index.
     case answerProof(ticket: UInt64, ProofOutcome)
     case answerCommand(ticket: UInt64, OperatorOutcome)
     case answerLookup(ticket: UInt64, NodeLookup.Finding)
-    /// The others know that this node stops on purpose; nothing more needs to be waited for.
+    /// This node's deliberate stop has been announced, or there is nobody to tell. The shutdown need not wait any longer.
     case stopAnnounced
 
-    // MARK: News
+    // MARK: Notifications
 
-    /// The newest state, for readers that need no proof.
+    /// Publish the newest state for readers that need no leadership check.
     case publish(ReplicaSnapshot)
     case log(RaftFact)
-    /// A member has changed its state. Not told again when old entries are applied again after a start.
+    /// A member's state has changed. Entries that are replayed after a start do not cause this effect.
     case transition(ClusterHealthView.Transition)
-    /// No view existed for a while. Not told again either.
+    /// The cluster had no view for a while. Entries that are replayed after a start do not cause this effect.
     case unwatched(Unwatched)
-    /// Something has happened to watched servers. Not told again either.
+    /// An event concerning targets. Entries that are replayed after a start do not cause this effect.
     case rosterEvent(RosterEvent)
     /// A line for the log.
     case tell(Urgency, String)
     /// The nodes' views differ, and no majority shows which one is right.
     case divergenceSuspected(String)
-    /// The leader lacks entries that are committed here, because stores went back unnoticed. Save the store before its next write.
+    /// The leader lacks entries that are committed here, because stores were rolled back unnoticed. Save a copy of the store before its
+    /// next write.
     case keepReplacedHistory
 
-    /// The node cannot go on. Nothing behind this effect may be carried out.
+    /// The node must exit. No later effect may be carried out.
     case end(NodeFailure)
 
     /// The level of a line in the log.
@@ -170,25 +170,25 @@ public enum NodeEffect: Equatable, Sendable {
     }
 }
 
-/// The targets that this node probes, as one of several places.
+/// The targets that this node is to probe, as one of several probers.
 public struct WatchOrder: Equatable, Sendable {
-    /// Without targets when this node has no vote.
+    /// The target set. It is empty if this node is not a voter.
     public let roster: Roster
     /// The position of this node among the voters.
     public let turn: Int
     public let places: Int
     /// The targets in maintenance, ascending.
     public internal(set) var maintained: [TargetID] = []
-    /// Nil unless targets have named probers.
+    /// The configuration, which is needed only if some targets name their probers. Otherwise nil.
     var members: Membership?
 
-    /// Which of the roster's targets this node probes, and with whom.
+    /// Which of the targets this node probes, and which other probers share them.
     ///
     /// - Complexity: O(targets × log targets)
     public var share: ProberShare { members.map { ProberShare(of: $0.voters[turn], in: roster, members: $0) } ?? ProberShare() }
 
-    /// Whether both have the same targets with the same timing, settings and maintenance. Numbers are never used again, so the last one
-    /// and their count tell which.
+    /// Whether both orders have the same targets with the same timing, settings and maintenance. Target IDs are never reused, so the last
+    /// ID and the number of targets identify the set.
     func isSame(as other: WatchOrder) -> Bool {
         guard (roster.lastID, roster.rows.count, turn, places) == (other.roster.lastID, other.roster.rows.count, other.turn, other.places)
         else { return false }

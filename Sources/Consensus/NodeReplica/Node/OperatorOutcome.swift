@@ -4,18 +4,18 @@ public import WireFormat
 
 /// The outcome of an operator's command, as the operator is told.
 public enum OperatorOutcome: Equatable, Sendable {
-    /// Committed at this index; nil where no entry was needed.
+    /// The command has succeeded, and was committed at this index. The index is nil if no entry was needed.
     case done(LogIndex?)
-    /// The same for `RosterCommand.end`.
+    /// A `RosterCommand.end` has succeeded. The summary says which maintenance it has ended.
     case ended(LogIndex?, MaintenanceEnding.Summary)
-    /// Nothing has changed, and here is why.
+    /// The command was refused for the given reason, and nothing has changed.
     case refused(String, code: RefusalCode = .other)
-    /// Nothing has changed, because no node could decide. Asking again makes sense.
+    /// Nothing has changed, because no node could decide. A retry may succeed.
     case unavailable(String, code: RefusalCode = .other)
-    /// The change may have happened or not.
+    /// The change may or may not have taken effect.
     case unknown(String)
 
-    /// Nil unless it is certain that nothing has changed.
+    /// The refusal's code. Nil if the command has succeeded, or its outcome is unknown.
     var code: RefusalCode? {
         switch self {
         case .refused(_, let code), .unavailable(_, let code): code
@@ -35,7 +35,7 @@ extension OperatorOutcome {
         }
     }
 
-    /// What a leader answered that the command was forwarded to.
+    /// The outcome in the leader's reply to a forwarded command.
     init(_ reply: OperatorReply) {
         guard let reason = reply.refusal else {
             self = reply.ended.map { .ended(reply.index, $0) } ?? .done(reply.index > .zero ? reply.index : nil)
@@ -63,7 +63,7 @@ extension OperatorOutcome {
     }
 }
 
-/// Words for outcomes: one line each, with what to do.
+/// The one-line messages that tell an operator a command's outcome, and what to do next.
 public struct OperatorWords: Equatable, Sendable {
     let membership: Membership?
 
@@ -75,7 +75,7 @@ public struct OperatorWords: Equatable, Sendable {
     static let timeIsUp = "no outcome in time; " + seeList
     public static let leaderLost = "the leader was lost before it responded; " + seeList
 
-    /// - Parameter outcome: nil when the time was up.
+    /// - Parameter outcome: the replica's outcome, or nil if the request has timed out.
     func outcome(_ outcome: RequestOutcome?, of command: OperatorRequest.Command) -> OperatorOutcome {
         switch outcome {
         case .committed(let index): return .done(index)
@@ -91,7 +91,7 @@ public struct OperatorWords: Equatable, Sendable {
             return .refused("no other voter is in contact with the leader")
         case .transferRefused(let refusal): return .refused(reason(refusal, name(of: command)))
         case .transferFailed:
-            // The order to campaign cannot be taken back, and may still wait in the voter's socket.
+            // The leader cannot recall its `timeoutNow`, which may still be waiting in the voter's socket.
             return .refused(
                 "\(name(of: command)) did not take over within an election timeout. If it hangs, it may still start an election when it "
                     + "continues. Run 'quorum-exporter status' before you try again")
@@ -100,9 +100,11 @@ public struct OperatorWords: Equatable, Sendable {
         }
     }
 
+    /// The message for a refused membership change.
+    ///
     /// - Parameters:
-    ///   - name: of the member, or of the node that is to be one.
-    ///   - address: the one that node is to have; nil for a change that brings nobody in.
+    ///   - name: the name of the member, or of the node that is to be added.
+    ///   - address: the address that the node is to have. Nil if the change involves no address.
     func reason(_ refusal: MembershipRefusal, _ name: String, at address: String? = nil) -> String {
         switch refusal {
         case .notLeader: "this node does not lead; try again in a moment"

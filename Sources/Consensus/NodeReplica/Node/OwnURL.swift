@@ -45,7 +45,8 @@ struct OwnURL: Equatable, Sendable {
 extension RaftStatus {
     /// The URL that this node gives for its pages. It follows what `OwnURL` has had the leader store.
     ///
-    /// - Parameter prefersStoredHost: whether `configured` is `http://HOSTNAME:PORT` for want of a better host.
+    /// - Parameter prefersStoredHost: whether `configured` is only the default `http://HOSTNAME:PORT`, so that the host of the stored
+    ///   address is the better choice.
     public func ownURL(configured: String, prefersStoredHost: Bool) -> String {
         guard prefersStoredHost, let own = dialledMember, own.webURL != configured else { return configured }
         return AddressRule.url(configured, withHostOf: own.address)
@@ -56,14 +57,16 @@ extension RaftStatus {
 }
 
 extension AddressRule {
-    /// A loopback address changes nothing, because it would lead each reader to their own machine.
+    /// Replaces the URL's host with that of `address`. A loopback address is not used, because it would lead each reader to their own
+    /// machine.
     static func url(_ url: String, withHostOf address: String) -> String {
         let host: Substring = host(of: address)
         let isLoopback: Bool =
             isNumeric(host) ? host == "[::1]" || host.hasPrefix("127.") : host.split(separator: ".").last?.lowercased() == "localhost"
         guard !isLoopback, let port = url.lastIndex(of: ":") else { return url }
         let stored: String = "http://\(host)\(url[port...])"
-        // A guessed address has the host name in lower case. Another spelling would change the label `instance` of `/http_sd`.
+        // A guessed address has the host name in lower case. Keep the URL's own spelling, because a change would alter the label `instance`
+        // of `/http_sd`.
         return stored == url.lowercased() ? url : stored
     }
 }

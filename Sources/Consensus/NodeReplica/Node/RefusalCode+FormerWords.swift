@@ -1,7 +1,8 @@
 import WireFormat
 
 extension RefusalCode {
-    /// A leader up to 0.5.0 sends only words. These are the released ones, so they do not follow `OperatorWords`.
+    /// Derives the code from a refusal's text, because leaders up to 0.5.0 send no code. The texts are those of the released versions, and
+    /// must not change with `OperatorWords`.
     init(formerWords words: String) {
         if words == "no plan from --at is waiting" {
             self = .noPlanWaiting

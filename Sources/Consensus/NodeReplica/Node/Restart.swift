@@ -1,24 +1,24 @@
 import RaftCore
 import WireFormat
 
-/// The time after a start in which a node does not know whether its store is complete.
+/// Keeps a restarted node out of elections until it knows whether its store is complete.
 ///
-/// A store may be an older copy: of a virtual machine that was restored, of a backup, or of a disk that lost confirmed writes. Such a node
-/// could vote a second time in a term. So a node that starts with a store takes no part in elections until it has heard from enough other
-/// voters that they form a majority with it. One of them has taken part in the newest commitments, and knows this node's floor.
+/// A store may be an old copy, from a restored virtual machine, a backup, or a disk that lost confirmed writes. Such a node could vote
+/// twice in one term. So a node that starts with a store waits until it has heard from enough other voters to form a majority with them.
+/// One of those has taken part in the newest commits, and knows this node's floor.
 ///
-/// The majority may be one of any configuration that they or this node name. This node's own one may be old, and its voters gone for good;
-/// and the newest one may have come to nothing, and be known only to the leader that wrote it.
+/// A majority of any configuration that this node or a peer names is enough. This node's own configuration may be old, with voters that are
+/// gone for good. And the newest one may never have been committed, and be known only to the leader that wrote it.
 ///
-/// That majority may have been restored together. So without a leader, the remaining voters get an election timeout to connect.
+/// A whole majority may have been restored together. So without a leader, the remaining voters get an election timeout to connect.
 struct Restart: Equatable, Sendable {
     private let id: NodeID
     private var heard: [NodeID]
-    /// The voters of each configuration that was named.
+    /// The voters of this node's own configuration, and of each different one that a peer's hello has named.
     private var configurations: [[NodeID]]
     private(set) var isHeldBack: Bool
 
-    /// - Parameter replica: as its store was found.
+    /// - Parameter replica: the replica as it was recovered from the store.
     init(_ replica: Replica) {
         let voters = replica.voters
         id = replica.id
@@ -31,7 +31,7 @@ struct Restart: Equatable, Sendable {
 
     var hasHeardAll: Bool { configurations.joined().allSatisfy(heard.contains) }
 
-    /// Another node has told its floors.
+    /// Records a peer whose hello, with its floors, has arrived.
     mutating func heard(_ hello: Hello) {
         if !heard.contains(hello.incarnation) { heard.append(hello.incarnation) }
         if !hello.voters.isEmpty, !configurations.contains(hello.voters) { configurations.append(hello.voters) }

@@ -1,8 +1,8 @@
 import RaftCore
 
-/// The deadlines of one node beside those of its replica.
+/// A node's own timers, as opposed to the deadline of its replica.
 struct Timers: Equatable, Sendable {
-    /// Ascending by deadline.
+    /// The pending timers, earliest first.
     private var timers: [Timer] = []
 
     private struct Timer: Equatable {
@@ -10,13 +10,13 @@ struct Timers: Equatable, Sendable {
         let event: Event
     }
 
-    /// An event that is due at a deadline. The numbers are those of the requests that they end.
+    /// What is due when a timer fires. A `UInt64` value is the ticket or sequence number of the request concerned.
     enum Event: Equatable, Sendable {
-        /// Ask again to be taken in.
+        /// Send the next request to join.
         case askToJoin
-        /// By now, a cluster that runs at the addresses to join by has responded.
+        /// The wait is over for an existing cluster to respond at the `--cluster.join` addresses.
         case laterMembersWaitedFor
-        /// By now, a founder has told this node that it belongs.
+        /// The wait is over for the leader to tell this node that it was part of the bootstrap.
         case foundersWaitedFor
         case joinForwarded(UInt64)
         case proof(UInt64)
@@ -25,7 +25,7 @@ struct Timers: Equatable, Sendable {
         case retry(UInt64)
         case commandForwarded(UInt64)
         case lookup(UInt64)
-        /// The first deadline of a `LeadershipTransfer`.
+        /// The earliest deadline among the `LeadershipTransfer`s has passed.
         case transfers
         /// Look for members that have moved.
         case checkAddresses
@@ -33,17 +33,17 @@ struct Timers: Equatable, Sendable {
         case passOnMoves
         /// A member has been suspect for a while.
         case suspicion(NodeID)
-        /// Tell the leader again about this node's own list of servers.
+        /// Offer this node's own target list to the leader again.
         case tellOwnList
-        /// The voters beyond a majority have had their time to tell this node its floor.
+        /// A majority has been heard after a restart, and the wait for the remaining voters is over.
         case votersWaitedFor
-        /// Send the polls again that no leader could take.
+        /// Resend the polls that no leader could accept.
         case reportPolls
     }
 
     var next: MonotonicInstant { timers.first?.deadline ?? .never }
 
-    /// Sets the deadline of an event, in the place of an earlier one.
+    /// Sets an event's deadline, replacing any that it had.
     mutating func set(_ event: Event, at deadline: MonotonicInstant) {
         cancel(event)
         let position = timers.firstIndex { $0.deadline > deadline } ?? timers.endIndex
@@ -52,7 +52,7 @@ struct Timers: Equatable, Sendable {
 
     func isSet(_ event: Event) -> Bool { timers.contains { $0.event == event } }
 
-    /// - Returns: whether it was set.
+    /// - Returns: whether the event had a timer.
     @discardableResult
     mutating func cancel(_ event: Event) -> Bool {
         guard let position = timers.firstIndex(where: { $0.event == event }) else { return false }
