@@ -2,13 +2,13 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// What one effect was, in five bytes: enough to tell that a replay's is another.
+/// A five-byte fingerprint of one effect, which is enough to detect that a replay produced a different effect.
 public struct EffectMark: Equatable, Sendable {
     public let kind: Kind
-    /// Over everything the effect says.
+    /// A checksum of the effect's content.
     public let sum: UInt32
 
-    /// Numbers of the recording's format: they stay what they are.
+    /// The raw values are part of the recording format, and must not change.
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
         case write = 1
         case send, setDeadline, answerProof, publish, probe, connect, log, transition, stopAnnounced, transferRefused, answerRequest
@@ -40,9 +40,9 @@ public struct EffectMark: Equatable, Sendable {
     }
 }
 
-/// Takes the marks of effects, in order.
+/// Computes the marks of effects, in order.
 ///
-/// A published view is summed only when another index is applied: it changes in no other way, and a large one is long.
+/// A view's checksum is cached until the applied index changes, because the view changes in no other way, and summing a large one is slow.
 struct EffectMarker: Sendable {
     private var view: (position: LogPosition, sum: UInt64)?
 
@@ -75,7 +75,7 @@ struct EffectMarker: Sendable {
         case .run(let job): sum.add(UInt64(job.kind.rawValue))
         case .answerProof(_, .failed), .log, .transition, .stopAnnounced, .transferRefused, .answerRequest, .removed, .divergenceSuspected,
             .diverged, .unwatched, .rosterEvent:
-            // These are small or seldom: summed as they are worded.
+            // These effects are small or rare, so the checksum of their description is cheap enough.
             sum.add(text: "\(effect)")
         }
     }

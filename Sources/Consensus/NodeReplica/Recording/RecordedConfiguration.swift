@@ -50,7 +50,7 @@ extension ReplicaConfiguration {
 }
 
 extension RaftConfiguration.Limits {
-    /// In the order of a recording: a new one goes to the end.
+    /// The limits in the order in which a recording stores them. Add a new limit at the end.
     static var recorded: [WritableKeyPath<Self, Int>] {
         [
             \.entryBytes, \.appendBytes, \.appendEntries, \.inflightMessages, \.inflightBytes, \.uncommittedBytes, \.compactEntries,

@@ -2,17 +2,17 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// One thing that was handed to a replica.
+/// One input of a replica, in the form in which it is recorded.
 public enum RecordedInput: Sendable {
-    /// `Replica.start`.
+    /// The call of `Replica.start`.
     case start
     case input(ReplicaInput)
-    /// `ReplicaInput.snapshotEncoded`, of which only the checksum is kept: the replica asked for it, so a replay can encode it again.
+    /// A `ReplicaInput.snapshotEncoded`. Only the checksum is recorded, because a replay can encode the requested snapshot again.
     case snapshotEncoded(checksum: UInt64)
-    /// `ReplicaInput.finished`. A replay runs the job again.
+    /// A `ReplicaInput.finished`. Only the job's kind is recorded, because a replay runs the job again.
     case finished(Job.Kind)
 
-    /// As it is recorded.
+    /// Converts an input into its recorded form, which leaves out encoded snapshots and the results of jobs.
     public init(_ input: ReplicaInput) {
         if case .snapshotEncoded(let snapshot) = input {
             self = .snapshotEncoded(checksum: snapshot.checksum)
@@ -23,7 +23,7 @@ public enum RecordedInput: Sendable {
         }
     }
 
-    /// About how many bytes it holds in memory: what a queue of inputs is charged with.
+    /// Roughly how many bytes the input occupies in memory. It counts towards the limit of a queue of inputs.
     public var approximateBytes: Int {
         if case .input(.changeRoster(let command, _)) = self { return 256 + (command.list?.size ?? 0) }
         guard case .input(.received(let message, _, _)) = self else { return 256 }
@@ -36,7 +36,7 @@ public enum RecordedInput: Sendable {
         }
     }
 
-    /// Numbers of the recording's format: they stay what they are.
+    /// The raw values are part of the recording format, and must not change.
     private enum Kind: UInt8 {
         case start = 1
         case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, proofRequested, proofAbandoned, bootstrap

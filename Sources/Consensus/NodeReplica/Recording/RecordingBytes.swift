@@ -1,6 +1,6 @@
 import RaftCore
 
-/// Puts numbers and bytes behind one another in a record's compact form: whole numbers in groups of seven bits, least first.
+/// Writes the fields of a record. Integers are varints: seven bits per byte, least significant first.
 struct RecordingBytes {
     private(set) var bytes: [UInt8] = []
 
@@ -15,10 +15,10 @@ struct RecordingBytes {
         bytes.append(UInt8(rest))
     }
 
-    /// Small ones of either sign stay small.
+    /// Appends a signed integer in zigzag encoding, so that small negative numbers stay short too.
     mutating func add(signed number: Int64) { add(UInt64(bitPattern: number << 1 ^ number >> 63)) }
 
-    /// In so many bytes, least first: for numbers drawn at random, which no other form makes shorter.
+    /// Appends a little-endian integer of `count` bytes. This suits random numbers, which a varint would not shorten.
     mutating func add(fixed number: UInt64, bytes count: Int = 8) {
         for position in 0..<count { bytes.append(UInt8(truncatingIfNeeded: number >> UInt64(8 * position))) }
     }
@@ -27,7 +27,7 @@ struct RecordingBytes {
 
     mutating func add(_ isSo: Bool) { add(byte: isSo ? 1 : 0) }
 
-    /// How many there are, then they themselves.
+    /// Appends the number of bytes, and then the bytes.
     mutating func add(_ content: [UInt8]) {
         add(UInt64(content.count))
         bytes += content
@@ -45,13 +45,13 @@ struct RecordingBytes {
     }
 }
 
-/// Reads back what `RecordingBytes` wrote; bytes that it did not write are refused, and nothing traps.
+/// Reads what `RecordingBytes` wrote. Malformed input throws an error, and never traps.
 struct RecordingCursor {
     private let bytes: [UInt8]
     private var position: Int
     private let end: Int
 
-    /// - Parameter range: within the bytes.
+    /// - Parameter range: the part of `bytes` to read. It must be within their bounds.
     init(_ bytes: [UInt8], _ range: Range<Int>) {
         self.bytes = bytes
         position = range.lowerBound
@@ -116,7 +116,7 @@ struct RecordingCursor {
         return Duration(secondsComponent: seconds, attosecondsComponent: nanoseconds * 1_000_000_000 + rest)
     }
 
-    /// A count of bytes, entries or the like.
+    /// Reads a count, which must fit into an `Int`.
     mutating func count(_ field: String) throws(RecordingProblem) -> Int {
         guard let count = Int(exactly: try number(field)) else { throw .malformed(field) }
         return count
@@ -126,14 +126,14 @@ struct RecordingCursor {
         LogPosition(index: LogIndex(try counter(field)), term: Term(try counter(field)))
     }
 
-    /// A term or an index: the next one is always there.
+    /// Reads a term or an index. It is limited to 2⁶², so that incrementing it cannot overflow.
     mutating func counter(_ field: String) throws(RecordingProblem) -> UInt64 {
         let number = try number(field)
         guard number <= 1 << 62 else { throw .malformed(field) }
         return number
     }
 
-    /// Nothing may be left.
+    /// Throws if any bytes are left unread.
     func finish(_ field: String) throws(RecordingProblem) {
         guard remaining == 0 else { throw .malformed(field) }
     }

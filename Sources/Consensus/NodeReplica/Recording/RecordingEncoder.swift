@@ -1,35 +1,35 @@
 import ClusterHealth
 import RaftCore
 
-/// How a recording ends. Without an end, its process was killed.
+/// Why a recording has ended. A recording whose process was killed has no end record.
 public enum RecordingEnd: UInt8, Equatable, Sendable, CaseIterable {
-    /// The process stopped in order, or because it could not go on.
+    /// The process has exited, either normally or because the node failed.
     case stopped = 1
-    /// The bound of the file was reached.
+    /// The file has reached its size limit.
     case full = 2
-    /// More inputs came than could be written: what follows is not known.
+    /// Inputs arrived faster than they could be written, so the later ones are missing.
     case dropped = 3
 }
 
-/// Makes the bytes of a recording, record by record, in the order of the inputs.
+/// Encodes a recording, record by record, in the order of the inputs.
 ///
-/// The bytes begin with a mark and the format's number. Each record is its content's length, the content, and a checksum over its number
-/// and content; the first is the head. An input's record comes before what came of it: the marks of its effects stand in the next one, so
-/// that a recording also holds the input in which its process ended.
+/// The file begins with a magic string and the format version. Each record consists of the content's length, the content, and a checksum of
+/// the record's number and content. The first record is the head. The marks of an input's effects are stored in the next record, so that a
+/// recording also contains an input during which the process crashed.
 public struct RecordingEncoder: Sendable {
     private var marker = EffectMarker()
-    /// Of the last input; nil while it is not known what came of it.
+    /// The marks of the last input's effects, or nil while those effects are unknown.
     private var marks: [EffectMark]?
     private var lastMoment = Moment(monotonic: MonotonicInstant(nanoseconds: 0), wall: WallTime(milliseconds: 0))
     private var records: UInt64 = 0
 
-    /// Begins every recording.
+    /// The magic bytes at the start of every recording.
     public static let mark: [UInt8] = Array("QREC\r\n".utf8)
-    /// The version of the form that this program writes, and the latest it reads.
+    /// The format version that this program writes, which is also the newest that it reads.
     static let format: UInt64 = 1
-    /// Of the number of the format behind the mark.
+    /// The size of the format version that follows the magic bytes.
     static let formatBytes = 2
-    /// Of a record beside its content: length and checksum.
+    /// The overhead of each record: its length and its checksum.
     static let framingBytes = 12
 
     enum Kind: UInt8 {
@@ -40,7 +40,7 @@ public struct RecordingEncoder: Sendable {
 
     public init() {}
 
-    /// The beginning; once, before all else.
+    /// Encodes the start of the file and the head record. Call it once, before anything else.
     public mutating func begin(_ head: RecordingHead) -> [UInt8] {
         var start = RecordingBytes()
         start.add(fixed: RecordingEncoder.format, bytes: RecordingEncoder.formatBytes)
@@ -51,7 +51,7 @@ public struct RecordingEncoder: Sendable {
         return RecordingEncoder.mark + start.bytes + record(content)
     }
 
-    /// An input, before it is handed to the replica.
+    /// Encodes an input. Call it before the replica handles that input.
     public mutating func input(_ input: RecordedInput, at moment: Moment) -> [UInt8] {
         var content = RecordingBytes()
         content.add(byte: Kind.input.rawValue)
@@ -63,10 +63,10 @@ public struct RecordingEncoder: Sendable {
         return record(content)
     }
 
-    /// What came of the last input.
+    /// Remembers the effects of the last input, whose marks go into the next record.
     public mutating func effects(_ effects: [ReplicaEffect]) { marks = marker.marks(of: effects) }
 
-    /// The end; nothing may follow.
+    /// Encodes the end record. No record may follow it.
     public mutating func end(_ end: RecordingEnd) -> [UInt8] {
         var content = RecordingBytes()
         content.add(byte: Kind.end.rawValue)
@@ -76,10 +76,10 @@ public struct RecordingEncoder: Sendable {
         return record(content)
     }
 
-    /// No end is longer; it leaves out what came of the last input rather than be that.
+    /// The maximum size of an end record. The last input's marks are left out if they might not fit.
     public static let maximumEndBytes = 4_096
 
-    /// One more than there are, or 0 when it is not known.
+    /// Appends the pending marks, preceded by their count plus one. A 0 means that the effects are unknown.
     private mutating func addMarks(to content: inout RecordingBytes) {
         content.add(UInt64(marks.map { $0.count + 1 } ?? 0))
         for mark in marks ?? [] {
@@ -98,7 +98,7 @@ public struct RecordingEncoder: Sendable {
         return framed.bytes + content.bytes + end.bytes
     }
 
-    /// With its number, so that no record can stand in another's place.
+    /// A record's checksum. It includes the record's number, so that a missing or reordered record is detected.
     static func checksum(of content: [UInt8], number: UInt64) -> UInt64 {
         var checksum = WordChecksum(purpose: 9)
         checksum.add(number)

@@ -1,8 +1,8 @@
 public import WireFormat
 
-/// Why a recording cannot be read on, and where.
+/// Why a recording cannot be read any further, and at which position.
 public struct RecordingError: Error, Equatable, Sendable, CustomStringConvertible {
-    /// Where the record begins that is wrong, in bytes from the start of the file.
+    /// The offset in the file at which the invalid record begins.
     public let offset: Int
     public let problem: RecordingProblem
 
@@ -11,17 +11,17 @@ public struct RecordingError: Error, Equatable, Sendable, CustomStringConvertibl
 
 /// What is wrong with a record.
 public enum RecordingProblem: Error, Equatable, Sendable, CustomStringConvertible {
-    /// The bytes do not begin as a recording does.
+    /// The file does not begin with a recording's magic bytes.
     case notARecording
     /// Made by a later version of the program.
     case newerFormat(found: UInt64, supported: UInt64)
-    /// The bytes end within a record: so does a file whose process was killed as it wrote.
+    /// The file ends in the middle of a record, as when the process was killed during a write.
     case cutOff
-    /// The record's checksum does not match its content and its place.
+    /// The record's checksum does not match its content and its number.
     case checksum
-    /// A field that no recorder writes so.
+    /// The named field has a value that no recorder writes.
     case malformed(String)
-    /// A message, sample, membership or snapshot in the record is refused.
+    /// A message, sample, membership or snapshot in the record cannot be decoded.
     case content(WireFormatError)
     /// The first record is not the head, or a later one is.
     case misplacedHead
@@ -42,7 +42,7 @@ public enum RecordingProblem: Error, Equatable, Sendable, CustomStringConvertibl
     }
 }
 
-/// What bytes of the wire format hold, with its refusal as a problem of the record.
+/// Runs a wire-format decoder, and rethrows its error as a `RecordingProblem`.
 func recorded<Value>(_ read: () throws(WireFormatError) -> Value) throws(RecordingProblem) -> Value {
     do {
         return try read()

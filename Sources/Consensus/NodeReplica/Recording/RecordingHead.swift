@@ -2,15 +2,15 @@ import ClusterHealth
 public import RaftCore
 public import WireFormat
 
-/// What a replica begins with: the first record, from which alone, with the inputs behind it, the replica comes about again.
+/// The first record of a recording. It has all that is needed to recreate the replica in its initial state.
 public struct RecordingHead: Equatable, Sendable {
-    /// Of the program that recorded, for people.
+    /// The version of the program that made the recording, for display only.
     public var programVersion: String
     public var id: NodeID
     public var configuration: ReplicaConfiguration
-    /// What the store held.
+    /// What the node's store held at the start.
     public var recovered: RecoveredState
-    /// Of the core's randomness.
+    /// The seed of the Raft core's randomness.
     public var seed: UInt64
     /// When the replica was made.
     public var moment: Moment
@@ -26,7 +26,7 @@ public struct RecordingHead: Equatable, Sendable {
         self.moment = moment
     }
 
-    /// The replica that was recorded, as it began.
+    /// Recreates the recorded replica in its initial state.
     ///
     /// - Throws: `WireFormatError` for a snapshot that this version cannot read.
     public func replica() throws(WireFormatError) -> Replica {
@@ -41,7 +41,7 @@ public struct RecordingHead: Equatable, Sendable {
         bytes.add(signed: moment.wall.milliseconds)
         configuration.write(to: &bytes)
         recovered.write(to: &bytes)
-        // They come last, so that recordings without them stay readable.
+        // The following fields come last, so that older recordings without them stay readable.
         bytes.add(configuration.roster.timeout ?? .zero)
         bytes.add(configuration.roster.second)
         bytes.add(signed: Int64(configuration.inlineTargets))

@@ -1,7 +1,7 @@
 import ClusterHealth
 import RaftCore
 
-/// Reads a recording's records in order. Bytes that no recorder wrote are refused with where and why; nothing traps.
+/// Reads a recording's records in order. Malformed input throws an error with its offset and cause, and never traps.
 struct RecordingReader {
     private let bytes: [UInt8]
     private var position = 0
@@ -11,7 +11,7 @@ struct RecordingReader {
 
     enum Record {
         case head(RecordingHead)
-        /// An input, with the marks of what came of the one before; nil when that is not known.
+        /// An input, with the marks of the previous input's effects. The marks are nil if those effects are unknown.
         case input(RecordedInput, Moment, marks: [EffectMark]?)
         case end(RecordingEnd, marks: [EffectMark]?)
     }
@@ -35,9 +35,9 @@ struct RecordingReader {
     /// Where the next record begins.
     var offset: Int { position }
 
-    /// The next record; nil when the bytes end behind a whole one.
+    /// Returns the next record, or nil at the end of the file.
     ///
-    /// - Throws: `RecordingError`; the reader stays where it is.
+    /// - Throws: `RecordingError`, in which case the reader does not advance.
     mutating func next() throws(RecordingError) -> Record? {
         guard position < bytes.count else { return nil }
         do throws(RecordingProblem) {
@@ -76,7 +76,7 @@ struct RecordingReader {
         return record
     }
 
-    /// The content of the next record, and where the one behind it begins.
+    /// Verifies the next record's length and checksum. Returns the range of its content, and the offset of the following record.
     private func frame() throws(RecordingProblem) -> (content: Range<Int>, end: Int) {
         let left = bytes.count - position
         guard left >= RecordingEncoder.framingBytes else { throw .cutOff }

@@ -1,14 +1,14 @@
 import RaftCore
 import WireFormat
 
-/// Hands what was recorded to a fresh replica and holds what comes of it against what came of it then.
+/// Feeds the recorded inputs to a fresh replica, and compares its effects with the recorded ones.
 public struct RecordingReplay: Sendable {
     public let head: RecordingHead
     private var reader: RecordingReader
     private var replica: Replica
     private var marker = EffectMarker()
     private var due: (input: RecordedInput, moment: Moment)?
-    /// Of the last input, until they are compared.
+    /// The effects of the last input, until they have been compared.
     private var effects: [ReplicaEffect]?
     private var waiting: [ReplayStep] = []
     private var requested: SnapshotRequest?
@@ -31,7 +31,8 @@ public struct RecordingReplay: Sendable {
         }
     }
 
-    /// What happens next; nil when all is told. An input is told before it is handed over, so that one in which the replica traps is known.
+    /// Returns the next step, or nil once the replay is over. Each input is reported before the replica handles it, so that the caller
+    /// knows which input made the replica trap.
     ///
     /// - Throws: `RecordingError` for the first record that cannot be read: everything before it was replayed.
     public mutating func next() throws(RecordingError) -> ReplayStep? {
@@ -83,7 +84,7 @@ public struct RecordingReplay: Sendable {
         return .effects(number: inputs, effects)
     }
 
-    /// Holds the last input's effects against the marks of those recorded.
+    /// Compares the last input's effects with the recorded marks, and reports the first difference.
     private mutating func compare(_ marks: [EffectMark]?) {
         defer { effects = nil }
         guard let effects, let marks else { return }
@@ -100,21 +101,21 @@ public struct RecordingReplay: Sendable {
 
 /// One step of a replay.
 public enum ReplayStep: Sendable {
-    /// An input, counted from 1, about to be handed over; where its record begins in the file.
+    /// The replica is about to handle this input. `number` counts from 1, and `offset` is the record's position in the file.
     case input(number: Int, offset: Int, RecordedInput, Moment)
-    /// What came of it.
+    /// The effects that the input with this number has produced.
     case effects(number: Int, [ReplicaEffect])
-    /// It is not what came of it when it was recorded. What follows says nothing more.
+    /// The replay differs from the recording. The steps after this one are not meaningful.
     case difference(ReplayDifference)
-    /// The recording's end; nil when there is none: its process was killed.
+    /// The recording is over. The value is nil if there is no end record, because the process was killed.
     case ended(RecordingEnd?)
 }
 
-/// Where a replay is not what was recorded.
+/// A difference between a replay and its recording.
 public enum ReplayDifference: Equatable, Sendable, CustomStringConvertible {
-    /// Of an input, an effect, counted from 1, is another; nil where there is none.
+    /// The effect at `position` (from 1) of input `number` differs. A kind is nil if that side has no effect at the position.
     case effect(number: Int, position: Int, recorded: EffectMark.Kind?, replayed: EffectMark.Kind?)
-    /// A snapshot of the state is encoded otherwise.
+    /// The snapshot that the replay has encoded has a different checksum.
     case snapshot(number: Int, recorded: UInt64, replayed: UInt64)
 
     public var description: String {

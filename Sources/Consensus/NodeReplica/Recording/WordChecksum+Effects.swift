@@ -1,7 +1,7 @@
 import RaftCore
 import WireFormat
 
-// What effects hold, word by word.
+// Adds the values that effects contain to a checksum, field by field.
 
 extension WordChecksum {
     mutating func add(text: String) { add(Array(text.utf8)) }
