@@ -1,22 +1,24 @@
-/// How long a leader's latest commits took, and so how old a view it may serve.
+/// The durations of a leader's latest commits. They determine how old a view the leader may still serve.
 ///
-/// One round is in flight at a time. So on slow disks a view is two commits old before the next one replaces it.
+/// Only one round is in flight at a time. So on slow disks, a view is two commits old before the next one replaces it.
 struct CommitPace: Equatable, Sendable {
-    /// Oldest first.
+    /// The durations of the latest commits, oldest first.
     private var durations: [Duration] = []
 
     private static let remembered = 4
-    /// Two commits and a margin.
+    /// The limit allows for this many slow commits: the two by which a view ages, and one as a margin.
     private static let commitsPerLimit = 3
-    /// The cap, in multiples of the usual limit.
+    /// The highest age limit that slow commits can cause, as a multiple of the usual limit.
     private static let mostUsualLimits = 5
 
     mutating func committed(after duration: Duration) { durations = durations.suffix(CommitPace.remembered) + [duration] }
 
-    /// - Parameter usual: the limit while commits are quick.
+    /// The maximum age of a view that may be served.
+    ///
+    /// - Parameter usual: the limit while commits are fast.
     func serveLimit(usual: Duration) -> Duration { CommitPace.limit(durations.suffix(CommitPace.remembered), usual: usual) }
 
-    /// The limit that held while the last commit was in flight.
+    /// The result that `serveLimit` had while the last commit was in flight.
     func formerServeLimit(usual: Duration) -> Duration { CommitPace.limit(durations.dropLast(), usual: usual) }
 
     private static func limit(_ durations: ArraySlice<Duration>, usual: Duration) -> Duration {

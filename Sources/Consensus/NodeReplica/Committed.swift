@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// One step of the view.
+/// A committed entry or a leader's snapshot, which is to be applied to the view.
 enum Committed: Equatable, Sendable {
     case entry(LogEntry)
     case snapshot(Snapshot)
@@ -11,9 +11,9 @@ enum Committed: Equatable, Sendable {
         case noop
         case membership(Membership)
         case round(HealthRound, ClusterHealthView.ApplyOutcome)
-        /// `keptHistory`: the former view's history was the longer one.
+        /// A snapshot has replaced the view. `keptHistory` is true if the former view's uptime history was longer and has been kept.
         case restored(keptHistory: Bool)
-        /// The view is unchanged.
+        /// The entry or snapshot could not be decoded, so the view is unchanged.
         case unreadable(String)
     }
 
@@ -31,14 +31,14 @@ enum Committed: Equatable, Sendable {
         }
     }
 
-    /// Whether it changes which targets there are, or the states of more than so many. It decodes an entry to find out.
+    /// Whether this step changes the target set, or the verdicts of more than `limit` targets. An entry is decoded to find out.
     func changesTargets(beyond limit: Int) -> Bool {
         guard case .entry(let entry) = self else { return true }
         guard case .command(let bytes) = entry.content else { return false }
         do {
             return try HealthRoundCoding.decode(bytes).roster.map { $0.change != nil || $0.verdicts.count > limit } ?? false
         } catch {
-            // Applying it reports that.
+            // The decoding error is reported when the entry is applied.
             return false
         }
     }

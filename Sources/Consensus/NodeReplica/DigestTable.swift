@@ -3,27 +3,27 @@ import RaftCore
 
 /// Digests of the view: this node's own recent ones, those the others report, and what a majority of the voters agrees on.
 ///
-/// Replicas that applied the same entries hold the same view. One that does not has a bug or broken memory and must not go on.
+/// Replicas that applied the same entries hold the same view. A replica whose view differs has a bug or faulty memory, and must exit.
 struct DigestTable: Equatable, Sendable {
-    /// This node's, ascending by index, at most `maximumKept`.
+    /// This node's own digests, sorted by index. At most `maximumKept` are kept.
     private var own: [ViewDigest] = []
-    /// The newest of each other node.
+    /// The newest digest that each other voter has reported.
     private var reported = NodeMap<ViewDigest>()
-    /// The newest that a majority of the voters has, as this node found or was told.
+    /// The newest digest on which a majority of the voters agrees, as counted by this node or announced by the leader.
     private(set) var agreed: ViewDigest?
-    /// The last index at which a difference without a majority was told.
+    /// The last index for which `Finding.doubt` was returned, so that each index is reported only once.
     private var lastDoubt = LogIndex.zero
 
-    /// What a digest shows.
+    /// The result of comparing digests.
     enum Finding: Equatable, Sendable {
         case nothing
         /// This node's view is not the one a majority has.
         case selfDiffers(at: LogIndex)
-        /// Nodes differ, and no majority says who is right.
+        /// The nodes' views differ, and none of them has a majority.
         case doubt(at: LogIndex)
     }
 
-    /// A digest is taken at every index that this divides: all nodes must take it at the same ones.
+    /// A digest is taken at every index that is a multiple of this number, so that all nodes take theirs at the same indexes.
     static let interval: UInt64 = 8
     static let maximumKept = 64
 
@@ -35,13 +35,13 @@ struct DigestTable: Equatable, Sendable {
         own.removeFirst(max(0, own.count - DigestTable.maximumKept))
     }
 
-    /// A leader says what a majority has.
+    /// On a follower, compares the own digest with the majority's, which the leader has sent.
     mutating func told(_ digest: ViewDigest) -> Finding {
         agreed = digest
         return comparison(with: digest)
     }
 
-    /// As leader: another node says what it has.
+    /// On the leader, records another node's digest, and looks for a majority among the voters' digests at that index.
     mutating func reported(_ digest: ViewDigest, by node: NodeID, id: NodeID, voters: [NodeID]) -> Finding {
         reported[node] = digest
         reported.keep { peer, _ in voters.contains(peer) }
@@ -57,7 +57,7 @@ struct DigestTable: Equatable, Sendable {
         return .doubt(at: digest.index)
     }
 
-    /// A new leadership or a new state: what others said before counts no more.
+    /// Forgets the reported and agreed digests. Called when this node becomes the leader.
     mutating func forgetOthers() {
         reported = NodeMap()
         agreed = nil

@@ -1,13 +1,14 @@
 import RaftCore
 
-/// Heartbeats a leader sent, by peer: how many, how many went unanswered for an interval, and the latest round trip.
+/// Tracks a leader's heartbeats for the metrics. For each peer, it counts the heartbeats and the intervals without a reply, and measures
+/// the round trip.
 struct HeartbeatTable: Equatable, Sendable {
     private var pending = NodeMap<Pending>()
 
     private struct Pending: Equatable, Sendable {
-        /// Oldest first. On a link that is slower than the interval, several are in flight.
+        /// The unacknowledged heartbeats, oldest first. There are several if the round trip is longer than the heartbeat interval.
         var inFlight: [Sent] = []
-        /// When the interval began that fails unless an answer comes.
+        /// The start of the wait for a reply. A wait of a whole interval counts as one heartbeat failure.
         var unansweredSince: MonotonicInstant?
     }
 
@@ -16,7 +17,7 @@ struct HeartbeatTable: Equatable, Sendable {
         let at: MonotonicInstant
     }
 
-    /// Further heartbeats are not timed until the peer responds.
+    /// The most heartbeats to one peer whose send times are kept. Further ones are not timed until the peer responds.
     private static let maximumInFlight: Int = 128
 
     mutating func sent(round: UInt64, to peer: NodeID, at now: MonotonicInstant, interval: Duration, counters: inout ReplicaCounters) {
@@ -27,7 +28,7 @@ struct HeartbeatTable: Equatable, Sendable {
             entry.unansweredSince = now
         }
         if entry.inFlight.count < Self.maximumInFlight { entry.inFlight.append(Sent(round: round, at: now)) }
-        // Over a long distance, the replies arrive unevenly. A gap between two of them is no failure.
+        // On a link with a long round trip, replies arrive unevenly. Allow extra time, so that such a gap does not count as a failure.
         let allowance: Duration = max(.zero, (counters.heartbeatRoundTrip[peer] ?? .zero) * 2 - interval)
         entry.unansweredSince = entry.unansweredSince ?? now + allowance
         pending[peer] = entry
@@ -41,6 +42,6 @@ struct HeartbeatTable: Equatable, Sendable {
         pending[peer] = entry
     }
 
-    /// Leadership ended: what is still unanswered says nothing.
+    /// Forgets the heartbeats in flight when this node stops leading, so that they do not count as failures.
     mutating func reset() { pending = NodeMap() }
 }

@@ -2,20 +2,20 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// Gets the uptime history from a node that has more of it, in parts that travel with heartbeats and their replies.
+/// Fetches the uptime history from a node that has more of it (the donor), in parts attached to heartbeats and their replies.
 ///
-/// The log is no place for it, because it may exceed an entry, and because only the leader could write it there. A leader fetches from a
-/// follower as a follower does from the leader, so the richest copy reaches all.
+/// The history does not go through the log, because it may exceed an entry's size, and only the leader could write it there. A leader also
+/// fetches from its followers, so the most complete copy reaches every node.
 ///
-/// The donor's copy is as of some index. The receiver keeps its view from before that index and the entries since, and applies them again
-/// with the copy in its place. So it ends with exactly the donor's history.
+/// The donor's copy is as of some log index. The receiver keeps its view from before that index and the entries since then. It replays
+/// those entries with the copy inserted at that index, and so ends up with exactly the donor's history.
 struct HistoryExchange: Sendable {
-    /// This node's latest, oldest first.
+    /// This node's latest marks, oldest first. A mark says how much its history covered at one log index.
     private var marks: [HistoryMessage.Mark] = []
     private var fetch: Fetch?
     private var pausedUntil: MonotonicInstant?
     private var offer: (index: LogIndex, archive: [UInt8], askedAt: MonotonicInstant)?
-    /// The parts that were asked for and have not left.
+    /// For each peer, the part that it has requested and that has not been sent yet.
     private var owed = NodeMap<HistoryMessage.Part>()
     private let heartbeatInterval: Duration
 
@@ -23,10 +23,10 @@ struct HistoryExchange: Sendable {
         let donor: NodeID
         let view: ClusterHealthView
         let viewIndex: LogIndex
-        /// Applied since then.
+        /// The entries applied since `viewIndex`.
         var entries: [LogEntry] = []
         var entryBytes = 0
-        /// Of the parts so far.
+        /// The log index of the donor's copy to which the parts received so far belong.
         var index: LogIndex?
         var archive: [UInt8] = []
         var isComplete = false
@@ -34,23 +34,25 @@ struct HistoryExchange: Sendable {
         var progressAt: MonotonicInstant
     }
 
-    /// As a snapshot's chunk: a heartbeat must not wait long behind it on a slow link.
+    /// The size of one part. It equals a snapshot chunk, so that a heartbeat does not wait long behind it on a slow link.
     private static let partBytes = 64 << 10
     private static let maximumMarks = 8
     private static let maximumEntryBytes = 64 << 20
-    /// In heartbeat intervals: when a request is repeated; when a transfer is given up, and how long the next one waits.
+    /// Both are counted in heartbeat intervals. A request is repeated after `repeatAfter`. A stalled transfer is abandoned after
+    /// `giveUpAfter`, which is also the pause between two transfers.
     private static let (repeatAfter, giveUpAfter) = (5, 100)
 
     init(heartbeatInterval: Duration) { self.heartbeatInterval = heartbeatInterval }
 
-    /// All nodes call it at the same indexes.
+    /// Records how much the history covers at `index`. All nodes call this at the same indexes, so their marks can be compared.
     mutating func mark(_ view: ClusterHealthView, at index: LogIndex) {
         marks = marks.suffix(HistoryExchange.maximumMarks - 1) + [HistoryMessage.Mark(index: index, coverage: view.uptime?.coverage ?? 0)]
     }
 
-    /// What to attach to a heartbeat or its reply.
+    /// The history message to attach to a heartbeat or its reply.
     ///
-    /// - Parameter answeredThrough: when the last ping that the peer has answered was sent. A part that still travels holds that back.
+    /// - Parameter answeredThrough: the send time of the last ping that the peer has responded to. It does not advance while a part is in
+    ///   transit, which keeps the request from being repeated too early.
     mutating func message(for peer: NodeID, answeredThrough: MonotonicInstant, at now: MonotonicInstant) -> HistoryMessage? {
         expire(at: now)
         guard let mark = marks.last else { return nil }
@@ -65,7 +67,9 @@ struct HistoryExchange: Sendable {
         return message
     }
 
-    /// - Parameter view: with everything applied through `index`.
+    /// Handles a peer's history message, and starts a fetch if the peer's history covers more than this node's.
+    ///
+    /// - Parameter view: this node's view, with everything applied through `index`.
     mutating func received(
         _ message: HistoryMessage, from peer: NodeID, _ view: ClusterHealthView, at index: LogIndex, now: MonotonicInstant
     ) {
@@ -77,13 +81,15 @@ struct HistoryExchange: Sendable {
         fetch = Fetch(donor: peer, view: view, viewIndex: index, progressAt: now)
     }
 
-    /// - Returns: the donor's history as of this entry, once it is here.
+    /// Records an applied entry for the replay.
+    ///
+    /// - Returns: the donor's history, brought forward to this entry, once the fetch is complete. Otherwise nil.
     mutating func applied(_ entry: LogEntry, at now: MonotonicInstant) -> UptimeHistory? {
         fetch?.entries.append(entry)
         fetch?.entryBytes += entry.size
         guard let fetch, fetch.isComplete, let index = fetch.index, index < entry.index else { return nil }
         end(at: now)
-        // They were taken with the poorer history.
+        // The marks describe the less complete history that is about to be replaced.
         marks = []
         guard let history = UptimeHistory(archive: fetch.archive) else { return nil }
         var view = fetch.view
@@ -94,7 +100,7 @@ struct HistoryExchange: Sendable {
         return view.uptime
     }
 
-    /// A snapshot has replaced the view.
+    /// Drops the fetch and the marks, because a snapshot has replaced the view.
     mutating func restored() { (fetch, marks) = (nil, []) }
 
     private mutating func answer(
@@ -116,7 +122,7 @@ struct HistoryExchange: Sendable {
         guard var fetch = fetch.take() else { return }
         defer { self.fetch = fetch }
         guard !fetch.isComplete, part.index >= fetch.index ?? fetch.viewIndex else { return }
-        // The donor has made a newer copy for another node.
+        // Start over if the part belongs to another copy. The donor may have made a newer one for another node.
         if part.index != fetch.index { (fetch.index, fetch.archive, fetch.askedAt) = (part.index, [], nil) }
         guard part.offset == fetch.archive.count, part.offset + part.bytes.count <= WireLimits.snapshotBytes else { return }
         fetch.archive += part.bytes

@@ -2,7 +2,8 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// Work that grows with the target list. It reads only its own copy of the state, so it can run away from the thread of the heartbeats.
+/// Work whose cost grows with the target list. A job reads only its own copy of the state, so it can run on another thread and does not
+/// delay heartbeats.
 ///
 ///     case .run(let job): queue.async { hand(.finished(job.run())) }
 public struct Job: Equatable, Sendable {
@@ -14,7 +15,7 @@ public struct Job: Equatable, Sendable {
         case compare(position: Int, SourcePoll, by: NodeID, ClusterHealthView)
     }
 
-    /// A replica has at most one job that applies, and one that drafts. Numbers of the recording's format.
+    /// A replica has at most one `apply` job and one `draft` job at a time. The raw values are part of the recording format.
     public enum Kind: UInt8, Sendable {
         case apply = 1
         case draft, compare
@@ -28,7 +29,7 @@ public struct Job: Equatable, Sendable {
     enum Value: Sendable {
         case applied(Committed.Result, ClusterHealthView)
         case drafted(RosterDraft)
-        /// `flaw`: why the leader could not read the report.
+        /// `flaw` says why the leader would be unable to read the report, and is nil for a valid report.
         case compared(position: Int, SourceReport, flaw: String?)
     }
 
@@ -42,7 +43,7 @@ public struct Job: Equatable, Sendable {
         }
     }
 
-    /// Takes up to a second of CPU time.
+    /// Does the work, which takes up to a second of CPU time.
     public func run() -> Outcome {
         switch work {
         case .apply(let committed, var view):
@@ -65,11 +66,11 @@ extension Replica {
         }
     }
 
-    /// Whether work on the active targets and those of a list is worth a job.
+    /// Whether the active targets together with `list` are so large that work on them should run as a `Job`.
     func isLong(_ list: TargetList?) -> Bool {
         view.roster.rows.count + (list?.targets.count ?? 0) > configuration.inlineTargets || list?.size ?? 0 > Replica.inlineBytes
     }
 
-    /// Of a list, an entry or a snapshot that is handled without a job.
+    /// The largest list, entry or snapshot that is handled inline, without a job.
     static let inlineBytes: Int = 64 << 10
 }

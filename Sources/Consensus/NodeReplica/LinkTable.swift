@@ -1,37 +1,37 @@
 import RaftCore
 
-/// The connections with each peer, and what their ends say of the peer's process.
+/// Tracks the connections with each peer, and infers from closed and refused connections whether the peer's process has exited.
 struct LinkTable: Equatable, Sendable {
     private var links = NodeMap<Link>()
 
     private struct Link: Equatable, Sendable {
-        /// The boot at the other end of the connection in each direction.
+        /// The peer's boot ID on the connection in each direction, or nil without a connection.
         ///
-        /// Another boot than the last one speaks for a process that is gone, or for a copy of it. Its connection does not count. But it
-        /// counts again when that boot returns, because it was never closed.
+        /// A connection whose boot ID differs from `lastBoot` belongs to an exited process or to a clone, and does not count. It stays
+        /// recorded, because it is still open, and counts again if its boot ID is seen again.
         var outbound: BootID?
         var inbound: BootID?
-        /// The boot last seen, connected or not.
+        /// The peer's most recently seen boot ID. It is kept after a disconnect.
         var lastBoot: BootID?
         /// A dial was refused since the last connection ended.
         var refused = false
         var roundTrip: Duration?
         var path: PathDelay = PathDelay()
-        /// When the newest ping that has its answer was sent.
+        /// The send time of the newest ping that the peer has responded to.
         var deliveredThrough: MonotonicInstant?
 
-        /// Whether this node's frames can leave for the peer.
+        /// Whether this node has an outbound connection to the peer's current process.
         var isReached: Bool { outbound != nil && outbound == lastBoot }
         var isDisconnected: Bool { !isReached && (inbound == nil || inbound != lastBoot) }
         var hasNoConnection: Bool { outbound == nil && inbound == nil }
     }
 
-    /// What a change of a connection means.
+    /// What an opened, closed or refused connection reveals about the peer.
     enum News: Equatable {
         case nothing
         /// The last connection with the process ended.
         case disconnected
-        /// The process that was there is gone: all its connections broke and a redial was refused, or another boot answers.
+        /// The peer's process has exited: all its connections broke and a redial was refused, or a process with another boot ID responds.
         case processGone
     }
 
@@ -77,11 +77,11 @@ struct LinkTable: Equatable, Sendable {
         links[peer] = link
     }
 
-    /// What was sent to a peer until then has arrived, or was lost with its connection, because a connection keeps the order. Nil before
-    /// the first round trip.
+    /// The send time of the peer's newest acknowledged ping, or nil before the first. A connection preserves order, so everything sent
+    /// before that time has either arrived or been lost with its connection.
     func deliveredThrough(_ peer: NodeID) -> MonotonicInstant? { links[peer]?.deliveredThrough }
 
-    /// A peer's `PathDelay`; nil when it has answered no ping that was sent since an instant.
+    /// The round-trip time to a peer without queueing (see `PathDelay`). Nil if the peer has responded to no ping sent at or after `since`.
     func distance(of peer: NodeID, since: MonotonicInstant) -> Duration? {
         guard let link = links[peer], let delivered = link.deliveredThrough, delivered >= since else { return nil }
         return link.path.roundTrip
@@ -92,14 +92,14 @@ struct LinkTable: Equatable, Sendable {
         if let link = links[peer], link.hasNoConnection { links[peer] = nil }
     }
 
-    /// Forgets whoever is neither among these nor connected: what is open stays known, since it is not opened again for a peer that a later
-    /// configuration brings in.
+    /// Forgets every peer that is neither in `peers` nor connected. A connected peer is kept because a later configuration may add it, and
+    /// its open connection would not be announced again.
     mutating func keep(_ peers: [NodeID]) { links.keep { peer, link in peers.contains(peer) || !link.hasNoConnection } }
 
-    /// The slowest round trip last measured with a peer that is connected; zero when none was.
+    /// The longest of the connected peers' latest round trips, or zero if none has been measured.
     var slowestRoundTrip: Duration { links.values.compactMap { $0.isDisconnected ? nil : $0.roundTrip }.max() ?? .zero }
 
-    /// Each peer's connection: up when this node's frames can leave for it.
+    /// The state of each peer's connection. A connection is up if this node can send to the peer.
     var peerLinks: NodeMap<ReplicaSnapshot.PeerLink> {
         var peers = NodeMap<ReplicaSnapshot.PeerLink>()
         for (peer, link) in links {

@@ -1,15 +1,16 @@
-/// The round trip of a path itself: the shortest of the recent ones, because queues, lost packets and busy processes only add to it.
+/// Estimates a network path's own round-trip time as the shortest recent measurement. Queues, lost packets and busy processes can only add
+/// to that time.
 public struct PathDelay: Equatable, Sendable {
     private var former: Duration?
     private var current: Duration?
     private var count: Int = 0
 
-    /// A measurement counts for one to two times so many later ones.
+    /// The number of measurements in one window. The estimate covers the current window and the previous one.
     private static let window: Int = 64
 
     public init() {}
 
-    /// Nil before the first measurement.
+    /// The shortest recent round trip, or nil before the first measurement.
     public var roundTrip: Duration? { current.map { min($0, former ?? $0) } }
 
     public mutating func measured(_ roundTrip: Duration) {

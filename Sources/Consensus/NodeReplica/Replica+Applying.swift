@@ -1,7 +1,7 @@
 import ClusterHealth
 import RaftCore
 
-// What is committed changes the view, in order. A step that takes long is a job, and the later ones wait for it.
+// Applies committed entries and snapshots to the view, in order. An expensive one runs as a job, and the later ones wait for it.
 
 extension Replica {
     mutating func applyCommitted() {
@@ -13,7 +13,7 @@ extension Replica {
         }
     }
 
-    /// The job has finished.
+    /// Adopts the view that an `apply` job has produced.
     mutating func applied(_ result: Committed.Result, _ newView: ClusterHealthView) {
         invariant(isApplying, "a job has applied what nobody waits for")
         (view, isApplying) = (newView, false)
@@ -22,7 +22,7 @@ extension Replica {
 
     private mutating func note(_ result: Committed.Result) {
         guard let committed = unapplied.popFirst() else { return }
-        // An empty slice would keep the entries alive.
+        // Release the buffer, because even an empty slice would keep the applied entries in memory.
         if unapplied.isEmpty { unapplied = [] }
         isStale = true
         if case .unreadable(let reason) = result { effects.append(.diverged(reason)) }
@@ -62,14 +62,15 @@ extension Replica {
         if let divergence = outcome.divergence { effects.append(.diverged("entry \(entry.index): \(divergence)")) }
         appliedHolds = round.outages?.holds
         if exchange(&awaitsFirstRound, with: false) { firstRoundOfTerm = round.wallTime }
-        // What is applied again after a start is no news.
+        // Entries that are replayed after a start must not report their events again.
         let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .rosterEvent($0) } }
         let instant = now
         if round.roster != nil { rosterPlanner?.rosterChanged(at: instant) }
         if round.roster?.change != nil { targetsOrMembersChanged() }
-        // Another's round may have the same cluster time as this node's last one.
+        // Set the clock from any round but this node's own last one. Compare log positions, because another node's round may have the same
+        // cluster time.
         if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }
         let isOwn = roundInFlight?.index == entry.index && entry.term == raft.currentTerm && raft.isLeader
         if let inFlight = roundInFlight, isOwn {
@@ -82,7 +83,7 @@ extension Replica {
             lastRound = (entry.term, now)
             roundDate = RoundDate(round.clusterTime, round.wallTime, arrival: now, after: roundDate)
         }
-        // A round of an earlier term may be of any age, so only its distance from a known one dates it.
+        // A round of an earlier term may be of any age, so it can be dated only relative to a round that is already dated.
         if isNews, entry.term == raft.currentTerm || lastView != nil {
             lastView =
                 isOwn

@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 
 extension Replica {
-    /// For the laboratory: changes a counter of the view, as broken memory would. Nothing in the program uses it.
+    /// Corrupts a counter of the view, as faulty memory would. Only tests use this.
     package mutating func damageView() {
         var rows = view.rows
         guard let member = rows.nodes.first else { return }

@@ -3,7 +3,7 @@ import RaftCore
 import WireFormat
 
 extension Replica {
-    /// Takes a digest of the view where all nodes do; what is only applied again after a start is not summed again.
+    /// Takes a digest of the view at the indexes at which all nodes do. Entries that are replayed after a start are skipped.
     mutating func digestView(at index: LogIndex) {
         guard index.rawValue.isMultiple(of: DigestTable.interval), raft.hasCaughtUp(appliedThrough: index) else { return }
         digests.applied(SnapshotCoding.digest(of: view, at: index))

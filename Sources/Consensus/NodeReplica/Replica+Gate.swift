@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 
 extension Replica {
-    /// Moves writes through the gate; tells whether one became durable on the way.
+    /// Advances the write gate by one step. Returns whether a batch was released without needing the store.
     mutating func passGate() -> Bool {
         switch gate.next() {
         case nil: return false
@@ -22,13 +22,13 @@ extension Replica {
         if let batch { release(batch) }
     }
 
-    /// A batch is durable: the core may count on it, and what waited for it leaves.
+    /// Sends the messages that waited for a batch, and tells the core that the batch is durable.
     private mutating func release(_ batch: StorageBatch) {
         for outbound in batch.writes.flatMap(\.messages) { send(outbound) }
         raft.written(batch.number, now: now)
     }
 
-    /// Sends a message, with what this node has to say about health when it answers a heartbeat.
+    /// Sends a Raft message. Heartbeats and their replies get this node's health data attached.
     mutating func send(_ outbound: OutboundMessage) {
         switch outbound.message.body {
         case .heartbeat(let heartbeat):
@@ -40,7 +40,7 @@ extension Replica {
             var health = attachment(for: outbound)
             health.history = historyMessage(for: outbound.to)
             effects.append(.send(outbound.message, health: health, to: outbound.to))
-            // The answer to this ping lets the next report leave.
+            // Ping the leader after a large report. The response shows that the report has arrived, so that the next one may be sent.
             if health.targets?.isLarge == true { effects.append(.probe(outbound.to)) }
         case .preVoteRequest, .preVoteReply, .voteRequest, .voteReply, .append, .appendReply, .timeoutNow, .snapshotChunk, .snapshotReply:
             effects.append(.send(outbound.message, health: nil, to: outbound.to))

@@ -20,7 +20,8 @@ extension Replica {
         if tolerance != toldTolerance { (toldTolerance, isStale) = (tolerance, true) }
     }
 
-    /// As the leader sees it, whether that is this node or another. Nil without one, and under an earlier version.
+    /// The failure tolerance as the leader sees it, whether the leader is this node or another. Nil without a leader, and if the leader's
+    /// version does not report it.
     var tolerance: FailureTolerance? {
         guard let reach = raft.quorumReach else { return toldTolerance }
         return FailureTolerance(ofQuorum: reach.tolerance, ofTargets: rosterPlanner?.tolerance, faults: reach.faults)
@@ -28,7 +29,7 @@ extension Replica {
 
     private mutating func note(_ health: HealthAttachment?, of member: NodeID) {
         if let sample = health?.sample { planner?.note(sample, of: member) }
-        // Nobody speaks for another observer.
+        // A member may only report its own observations, so a report that names another observer is ignored.
         let instant = now
         if let report = health?.report, report.observer == member {
             planner?.note(report, at: instant)
@@ -39,7 +40,7 @@ extension Replica {
         if let report = health?.targets, report.observer == member { rosterPlanner?.received(report, at: instant) }
     }
 
-    /// Of others nothing is kept: anybody may say hello, under any number of names.
+    /// Only members get a record, because anybody can connect under any number of IDs, and the tables would grow without bound.
     private func isMember(_ node: NodeID) -> Bool { raft.membership?.member(node) != nil }
 
     mutating func contact(_ peer: NodeID, roundTrip: Duration?) {
@@ -50,10 +51,10 @@ extension Replica {
         raft.measured(roundTrip: quorumDistance)
     }
 
-    /// The round trip within which this node reaches its leader, and a majority that can spare any one of the others.
+    /// The round-trip time within which this node reaches its leader, and enough voters to keep a majority if one of them fails.
     private var quorumDistance: Duration {
         let leader: NodeID? = raft.currentLeader
-        // A leader of 0.2.0 steps down after the plain timeout, so a longer wait would only delay its successor.
+        // A 0.2.0 leader does not lengthen its timeout on slow links. Waiting longer here would only delay its successor.
         guard leader.map({ view.member($0, hasLevel: FeatureLevel.decisions) }) ?? true else { return .zero }
         let since: MonotonicInstant = now + configuration.raft.electionTimeout * -Replica.timeoutsWithoutRoundTrip
         let voters: [NodeID] = raft.membership?.voters ?? []
@@ -62,7 +63,7 @@ extension Replica {
         return max(nearest.prefix(Quorum.majority(of: voters.count)).last ?? .zero, toLeader ?? .zero)
     }
 
-    /// After so many election timeouts, the distance of a silent voter no longer counts.
+    /// A voter's round-trip time no longer counts once the voter has responded to no ping for this many election timeouts.
     private static let timeoutsWithoutRoundTrip: Int = 4
 
     mutating func receiving(from peer: NodeID) {
@@ -70,7 +71,7 @@ extension Replica {
         raft.receiving(from: peer, now: now)
     }
 
-    /// Whether what was sent to a peer at an instant no longer travels.
+    /// Whether a frame that was sent to the peer at `sentAt` is no longer in transit. True if no ping has been measured yet.
     func hasDelivered(to peer: NodeID, sentAt: MonotonicInstant) -> Bool { links.deliveredThrough(peer) ?? sentAt >= sentAt }
 
     mutating func linkOpened(_ peer: NodeID, boot: BootID, direction: LinkDirection) {
@@ -102,9 +103,9 @@ extension Replica {
         }
     }
 
-    /// How long a survivor waits for each one of lower rank: time for its campaign to reach everybody.
+    /// After a leader's crash, how long this node waits for each voter of lower rank, so that that voter's campaign can reach everybody.
     ///
-    /// Four times a round trip and a write, at least 20 ms, at most a quarter of the election timeout.
+    /// The slot is four times the sum of a round trip and a write, at least 20 ms, and at most a quarter of the election timeout.
     private var campaignSlot: Duration {
         let measured = (links.slowestRoundTrip + counters.syncDuration.upperBound(ofQuantile: 0.99)) * 4
         return min(max(.milliseconds(20), measured), configuration.raft.electionTimeout / 4)
@@ -125,7 +126,7 @@ extension Replica {
         planner?.note(stamped, of: id)
     }
 
-    /// Something that the sample says beside the measurements has changed.
+    /// Rebuilds the sample from the last measurement, because its Raft state or one of its flags has changed.
     mutating func stampAgain() {
         if let measuredSample { measured(measuredSample) }
     }
@@ -134,11 +135,11 @@ extension Replica {
         do {
             try raft.bootstrap(membership, now: now)
         } catch {
-            // A leader's entries came first: this node has joined its cluster.
+            // A leader's entries arrived first, so this node has joined that leader's cluster and needs no bootstrap.
         }
     }
 
-    /// Hands leadership over if it leads, and lets the next heartbeat reply say that the stop is deliberate.
+    /// Begins a graceful shutdown. The next heartbeat reply announces that the stop is deliberate, and a leader hands over.
     mutating func stop() {
         isStopping = true
         stampAgain()

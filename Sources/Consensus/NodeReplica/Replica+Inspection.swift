@@ -1,13 +1,13 @@
 package import ClusterHealth
 package import RaftCore
 
-// What the laboratory sees of a replica beside its effects. Nothing here changes anything, and nothing in the program uses it.
+// Read-only access to a replica's internals, for the simulator and the tests.
 
 extension Replica {
-    /// Where its consensus stands.
+    /// A summary of the Raft core's state.
     package var inspection: RaftNode.Inspection { raft.inspection }
 
-    /// The view as applied.
+    /// The view, with all entries through the applied index.
     package var inspectedView: ClusterHealthView { view }
 
     /// The last entry applied to the view.
@@ -16,10 +16,10 @@ extension Replica {
     /// The term of an entry in memory; nil where there is none.
     package func inspectedTerm(at index: LogIndex) -> Term? { raft.inspectedTerm(at: index) }
 
-    /// What is on its way to the peers.
+    /// The appends and snapshot chunks that are in flight to the peers.
     package var inspectedWindow: RaftNode.Window { raft.inspectedWindow }
 
-    /// Up to where a peer's log is known to be this leader's; nil when this node does not lead or knows no such peer.
+    /// The index through which a peer's log is known to match this leader's. Nil on other nodes, and for an unknown peer.
     package func inspectedMatch(of peer: NodeID) -> LogIndex? { raft.inspectedMatch(of: peer) }
 
     /// An entry in memory; nil where there is none.

@@ -1,13 +1,13 @@
 import ClusterHealth
 public import RaftCore
 
-/// Requests for proof, from the asker's ticket to the answer.
+/// Tracks each requested leadership check ("proof") by its caller's ticket, until the caller gets a response.
 struct ProofTable: Equatable, Sendable {
-    /// Not asked of the core yet: this node campaigns.
+    /// The requests that wait for this node's campaign to end before they go to the Raft core.
     private var waiting: [UInt64] = []
-    /// Ascending by identifier.
+    /// The requests that the Raft core is checking, sorted by ID.
     private var asked: [(id: ProofID, ticket: UInt64)] = []
-    /// Leadership is proven; the state must still reach the read index.
+    /// The requests whose check has passed, and which wait for their read index to be applied.
     private var proven: [(ticket: UInt64, readIndex: LogIndex, term: Term)] = []
     private var failed: [(ticket: UInt64, reason: ProofFailure)] = []
 
@@ -51,7 +51,7 @@ struct ProofTable: Equatable, Sendable {
         failed.removeAll { $0.ticket == ticket }
     }
 
-    /// The proven requests whose read index is applied; they are taken out.
+    /// Removes and returns the requests whose check has passed and whose read index has been applied.
     mutating func takeProven(appliedThrough index: LogIndex) -> [(ticket: UInt64, term: Term)] {
         let due = proven.filter { $0.readIndex <= index }.map { (ticket: $0.ticket, term: $0.term) }
         proven.removeAll { $0.readIndex <= index }
@@ -70,14 +70,14 @@ struct ProofTable: Equatable, Sendable {
 }
 
 extension Replica {
-    /// Asks for a proof, or waits: a campaign is over within a moment, and when the leader hands over, every node would otherwise answer
-    /// a scrape made just then without a view.
+    /// Starts a leadership check, or defers it while this node campaigns. A campaign is short, and without the wait, no node would have a
+    /// view for a scrape that arrives during a handover.
     mutating func requestProof(ticket: UInt64) {
         guard raft.isCampaigning else { return askForProof(ticket) }
         if !proofs.wait(ticket) { proofs.fail(ticket, .timeout) }
     }
 
-    /// A campaign may be over: what waited for that is asked now.
+    /// Starts the deferred leadership checks once this node's campaign is over.
     mutating func askForWaitingProofs() {
         guard !raft.isCampaigning else { return }
         for ticket in proofs.takeWaiting() { askForProof(ticket) }
@@ -94,8 +94,8 @@ extension Replica {
         }
     }
 
-    /// Answers what can be answered. The view is served only by a leader that has applied a round of its own term, and not when the
-    /// last one is old: heartbeats need no disk, so a leader that can no longer commit would otherwise prove itself and serve for ever.
+    /// Responds to the leadership checks that have finished. A leader serves the view only if it has applied a recent round of its own
+    /// term. Heartbeats need no disk, so a leader that can no longer commit would otherwise pass every check and serve an old view.
     mutating func answerProofs() {
         for (ticket, reason) in proofs.takeFailed() { effects.append(.answerProof(ticket: ticket, .failed(reason))) }
         guard raft.isLeader, let lastRound, lastRound.term == raft.currentTerm else { return }
@@ -130,12 +130,12 @@ extension Replica {
 }
 
 extension Replica {
-    /// The governing configuration; nil before the cluster's first entry arrived.
+    /// The configuration in effect, or nil before the cluster's first entry has arrived.
     public var membership: Membership? { raft.membership }
 
-    /// Why a request for proof has had no answer when its time is up.
+    /// The reason to report for a leadership check that times out now.
     public var proofFailureAtExpiry: ProofFailure { raft.isLeader && lastRound?.term != raft.currentTerm ? .noRound : .timeout }
 
-    /// A picture of the state as it is.
+    /// The replica's current state, without a leadership check.
     public var currentSnapshot: ReplicaSnapshot { snapshot() }
 }

@@ -1,22 +1,22 @@
 public import ClusterHealth
 public import RaftCore
 
-/// How an operator's request, or a node's to be taken in, ended.
+/// The outcome of an operator's request, or of a node's request to join.
 public enum RequestOutcome: Equatable, Sendable {
     /// The change is committed, at this index.
     case committed(LogIndex)
-    /// The same for `RosterCommand.end`.
+    /// A `RosterCommand.end` is committed at this index. The summary says which maintenance it has ended.
     case ended(LogIndex, MaintenanceEnding.Summary)
-    /// This node has told another to take over, and has stepped down. `LeadershipTransfer` decides what came of that.
+    /// This node has told another voter to take over, and has stepped down. `LeadershipTransfer` determines whether that voter won.
     case transferred
-    /// The node that asks belongs already: as learner until it has caught up, then as voter.
+    /// The joining node is already a member, either as a voter or as a learner that is still catching up.
     case joined
     case membershipRefused(MembershipRefusal)
     case transferRefused(TransferRefusal)
-    /// The roster is already as the command wants it.
+    /// The target set already is as the command requests.
     case unchanged
     case rosterRefused(RosterRefusal)
-    /// The target did not take over within an election timeout.
+    /// The chosen voter did not take over within an election timeout.
     case transferFailed
     /// This node stopped leading before the outcome was known: the change may or may not come about.
     case leadershipLost
@@ -24,7 +24,7 @@ public enum RequestOutcome: Equatable, Sendable {
 
 /// Requests whose outcome is not known yet.
 struct RequestTable: Equatable, Sendable {
-    /// Ascending by index; at most one of them is not committed.
+    /// The proposed changes, sorted by log index. At most one of them is uncommitted.
     private var changes: [(ticket: UInt64, position: LogPosition, outcome: RequestOutcome)] = []
     private var transfers: [UInt64] = []
 
@@ -41,7 +41,8 @@ struct RequestTable: Equatable, Sendable {
         transfers.removeAll { $0 == ticket }
     }
 
-    /// The changes that an applied entry decides: committed when it is theirs, lost when it took their place.
+    /// Removes and returns the requests that the entry applied at `position` decides. A request is committed if that entry is its own, and
+    /// lost if another leader's entry has replaced it.
     mutating func takeDecided(by position: LogPosition) -> [(ticket: UInt64, outcome: RequestOutcome)] {
         let due = changes.filter { $0.position.index <= position.index }
         changes.removeAll { $0.position.index <= position.index }
@@ -73,7 +74,8 @@ extension Replica {
         }
     }
 
-    /// A node asks to be taken in; it asks again until it is a voter, so nothing is remembered of it here.
+    /// Adds a joining node as a learner, or promotes it once it has caught up. The node repeats its request until it is a voter, so the
+    /// leader keeps no state for it.
     mutating func join(_ newcomer: Membership.Member, ticket: UInt64) {
         guard raft.isLeader, let membership = raft.membership else {
             return effects.append(.answerRequest(ticket: ticket, .membershipRefused(.notLeader)))
@@ -94,13 +96,14 @@ extension Replica {
         }
     }
 
-    /// A transfer that is no longer under way while this node still leads has failed.
+    /// Fails the transfer requests if the transfer has ended and this node still leads.
     mutating func answerFailedTransfers() {
         guard requests.hasTransfers, raft.isLeader, !raft.isTransferring else { return }
         for ticket in requests.takeTransfers() { effects.append(.answerRequest(ticket: ticket, .transferFailed)) }
     }
 
-    /// This node leads no longer. A leader that a change removed stands down because that is committed: its answer is on the way.
+    /// Responds to the open requests when this node steps down. If a committed change has removed this leader, the proposed changes stay
+    /// open, because they get their response when they are applied.
     mutating func answerRequestsOnStepDown(_ reason: StepDownReason) {
         for ticket in requests.takeTransfers() {
             effects.append(.answerRequest(ticket: ticket, reason == .transferred ? .transferred : .leadershipLost))

@@ -2,18 +2,19 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// Watched servers. Each voter probes them and reports to the leader, which puts verdicts and changes of the list into its rounds.
+// The target set ("roster"). Each voter probes the targets and reports to the leader, which puts verdicts and changes of the list into its
+// rounds.
 
-/// The part of a round about targets.
+/// The planned part of a round that concerns targets.
 struct PlannedRoster {
     let part: RosterRound
-    /// Set for the wish that it fulfils.
+    /// The encoded form of `part`. Like `wish`, it is set only if the part carries out a requested change.
     var encoded: HealthRoundCoding.EncodedRoster?
     var wish: RosterWishes.Wish?
 }
 
 extension Replica {
-    /// This node has probed the watched servers.
+    /// Takes a new report from this node's own prober.
     mutating func observed(_ report: TargetReport) {
         targetReport = report
         targetReportSentTo = nil
@@ -28,18 +29,18 @@ extension Replica {
         }
     }
 
-    /// The report to attach to a reply to the leader; nil when the leader has the newest one.
+    /// The target report to attach to a reply to the leader. Nil if the leader already has it, or a large report is still in transit.
     mutating func targetReport(for message: OutboundMessage) -> TargetReport? {
         guard let targetReport, raft.membership?.member(id)?.role == .voter else { return nil }
         if let sent = targetReportSentTo, sent == LeaderTerm(leader: message.to, term: message.message.term) { return nil }
-        // A narrow link carries fewer large reports than a prober makes. They would pile up in front of the replies to heartbeats.
+        // A prober can produce large reports faster than a slow link carries them. They would queue up and delay the heartbeat replies.
         if let sentAt = largeReportSentAt, !hasDelivered(to: message.to, sentAt: sentAt) { return nil }
         largeReportSentAt = targetReport.isLarge ? now : nil
         targetReportSentTo = LeaderTerm(leader: message.to, term: message.message.term)
         return targetReport
     }
 
-    /// The part of the next round about watched servers; nil when there is none.
+    /// Plans the part of the next round that concerns targets. Returns nil if there is nothing to change.
     mutating func planRoster(at time: ClusterTime) -> PlannedRoster? {
         let verdictsFirst = wishes.hadTurn
         wishes.hadTurn = false
@@ -66,7 +67,8 @@ extension Replica {
         return stale.map { PlannedRoster(part: view.roster.round(with: $0, level: FeatureLevel.modules)) }
     }
 
-    /// The part of the next round that begins or ends planned maintenance. That of a member is proposed at once, as a configuration.
+    /// Plans the part of the next round that begins or ends a planned maintenance of targets. A member's maintenance is proposed at once
+    /// instead, as a membership change.
     mutating func planMaintenance(at time: ClusterTime) -> RosterRound? {
         let (instant, view, wall): (MonotonicInstant, ClusterHealthView, WallTime) = (now, view, moment.wall)
         switch maintenancePlanner?.plan(view, time: time, wall: wall) {
@@ -75,7 +77,7 @@ extension Replica {
             do {
                 _ = try raft.proposeMembership(change, now: instant)
             } catch {
-                // Such as during a hand-over. The step stays due.
+                // The change was refused, for example during a handover. It stays due, and is tried again.
             }
             return nil
         case nil: return nil
@@ -87,7 +89,8 @@ extension Replica {
         return rosterPlanner?.plan(view, time: time, at: instant)
     }
 
-    /// What the first wish comes to; nil while a job finds that out. Rounds with verdicts go on meanwhile.
+    /// Works out the change that the first waiting command makes. Returns nil while a job is computing it, and rounds with verdicts
+    /// continue meanwhile.
     private mutating func draft(of command: RosterCommand, at time: ClusterTime) -> RosterDraft? {
         let (view, instant) = (view, now)
         if let refusal = view.levelRefusal(of: command) { return .refused(refusal) }
@@ -103,7 +106,8 @@ extension Replica {
         return nil
     }
 
-    /// The round with a part about the roster could not be proposed.
+    /// Handles the core's refusal of a round that had a part about targets. A command whose entry is too large fails, and any other is
+    /// retried.
     mutating func rosterNotProposed(_ refusal: ProposalRefusal, _ wish: RosterWishes.Wish?) {
         let instant = now
         rosterPlanner?.rosterChanged(at: instant)
@@ -114,11 +118,11 @@ extension Replica {
 }
 
 extension TargetReport {
-    /// Whether it takes more than a few packets.
+    /// Whether the report takes more than a few network packets.
     var isLarge: Bool { exceptions.count + (opinions?.runs.count ?? 0) + skipped.count / 8 >= 256 }
 }
 
-/// A leadership: reports go to each leader anew.
+/// A leader in one term. A report is sent again whenever either of them changes.
 struct LeaderTerm: Equatable, Sendable {
     let leader: NodeID
     let term: Term

@@ -56,7 +56,7 @@ extension Replica {
         connectPeers()
     }
 
-    /// Asks no longer for the connections that are not needed; once what was to be said on them has been handed over.
+    /// Drops the connections to peers that are no longer needed. Call it after the last messages to those peers have been sent.
     mutating func dropPeers() {
         guard mayDropPeers else { return }
         mayDropPeers = false
@@ -64,9 +64,9 @@ extension Replica {
         if peers.contains(where: { raft.membership?.member($0.id) == nil }) { connectPeers() }
     }
 
-    /// The peers to hold connections with: the other members, those that a change leaves out which may come to nothing, and those that must
-    /// still hear of their removal. A leader that a change removes is answered until another one leads: without the answers it could never
-    /// commit the change (thesis §4.2.2).
+    /// Updates the peers to keep connections to: the other members, those whose removal is uncommitted, and removed nodes that still have
+    /// to be told. A removed leader stays connected until another node leads, because it needs this node's replies to commit its own
+    /// removal (thesis §4.2.2).
     private mutating func connectPeers() {
         guard let membership = raft.membership else { return }
         let departing = raft.departing
@@ -78,8 +78,8 @@ extension Replica {
         effects.append(.connect(peers))
     }
 
-    /// Whether a round may be proposed: with none in flight and everything applied that is in the log, since decisions are drawn from
-    /// the view before.
+    /// Whether this leader may propose a round. No round may be in flight and the whole log must be applied, because a round is derived
+    /// from the current view.
     var mayPlan: Bool {
         raft.isLeader && roundInFlight == nil && appliedIndex == raft.lastLogIndex && appliedTerm == raft.currentTerm
     }
@@ -90,7 +90,7 @@ extension Replica {
         guard mayPlan, planner?.isSpaced(at: instant) ?? false else { return }
         planner?.note(observer.report(observer: id), at: instant)
         let time = clock.time(at: instant, wall: moment.wall)
-        // First of all, so that no view has a target down that a plan should have covered.
+        // Planned maintenance comes first, so that no view shows a target as down that should already be in maintenance.
         let roster = planMaintenance(at: time).map { PlannedRoster(part: $0) } ?? (mayPlan ? planRoster(at: time) : nil)
         guard mayPlan else { return }
         guard var round = planner?.plan(view: view, clusterTime: time, at: instant, wall: moment.wall, isPressed: roster != nil) else {
@@ -98,7 +98,7 @@ extension Replica {
         }
         planner?.proposed(round, at: instant)
         round.roster = roster?.part
-        // A round with a list may fill an entry by itself.
+        // A round that carries a change of the list may already fill a whole entry, so its outages are planned without the reports.
         let reports: [TargetReport] = roster?.encoded == nil ? rosterPlanner?.agedReports(at: instant) ?? [] : []
         round.planOutages(after: view, holds: configuration.holds, reports: reports)
         round.unwatched = timeWithoutView()
@@ -116,12 +116,13 @@ extension Replica {
                 requests.proposed(wish.ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: wish.ending?.summary)
             }
         } catch {
-            // Counted by the core with its reason; the next deadline tries again.
+            // The core has counted the refusal. The next deadline tries again.
             if let roster { rosterNotProposed(error, roster.wish) }
         }
     }
 
-    /// A leader's first round counts its election. The bootstrap is no change of leader, however many terms it has taken.
+    /// Adds this leader's election to the counters in its first round. The cluster's first election is not counted as unplanned, however
+    /// many terms it has taken.
     private func countElection(in round: inout HealthRound) {
         (round.handovers, round.unplannedElections) = (view.handovers, view.unplannedElections)
         guard lastRound?.term != raft.currentTerm else { return }
@@ -132,10 +133,10 @@ extension Replica {
         }
     }
 
-    /// The time without a view that ends now; nil when it is no longer than a change of leader takes.
+    /// The period without a view that the next round ends. Nil if the gap is no longer than a normal change of leader takes.
     ///
-    /// A process that has seen a few rounds knows their age by its monotonic clock, and by the sleep that the kernel reports. After a start
-    /// only the wall clocks tell, that of the last round's leader and this node's own.
+    /// A process that has seen a few rounds measures the gap on its monotonic clock, plus any suspend that the kernel reports. Right after
+    /// a start, it can only compare its wall clock with the time that the last leader put into its last round.
     private func timeWithoutView() -> Unwatched? {
         guard let lastRound = view.wallTime else { return nil }
         let known: LastView? = lastView?.isReliable == true ? lastView : nil
@@ -143,13 +144,14 @@ extension Replica {
         let age = elapsed.map { $0.wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
         let usual = max(configuration.unwatchedAfter, pace.formerServeLimit(usual: configuration.serveLimit))
         guard age > usual.wholeNanoseconds / 1_000_000 else { return nil }
-        // A leader that died right after its first round may have told of a part already. Its clock may have been ahead.
+        // A leader that died right after its first round may have recorded a part of this gap already, so start after that part. That
+        // leader's clock may have been ahead of this node's.
         let began = max(moment.wall.milliseconds &- age, view.unwatched.last.map { min($0.to, lastRound).milliseconds } ?? .min)
         guard began < moment.wall.milliseconds else { return nil }
         return Unwatched(from: WallTime(milliseconds: began), to: moment.wall)
     }
 
-    /// The machine has slept. Sleeps without a view between them add up.
+    /// Records a suspend of the machine. Several suspends add up if there was no view between them.
     mutating func woke(after duration: Duration) { sleep = (now, duration + (lastView.map { slept(since: $0.at) } ?? .zero)) }
 
     private func slept(since instant: MonotonicInstant) -> Duration { sleep.flatMap { $0.endedAt > instant ? $0.length : nil } ?? .zero }

@@ -18,7 +18,7 @@ extension Replica {
         if raft.compact(snapshot, now: now) { snapshotTakenAt = moment.wall }
     }
 
-    /// A leader's snapshot has taken the place of the view.
+    /// Updates the replica's state after a leader's snapshot has replaced the view.
     mutating func restored(_ snapshot: Snapshot, keptHistory: Bool) {
         invariant(snapshot.position.index > appliedIndex, "snapshot \(snapshot.position) restored over \(appliedIndex)")
         if keptHistory { wantsSnapshot = true }

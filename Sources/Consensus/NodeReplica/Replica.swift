@@ -2,17 +2,17 @@ import ClusterHealth
 public import RaftCore
 public import WireFormat
 
-/// A node's pure state: its consensus, its view and the gate between writing and sending.
+/// A node's pure replicated state: its Raft core, its view, and the gate that holds messages back until their writes are durable.
 ///
-/// It takes one input at a time, with the moment it happened, and answers with the effects to carry out in order. It does no input or
-/// output and reads no clock, so that a simulator runs exactly what production runs.
+/// The replica takes one input at a time, with the time at which it happened, and returns the effects to carry out in order. It does no I/O
+/// and reads no clock, so the simulator runs exactly the code that production runs.
 public struct Replica: Sendable {
     public let id: NodeID
     public let configuration: ReplicaConfiguration
 
     var raft: RaftNode
     var view = ClusterHealthView()
-    /// The leader's, as of the last round that this process has applied.
+    /// The leader's hold times for pages, from the last round that this process has applied.
     var appliedHolds: PageHolds?
     var observer: Observer
     var clock = ClusterClock()
@@ -23,66 +23,67 @@ public struct Replica: Sendable {
 
     /// Collects evidence and plans rounds; present while this node leads.
     var planner: RoundPlanner?
-    /// The same for watched servers.
+    /// Collects the probers' reports and plans the targets' verdicts. Present while this node leads.
     var rosterPlanner: RosterPlanner?
     var sourcePlanner: SourcePlanner?
     var maintenancePlanner: MaintenancePlanner?
     var wishes = RosterWishes()
-    /// The round proposed here and not yet applied, with when it was proposed. At most one: each is derived from the view before it.
+    /// The round that this node has proposed and not yet applied, with the time of the proposal. There is at most one, because each round
+    /// is derived from the view that the previous one produced.
     var roundInFlight: (index: LogIndex, at: MonotonicInstant)?
     /// The last round proposed here.
     var ownRound: LogPosition?
     var pace = CommitPace()
     /// The last round applied: its term, and when it was proposed here or applied here.
     var lastRound: (term: Term, at: MonotonicInstant)?
-    /// As in `ReplicaSnapshot`.
+    /// The time of the first round in the last round's term. See `ReplicaSnapshot.firstRoundOfTerm`.
     var firstRoundOfTerm: WallTime?
-    /// Whether an applied entry has begun a term of which no round has followed yet.
+    /// Whether an entry of a new term has been applied, but no round of that term yet.
     var awaitsFirstRound: Bool = false
-    /// How old that round is for the readers of this node's copy.
+    /// When the last applied round was current. It tells readers how old this node's copy of the view is.
     var roundDate: RoundDate?
-    /// When a view last existed as far as this process knows: a round was applied while its own leader led.
+    /// When the cluster last had a view, as far as this process knows. A new leader measures the time without a view from it.
     var lastView: LastView?
-    /// The machine's last sleep, which the monotonic clock leaves out.
+    /// The machine's last suspend. The monotonic clock does not count that time.
     var sleep: (endedAt: MonotonicInstant, length: Duration)?
-    /// What the leader's last heartbeat said.
+    /// The failure tolerance that the leader's last heartbeat reported.
     var toldTolerance: FailureTolerance?
     var proofs = ProofTable()
     var requests = RequestTable()
     var digests = DigestTable()
     var history: HistoryExchange
-    /// The view has a history that the log does not give, so it must be stored.
+    /// Set when the view holds uptime history that a replay of the log would not restore, so that a snapshot must store it.
     var wantsSnapshot = false
     /// A snapshot is being encoded.
     var isEncodingSnapshot = false
     /// When the newest snapshot was taken or received here, or found at the start.
     var snapshotTakenAt: WallTime?
-    /// Whom connections are held with.
+    /// The nodes to which this node keeps connections.
     var peers: [Membership.Member] = []
-    /// Some of them may be no longer needed.
+    /// Set when `peers` may contain nodes that no longer need a connection.
     var mayDropPeers = false
 
-    /// Whom committed changes have removed, as far as this node has applied them.
+    /// The members that were removed by the committed changes which this node has applied.
     public internal(set) var removed = RemovedMembers()
 
-    /// What is committed and not applied yet. While `isApplying`, a job works on the first.
+    /// The committed entries and snapshots that are not applied yet. While `isApplying` is set, a job is applying the first one.
     var unapplied: ArraySlice<Committed> = []
     var isApplying: Bool = false
-    /// For the next `ReplicaSnapshot.appliedEntries`.
+    /// The entries applied since the state was last published. They become the next `ReplicaSnapshot.appliedEntries`.
     var unpublished: [LogEntry] = []
-    /// Of the last round in the log, which may not be applied yet.
+    /// The voters' store floors from the last round in the log, which may not be applied yet.
     var loggedFloors: NodeMap<StoreFloor> = NodeMap()
     var appliedIndex = LogIndex.zero
     var appliedTerm = Term.zero
-    /// This machine's latest sample, as measured and as it is told.
+    /// This machine's latest sample as measured. `sample` is the copy that is sent, with the Raft counters and flags added.
     var measuredSample: HealthSample?
     var sample: HealthSample?
-    /// To whom, and in which term, the latest sample was attached.
+    /// The leader and term to which the latest sample has been sent.
     var sampleSentTo: (leader: NodeID, term: Term)?
-    /// This node's newest report about watched servers, and the leader that has it.
+    /// This node's newest report about the targets. `targetReportSentTo` is the leader to which it has been sent.
     var targetReport: TargetReport?
     var targetReportSentTo: LeaderTerm?
-    /// When a large one last left.
+    /// When the last target report was sent, if that report was large. The next report waits until it has been delivered.
     var largeReportSentAt: MonotonicInstant?
     var isStopping = false
     var lastContact = NodeMap<WallTime>()
@@ -90,13 +91,13 @@ public struct Replica: Sendable {
     var moment: Moment
     var effects: [ReplicaEffect] = []
     var lastDeadline: MonotonicInstant?
-    /// Something that a reader may see has changed since the last snapshot.
+    /// Whether anything visible to readers has changed since the last `ReplicaSnapshot` was published.
     var isStale = true
 
     /// - Parameters:
     ///   - id: this node's incarnation.
     ///   - recovered: what the store held; empty at a first start.
-    ///   - seed: of the core's randomness; different on every node and at every start.
+    ///   - seed: the seed of the core's randomness, which must differ between nodes and between starts.
     /// - Throws: `WireFormatError` for a snapshot that this version cannot read.
     public init(
         id: NodeID, configuration: ReplicaConfiguration, recovered: RecoveredState, seed: UInt64, at moment: Moment
@@ -118,7 +119,7 @@ public struct Replica: Sendable {
         if let time = view.clusterTime { clock.applied(time, at: moment.monotonic) }
     }
 
-    /// What is to be done before the first input: whom to connect with, when to wake, what to show.
+    /// Returns the effects to carry out before the first input: the peers to connect to, the first deadline, and the state to publish.
     public mutating func start(at moment: Moment) -> [ReplicaEffect] {
         advance(to: moment)
         if let membership = raft.membership { membershipChanged(membership) }
@@ -170,7 +171,8 @@ public struct Replica: Sendable {
         self.moment = Moment(monotonic: max(self.moment.monotonic, moment.monotonic), wall: moment.wall)
     }
 
-    /// Lets the core's outputs take effect until nothing is left, then sees to timers and readers.
+    /// Finishes an input. Processes the core's outputs, plans a round if one is due, publishes the state, sets the next deadline, and
+    /// returns all effects.
     private mutating func settle() -> [ReplicaEffect] {
         if observer.nextTick <= now {
             observer.tick(at: now)
@@ -205,7 +207,7 @@ public struct Replica: Sendable {
         return min(earliest, planner.nextDue)
     }
 
-    /// Carries the core's outputs into effects until it has none.
+    /// Turns the core's outputs into effects until no output is left.
     private mutating func drain() {
         while true {
             let ready = raft.takeReady()

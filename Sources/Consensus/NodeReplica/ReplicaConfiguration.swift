@@ -1,15 +1,15 @@
 public import ClusterHealth
 public import RaftCore
 
-/// What a replica is run with; each part is validated by its own initialiser.
+/// The settings of a replica. Each part is validated by its own initialiser.
 public struct ReplicaConfiguration: Equatable, Sendable {
     public let raft: RaftConfiguration
     public let observer: ObserverConfiguration
     public let rounds: RoundPlanner.Configuration
     public let verdict: VerdictSettings
-    /// Of watched servers.
+    /// The timing of the targets' probes and verdicts.
     public let roster: RosterTiming
-    /// Work on up to so many targets takes a few milliseconds, and is done without a `Job`. Only the simulator lowers it.
+    /// Work on up to this many targets takes a few milliseconds, and is done without a `Job`. Only the simulator lowers the number.
     public var inlineTargets: Int = 500
     public var holds: PageHolds = PageHolds()
 
@@ -24,9 +24,10 @@ public struct ReplicaConfiguration: Equatable, Sendable {
         self.roster = roster
     }
 
-    /// How old the last applied round may be on a leader that still serves the view, while commits are quick.
+    /// The maximum age of the last applied round with which a leader still serves the view. Slow commits raise it (see `CommitPace`).
     public var serveLimit: Duration { observer.downAfter }
 
-    /// From how long without a round on nobody was watching: longer than a member may be silent, and than an ordinary change of leader.
+    /// The shortest gap between rounds that is recorded as a time without a view. It is longer than a member may be silent, and longer than
+    /// a normal change of leader.
     public var unwatchedAfter: Duration { rounds.interval + max(observer.downAfter, raft.electionTimeout * 3) }
 }

@@ -1,7 +1,7 @@
 public import ClusterHealth
 public import RaftCore
 
-/// When an input happened: by the monotonic clock, which decides, and by the wall clock, which is shown.
+/// When an input happened. Timeouts use the monotonic time, and the wall time is shown to users.
 public struct Moment: Equatable, Sendable {
     public var monotonic: MonotonicInstant
     public var wall: WallTime
@@ -22,11 +22,11 @@ public enum ReplicaInput: Sendable {
     case said(by: NodeID, waitsToHeal: Bool)
     /// More of a large message has arrived.
     case receiving(from: NodeID)
-    /// A connection to or from a peer is established; its hello showed this boot.
+    /// A connection to or from a peer is established, and the peer's hello had this boot ID.
     case linkOpened(NodeID, boot: BootID, direction: LinkDirection)
     /// A connection ended.
     case linkClosed(NodeID, boot: BootID, direction: LinkDirection)
-    /// A dial was answered by a refusal: the machine lives, nobody listens there.
+    /// The peer's machine refused a connection, so the machine is up but no process listens on the port.
     case dialRefused(NodeID)
     /// This machine's latest measurements.
     case sample(HealthSample)
@@ -34,89 +34,90 @@ public enum ReplicaInput: Sendable {
     case written(WriteNumber, duration: Duration)
     /// The deadline last set has passed.
     case deadline
-    /// Somebody asks for a proof of leadership; answered by `ReplicaEffect.answerProof` with the same ticket.
+    /// A caller requests a leadership check. The response is `ReplicaEffect.answerProof` with the same ticket.
     case proofRequested(ticket: UInt64)
-    /// The asker has stopped waiting.
+    /// The caller has stopped waiting for its leadership check.
     case proofAbandoned(ticket: UInt64)
-    /// Found a cluster of these members; nothing happens when this node belongs to one already.
+    /// Bootstraps a cluster with these members. It has no effect if this node already belongs to a cluster.
     case bootstrap(Membership)
     /// An operator wants the configuration changed; answered by `ReplicaEffect.answerRequest` with the same ticket.
     case changeMembership(MembershipChange, ticket: UInt64)
-    /// A node wants to be taken in, or promoted once it has caught up; answered likewise. It asks again until it is a voter.
+    /// A node asks to be added, or promoted once it has caught up. It repeats the request until it is a voter. The response is
+    /// `ReplicaEffect.answerRequest`.
     case join(Membership.Member, ticket: UInt64)
-    /// An operator wants another node to lead, nil for the voter with most of the log; answered likewise.
+    /// An operator wants another node to lead. Nil chooses the most up-to-date voter. The response is `ReplicaEffect.answerRequest`.
     case transferLeadership(NodeID?, ticket: UInt64)
-    /// The newest report of this node's prober about the watched servers.
+    /// The newest report of this node's prober about the targets.
     case targetsObserved(TargetReport)
-    /// A node or an operator wants the roster changed; answered likewise.
+    /// A node or an operator wants the target set changed. The response is `ReplicaEffect.answerRequest`.
     case changeRoster(RosterCommand, ticket: UInt64)
-    /// The asker has stopped waiting.
+    /// The caller has stopped waiting for the response to its request.
     case requestAbandoned(ticket: UInt64)
     /// The snapshot that `ReplicaEffect.encodeSnapshot` asked for.
     case snapshotEncoded(Snapshot)
-    /// What `ReplicaEffect.run` asked for.
+    /// The outcome of a job that `ReplicaEffect.run` started.
     case finished(Job.Outcome)
-    /// The machine has slept for so long.
+    /// The machine was suspended for this long.
     case slept(Duration)
     /// The leader's link is much slower than those between the other voters.
     case leaderAbandoned
-    /// The node does not know yet whether its store is complete: it neither votes nor campaigns.
+    /// The node must neither vote nor campaign, because it does not know yet whether its store was rolled back.
     case heldBack
-    /// A peer's hello names this floor of this node, and these voters.
+    /// A peer's hello has arrived, with the floor that the peer knows for this node's store, and the peer's list of voters.
     case greeted(by: NodeID, floor: StoreFloor?, voters: [NodeID])
     /// The node may vote and campaign.
     case released
-    /// The process was told to stop: hand leadership over if it leads, and say so in the next sample.
+    /// The process was told to stop. A leader hands over, and the next sample announces the stop.
     case stopping
 }
 
 /// What the driver must do, in the order given.
 public enum ReplicaEffect: Equatable, Sendable {
-    /// Make this durable, then answer with `ReplicaInput.written`. Never more than one is outstanding.
+    /// Make the batch durable, then respond with `ReplicaInput.written`. At most one batch is outstanding.
     case write(StorageBatch)
-    /// Hand to the transport; may be lost.
+    /// Give the message to the transport, which may lose it.
     case send(Message, health: HealthAttachment?, to: NodeID)
-    /// Replace the timer: call `.deadline` then.
+    /// Reset the timer, so that it delivers `ReplicaInput.deadline` at this time.
     case setDeadline(MonotonicInstant)
-    /// The answer to a `proofRequested`; its snapshot was taken after the proof, at or above its read index.
+    /// The response to `proofRequested`. If the check passed, its snapshot was taken afterwards, at or above the read index.
     case answerProof(ticket: UInt64, ProofOutcome)
-    /// The newest state, for everyone who reads without proof.
+    /// Publish the newest state for readers that need no leadership check.
     case publish(ReplicaSnapshot)
     /// Try the connection to this peer at once.
     case probe(NodeID)
     /// The peers to hold connections with have changed.
     case connect([Membership.Member])
-    /// Worth a log line.
+    /// Log this event of the Raft core.
     case log(RaftFact)
-    /// A member changed its state; not told again of what is applied again after a start.
+    /// A member's state has changed. Entries that are replayed after a start do not cause this effect.
     case transition(ClusterHealthView.Transition)
-    /// No view existed for a while; told again no more than a transition.
+    /// The cluster had no view for a while. Entries that are replayed after a start do not cause this effect.
     case unwatched(Unwatched)
-    /// Something has happened to watched servers; told again no more than a transition.
+    /// An event concerning targets. Entries that are replayed after a start do not cause this effect.
     case rosterEvent(RosterEvent)
-    /// The leader has been told that this node stops on purpose; nothing more needs to be waited for.
+    /// The announcement of this node's deliberate stop has been sent to the leader, so the shutdown need not wait any longer.
     case stopAnnounced
-    /// Told to stop, it found nobody to hand leadership to.
+    /// This leader was told to stop, and could not start a leadership transfer.
     case transferRefused(TransferRefusal)
-    /// The answer to a request.
+    /// The response to the request with this ticket.
     case answerRequest(ticket: UInt64, RequestOutcome)
-    /// Encode this elsewhere, then answer with `ReplicaInput.snapshotEncoded`. Never more than one is outstanding.
+    /// Encode the snapshot on another thread, then respond with `ReplicaInput.snapshotEncoded`. At most one is outstanding.
     case encodeSnapshot(SnapshotRequest)
-    /// Run this elsewhere, then answer with `ReplicaInput.finished`.
+    /// Run the job on another thread, then respond with `ReplicaInput.finished`.
     case run(Job)
-    /// This node was removed from the cluster: the process must stop and say so.
+    /// This node was removed from the cluster. The process must report that and exit.
     case removed
-    /// Views differ, and nobody knows which one is right: worth an error line.
+    /// The nodes' views differ, and no majority shows which is right. Log an error.
     case divergenceSuspected(String)
-    /// A replica of the same rule version derived other decisions: the process must stop and say so.
+    /// This replica disagrees with the cluster, or cannot read a committed entry or snapshot. The process must report that and exit.
     case diverged(String)
 }
 
-/// One transaction: the writes gathered while the previous one was under way.
+/// One transaction of the store. It has the writes that accumulated while the previous transaction was in flight.
 public struct StorageBatch: Equatable, Sendable {
-    /// The highest write number it contains.
+    /// The highest write number in the batch.
     public var number: WriteNumber
-    /// In order; the last hard state wins, entries replace from their first index on.
+    /// The writes, in order. The last hard state wins, and each write's entries replace the log from their first index on.
     public var writes: [StorageWrite]
 
     public init(number: WriteNumber, writes: [StorageWrite]) {
@@ -125,7 +126,7 @@ public struct StorageBatch: Equatable, Sendable {
     }
 }
 
-/// How a request for proof ended.
+/// The result of a leadership check.
 public enum ProofOutcome: Equatable, Sendable {
     /// This node leads and its view is fresh: the view may be served from this snapshot.
     case proven(ReplicaSnapshot)
@@ -137,22 +138,22 @@ public enum ProofOutcome: Equatable, Sendable {
 public enum ProofFailure: String, Equatable, Sendable, CaseIterable {
     case notLeader = "not_leader"
     case leadershipLost = "leadership_lost"
-    /// No round of this leader's term was applied within the budget.
+    /// The check timed out before this leader had applied a round of its own term.
     case noRound = "no_round"
-    /// The last applied round is older than `down-after`.
+    /// The last applied round is older than the leader may serve: `down-after`, or longer while commits are slow.
     case stale = "stale"
-    /// The budget ran out for another reason.
+    /// The check timed out for another reason, or too many checks were waiting.
     case timeout = "timeout"
 }
 
-/// One immutable picture of a node: what a scrape without proof may show, and with proof the view too.
+/// An immutable copy of a node's state, for scrapes and the API. `/metrics` may show its `view` only after a leadership check.
 public struct ReplicaSnapshot: Equatable, Sendable {
     public var status: RaftStatus
     public var appliedIndex: LogIndex
     /// The term of the last applied entry.
     public var appliedTerm: Term
     public var view: ClusterHealthView
-    /// The leader's own latest contact with each member, wall time; empty elsewhere.
+    /// The wall time of this node's latest contact with each member.
     public var lastContact: NodeMap<WallTime>
     /// Each peer's connection as this node sees it.
     public var peers: NodeMap<PeerLink>
@@ -160,24 +161,26 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var observations: NodeMap<Observation> = NodeMap()
     /// The other members whose last word was that they wait to heal.
     public var waitingToHeal: [NodeID] = []
-    /// Whether it has applied up to a commit index learned from a leader since it started.
+    /// Whether the node has applied everything up to the first commit index that it learned from a leader after its start.
     public var caughtUp: Bool
-    /// The observer's patience, in thousandths: 1000 when it keeps its own deadlines, at most 2000.
+    /// The factor by which the failure detector stretches its timeouts, in thousandths. It is 1000 while this node meets its own deadlines,
+    /// and at most 2000.
     public var patienceThousandths: UInt32
     public var counters: ReplicaCounters
     /// When the newest snapshot was taken or received here; nil without one.
     public var snapshotTakenAt: WallTime?
     /// When the last applied round was current, which is before its arrival if it came late; nil before this process's first round.
     public var lastRoundAt: MonotonicInstant?
-    /// The time of the first round in the term of the last one; nil when the node has only a snapshot of that time.
+    /// The time of the first round in the last round's term. Nil if the node received that part of the log only as a snapshot.
     public var firstRoundOfTerm: WallTime?
     /// On a leader, how old the last round may be for its view to be served. It is longer while commits are slow.
     public var serveLimit: Duration?
-    /// As the leader sees it. Nil without a leader, and under one of an earlier version.
+    /// The failure tolerance as the leader sees it. Nil without a leader, and if the leader's version does not report it.
     public var tolerance: FailureTolerance?
-    /// On the leader: what each place says of the watched servers.
+    /// Each prober's report about the targets. Empty unless this node leads.
     public var targetReports: [TargetReport] = []
-    /// In a published one: the entries that were applied since the one before, and after any snapshot of the leader.
+    /// The entries applied since the previous published state, or since a leader's snapshot if that came later. Only
+    /// `ReplicaEffect.publish` fills this in.
     public var appliedEntries: [LogEntry] = []
 
     public struct PeerLink: Equatable, Sendable {
@@ -210,21 +213,21 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     }
 }
 
-/// What the replica counts and times beside the core's own counters; since the process started.
+/// The replica's counters and timings since the process started. The Raft core has counters of its own.
 public struct ReplicaCounters: Equatable, Sendable {
-    /// Heartbeats this node sent as leader, and the intervals in which no answer came.
+    /// The heartbeats that this node has sent to each peer as leader. `heartbeatFailures` counts the intervals without a reply.
     public var heartbeats: NodeMap<UInt64> = NodeMap()
     public var heartbeatFailures: NodeMap<UInt64> = NodeMap()
     /// The latest round trip of a heartbeat.
     public var heartbeatRoundTrip: NodeMap<Duration> = NodeMap()
-    /// From proposal to commitment of this node's proposals.
+    /// How long this node's rounds took from their proposal until they were committed and applied.
     public var commitDuration = LatencyHistogram()
-    /// From the write's start to its durability.
+    /// How long writes took to become durable.
     public var syncDuration = LatencyHistogram()
 
     public init() {}
 
-    /// Forgets the heartbeats of everybody else.
+    /// Forgets the heartbeat counters of nodes that are not members.
     mutating func keepHeartbeats(of membership: Membership) {
         heartbeats.keep { peer, _ in membership.member(peer) != nil }
         heartbeatFailures.keep { peer, _ in membership.member(peer) != nil }
@@ -234,7 +237,7 @@ public struct ReplicaCounters: Equatable, Sendable {
 
 /// Counts of durations in buckets of 0.05 ms × 2ⁿ, n = 0…16, and one beyond.
 public struct LatencyHistogram: Equatable, Sendable {
-    /// Not cumulative; 18 buckets, the last unbounded.
+    /// The count in each of the 18 buckets, not cumulative. The last bucket has no upper bound.
     public private(set) var counts: [UInt64] = Array(repeating: 0, count: 18)
     public private(set) var sumNanoseconds: UInt64 = 0
 
@@ -245,7 +248,8 @@ public struct LatencyHistogram: Equatable, Sendable {
 
     public var count: UInt64 { counts.reduce(0, +) }
 
-    /// An upper bound of a quantile: the bound of the bucket it falls in; the last bounded bucket's for what lies beyond; zero while empty.
+    /// The upper bound of the bucket that contains the quantile. The overflow bucket yields the largest finite bound, and an empty
+    /// histogram yields zero.
     public func upperBound(ofQuantile quantile: Double) -> Duration {
         let total = count
         guard total > 0 else { return .zero }

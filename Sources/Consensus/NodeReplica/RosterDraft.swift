@@ -2,9 +2,9 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// What a command about targets comes to in one view.
+/// The result of evaluating a `RosterCommand` against one view: a change to propose, no change, or a refusal.
 ///
-/// The ending is that of `RosterCommand.end`.
+/// The `MaintenanceEnding` is set only for `RosterCommand.end`.
 enum RosterDraft: Equatable, Sendable {
     case change(RosterRound, HealthRoundCoding.EncodedRoster, MaintenanceEnding?)
     case unchanged(MaintenanceEnding?)

@@ -1,16 +1,16 @@
 import ClusterHealth
 
-/// Wishes to change the roster that have not gone into a round yet, in the order in which they came.
+/// The queue of requests ("wishes") to change the target set that have not gone into a round yet, oldest first.
 struct RosterWishes: Equatable, Sendable {
     private var waiting: [Wish] = []
     private var job: JobState = .none
-    /// The last round went to a wish, so that verdicts come first in the next one.
+    /// Whether the last round carried a requested change. Verdicts then have priority in the next round.
     var hadTurn = false
 
     struct Wish: Equatable, Sendable {
         let ticket: UInt64
         let command: RosterCommand
-        /// Of `RosterCommand.end`, once it has its turn.
+        /// What a `RosterCommand.end` ends. It is set when the command is planned into a round.
         var ending: MaintenanceEnding?
     }
 
@@ -20,12 +20,12 @@ struct RosterWishes: Equatable, Sendable {
         case finished(RosterDraft)
     }
 
-    /// Lists are long, so that few may wait.
+    /// The maximum number of waiting requests. It is small because each request can hold a long target list.
     static let maximum = 16
 
     var first: Wish? { waiting.first }
 
-    /// - Returns: false when too many wait already.
+    /// Appends a request. Returns false if the queue is full.
     mutating func add(_ wish: Wish) -> Bool {
         guard waiting.count < RosterWishes.maximum else { return false }
         waiting.append(wish)
@@ -56,14 +56,14 @@ struct RosterWishes: Equatable, Sendable {
 
     mutating func drafted(_ draft: RosterDraft) { job = job == .running(isOutdated: false) ? .finished(draft) : .none }
 
-    /// Nil unless a job has finished for the first wish.
+    /// Removes and returns the draft that a job has made for the first request. Nil if no job has finished.
     mutating func takeDraft() -> RosterDraft? {
         guard case .finished(let draft) = job else { return nil }
         job = .none
         return draft
     }
 
-    /// The first wish, the targets or the members have changed. Verdicts do not count, because no draft depends on them.
+    /// Invalidates the draft, because the first request, the targets or the members have changed. New verdicts leave a draft valid.
     mutating func discardDraft() {
         switch job {
         case .running: job = .running(isOutdated: true)

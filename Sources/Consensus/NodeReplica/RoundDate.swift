@@ -1,24 +1,24 @@
 import ClusterHealth
 import RaftCore
 
-/// When the last applied round was current, by this process's monotonic clock. Readers count the age of a node's copy from it.
+/// When the last applied round was current, by this process's monotonic clock. Readers measure the age of this node's view from it.
 ///
-/// A follower that was cut off or paused applies old rounds first, so a round is dated by its distance from the previous one on the
-/// leader's clocks. Those clocks can drift or lose time. But a backlog arrives faster than it was proposed, so rounds that keep the
-/// leader's pace count from their arrival again.
+/// A follower that was cut off or paused applies old rounds first, so a round is dated by how long after the previous round the leader
+/// proposed it. The leader's clocks can drift or lose time, though. A backlog arrives faster than it was proposed, so once rounds arrive at
+/// the leader's pace, they are dated by their arrival again.
 ///
-/// `LastView` allows for drift in each distance instead. That would make the last sixteenth of a long backlog look new.
+/// `LastView` instead adds an allowance for drift to each interval. Here that would make the last sixteenth of a long backlog look new.
 struct RoundDate: Equatable, Sendable {
     let at: MonotonicInstant
     private let clusterTime: ClusterTime
     private let wallTime: WallTime
     private let arrival: MonotonicInstant
-    /// How many more rounds must keep the leader's pace before they count from their arrival.
+    /// How many more rounds must arrive at the leader's pace before rounds are dated by their arrival again.
     private let roundsOwed: Int
 
     private static let roundsToSettle: Int = 3
 
-    /// - Parameter previous: nil when no earlier round is known, or when this node has proposed the round at `arrival`.
+    /// - Parameter previous: the date of the round before. Nil if none is known, or if this node proposed the round itself at `arrival`.
     init(_ clusterTime: ClusterTime, _ wallTime: WallTime, arrival: MonotonicInstant, after previous: RoundDate?) {
         self.clusterTime = clusterTime
         self.wallTime = wallTime
@@ -28,7 +28,7 @@ struct RoundDate: Equatable, Sendable {
             roundsOwed = RoundDate.roundsToSettle
             return
         }
-        // Cluster time stands still through a restart, and a wall clock may be set back. So the longer distance counts.
+        // Cluster time stands still during a restart, and a wall clock may be set back. So use the longer of the two intervals.
         let distance: Int64 = max(
             Int64(clamping: clusterTime.millisecondsSince(previous.clusterTime)), wallTime.milliseconds &- previous.wallTime.milliseconds)
         let waited: Int64 = (arrival - previous.arrival).wholeNanoseconds / 1_000_000

@@ -2,7 +2,7 @@ public import ClusterHealth
 public import RaftCore
 import WireFormat
 
-/// A state to encode as a snapshot, away from the thread that handles inputs: for a large cluster it takes a while.
+/// A view to encode as a snapshot. Encoding a large view is slow, so it runs off the thread that handles inputs.
 public struct SnapshotRequest: Equatable, Sendable {
     public let position: LogPosition
     public let membership: Membership
@@ -16,7 +16,7 @@ public struct SnapshotRequest: Equatable, Sendable {
         self.view = view
     }
 
-    /// The snapshot. Hand it back with `ReplicaInput.snapshotEncoded`.
+    /// Encodes the snapshot. Pass the result to the replica as `ReplicaInput.snapshotEncoded`.
     public func encoded() -> Snapshot {
         Snapshot(position: position, membership: membership, membershipIndex: membershipIndex, bytes: SnapshotCoding.encode(view))
     }

@@ -1,7 +1,7 @@
 package import RaftCore
 
-/// Stands between writing and sending: one batch is on its way to the store, what gathers meanwhile is the next one, and messages
-/// leave only once the write they belong to is durable.
+/// Holds each message back until the write that it depends on is durable. One batch of writes is in flight to the store at a time, and the
+/// writes that accumulate meanwhile form the next batch.
 package struct WriteGate: Equatable, Sendable {
     private var gathered: [StorageWrite] = []
     private var inFlight: StorageBatch?
@@ -21,13 +21,13 @@ package struct WriteGate: Equatable, Sendable {
         guard inFlight == nil, let last = gathered.last else { return nil }
         let batch = StorageBatch(number: last.number, writes: gathered)
         gathered = []
-        // Writes of nothing only keep their messages behind those before them, and those are durable.
+        // Empty writes only make their messages wait for earlier writes. Those are durable by now, so the store is not needed.
         if batch.writes.allSatisfy({ $0.hardState == nil && $0.snapshot == nil && $0.entries.isEmpty }) { return .durable(batch) }
         inFlight = batch
         return .store(batch)
     }
 
-    /// The batch under way is durable. Nil when another number was confirmed, which the caller must treat as its own mistake.
+    /// Returns the batch in flight, now that the store has confirmed it. Nil if `number` is not that batch's, which is a bug in the caller.
     package mutating func confirmed(_ number: WriteNumber) -> StorageBatch? {
         guard let batch = inFlight, batch.number == number else { return nil }
         inFlight = nil
@@ -35,9 +35,9 @@ package struct WriteGate: Equatable, Sendable {
     }
 
     package enum Step: Equatable {
-        /// Hand it to the store.
+        /// The caller must write the batch to the store.
         case store(StorageBatch)
-        /// Nothing to store: it is durable already.
+        /// The batch has nothing to store, so its messages may be sent at once.
         case durable(StorageBatch)
     }
 }
