@@ -2,7 +2,7 @@ public import ClusterHealth
 public import RaftCore
 
 extension ClusterHealthView {
-    /// Applies an entry of the log, for a caller that needs no news of it.
+    /// Applies a log entry and discards the resulting events.
     ///
     /// - Throws: `WireFormatError` for a round that this version cannot read.
     public mutating func apply(_ entry: LogEntry) throws(WireFormatError) {

@@ -1,18 +1,18 @@
 public import ClusterHealth
 public import RaftCore
 
-/// One unit of what two members say to each other over a connection.
+/// One message on a connection between two nodes.
 public enum Frame: Equatable, Sendable {
     /// The first frame of each side.
     case hello(Hello)
-    /// The last frame of a side that will not talk on.
+    /// The last frame that a side sends when it refuses the connection.
     case rejection(Rejection)
-    /// Are you there? Says nothing of leadership.
+    /// Checks that the peer is alive. Unlike a heartbeat, it says nothing about leadership.
     case ping(Ping)
     case pong(Pong)
-    /// Consensus, with what the sender attaches about health.
+    /// A Raft message, with the health data that the sender has attached.
     case raft(Message, HealthAttachment?)
-    /// A node that does not belong yet asks to be taken in; sent to any node.
+    /// A new node asks to be added to the cluster. It may send the request to any member.
     case joinRequest(JoinRequest)
     case joinReply(JoinReply)
     /// An operator's command, on its way to the leader.
@@ -21,9 +21,9 @@ public enum Frame: Equatable, Sendable {
     /// Asks a member for its latest probe of a target. Earlier versions skip it.
     case measurementRequest(sequence: UInt64, TargetID)
     case measurementReply(sequence: UInt64, TargetMeasurement)
-    /// So many bytes, which only measure how fast the link is. Earlier versions skip it.
+    /// This many filler bytes, which only serve to measure the link's speed. Earlier versions skip the frame.
     case padding(Int)
-    /// Earlier versions skip it.
+    /// A request for a member's recorded events, or the reply. Earlier versions skip the frame.
     case timeline(TimelineFrame)
     /// The members that are connected to the sender, and give another address than the stored one. Earlier versions skip it.
     case moves([Move])
@@ -40,37 +40,37 @@ public struct Move: Equatable, Sendable {
     }
 }
 
-/// Who speaks: the first frame of each side of a connection.
+/// The handshake that identifies a node. It is the first frame that each side of a connection sends.
 public struct Hello: Equatable, Sendable {
     /// The newest version of the protocol the sender speaks, from 1.
     public var protocolVersion: UInt32
     public var clusterName: String
-    /// Nil before the sender's first membership entry.
+    /// The ID of the sender's cluster. Nil before the sender has its first configuration.
     public var clusterID: ClusterID?
     public var memberName: String
-    /// The identity drawn with the sender's store.
+    /// The sender's node ID, which was chosen when its store was created.
     public var incarnation: NodeID
-    /// The sender's run.
+    /// The ID of the sender's current process.
     public var boot: BootID
     /// The program's version, for people.
     public var programVersion: String
-    /// Where the sender is dialled, `host:port`; empty for an agent that is not.
+    /// The `host:port` at which the sender can be dialled. Empty for an agent that does not listen.
     public var listenAddress: String
-    /// Whether the sender has derived that address from where it listens, or from its host name.
+    /// Whether the sender has guessed `listenAddress` from the address that it listens on, or from its host name.
     public var isAddressGuessed: Bool = false
-    /// Where its web endpoint is reached; may be empty.
+    /// The URL of the sender's web port. It may be empty.
     public var webURL: String
-    /// The path of its metrics, below `webURL`; empty from an older program.
+    /// The path of the sender's metrics below `webURL`. Older versions leave it empty.
     public var telemetryPath = ""
     public var kind: MemberKind
-    /// Whether its store has ever belonged to a bootstrapped cluster.
+    /// Whether the sender's store has ever belonged to a bootstrapped cluster.
     public var bootstrapped: Bool
-    /// Whether it asks to be taken in and was never a member as far as it knows: what it has of the log may be of a change that was
-    /// undone.
+    /// Whether the sender asks to join, and has never been a committed member as far as it knows. Any log that it has may stem from a
+    /// change that was overwritten.
     public var asksToJoin: Bool
     /// The floors of the members' stores, as the sender knows them.
     public var floors = NodeMap<StoreFloor>()
-    /// The voters of the sender's governing configuration. Empty without one.
+    /// The voters of the sender's current configuration. Empty without a configuration.
     public var voters: [NodeID] = []
     /// The sender's `FeatureLevel`.
     public var featureLevel = FeatureLevel.own
@@ -81,7 +81,7 @@ public struct Hello: Equatable, Sendable {
     /// member would misunderstand.
     public static let protocolVersions: ClosedRange<UInt32> = 1...1
 
-    /// - Parameters: as the properties of the same names; names and version are at most `WireLimits.nameBytes` long.
+    /// The names and the program version must be at most `WireLimits.nameBytes` long.
     public init(
         protocolVersion: UInt32, clusterName: String, clusterID: ClusterID?, memberName: String, incarnation: NodeID, boot: BootID,
         programVersion: String, listenAddress: String, webURL: String, kind: MemberKind, bootstrapped: Bool,
@@ -102,19 +102,19 @@ public struct Hello: Equatable, Sendable {
     }
 }
 
-/// Whether a member holds the log.
+/// The kind of a member. A node holds the log, and an agent does not.
 public enum MemberKind: UInt8, Equatable, Sendable, CaseIterable {
     case node = 1
     case agent = 2
 }
 
-/// Why a side will not talk on.
+/// Why one side refuses a connection.
 public struct Rejection: Equatable, Sendable {
     public var reason: Reason
     /// One line for the other side's log, at most `WireLimits.textBytes` long.
     public var text: String
 
-    /// Numbers as on the wire; one that a later version adds is refused as out of range, and the connection ends all the same.
+    /// The raw values are those on the wire. A reason that a later version adds fails to decode, which also closes the connection.
     public enum Reason: UInt8, Equatable, Sendable, CaseIterable {
         case protocolVersion = 1
         case otherCluster = 2
@@ -125,7 +125,7 @@ public struct Rejection: Equatable, Sendable {
         case malformed = 6
         case tooManyConnections = 7
         case stopping = 8
-        /// The sender's incarnation was removed from the cluster.
+        /// The rejected node was removed from the cluster.
         case removed = 9
     }
 
@@ -135,10 +135,10 @@ public struct Rejection: Equatable, Sendable {
     }
 }
 
-/// A sign of life that wants an answer.
+/// A liveness check, to which the peer responds with a `Pong`.
 public struct Ping: Equatable, Sendable {
     public var sequence: UInt64
-    /// The sender's monotonic clock.
+    /// The sender's monotonic time when it sent the ping.
     public var sentNanoseconds: Int64
     /// As in `Hello`. Each ping repeats it, because a connection outlasts the wait, and any single frame may be dropped.
     public var waitsToHeal: Bool
@@ -150,7 +150,7 @@ public struct Ping: Equatable, Sendable {
     }
 }
 
-/// The answer to a `Ping`: its numbers, unchanged.
+/// The response to a `Ping`. It echoes the ping's sequence number and time.
 public struct Pong: Equatable, Sendable {
     public var sequence: UInt64
     public var echoedNanoseconds: Int64
@@ -160,6 +160,5 @@ public struct Pong: Equatable, Sendable {
         self.echoedNanoseconds = echoedNanoseconds
     }
 
-    /// The answer to a ping.
     public init(to ping: Ping) { self.init(sequence: ping.sequence, echoedNanoseconds: ping.sentNanoseconds) }
 }

@@ -1,9 +1,9 @@
 import ClusterHealth
 import RaftCore
 
-/// Frames as bytes; the length prefix around them is the transport's.
+/// Encodes and decodes frames. The transport adds the length prefix.
 public enum FrameCoding {
-    /// The bytes of a frame: the same frame gives the same bytes.
+    /// Encodes a frame deterministically, so equal frames give equal bytes.
     public static func encode(_ frame: Frame) -> [UInt8] {
         var wire = WireFrame()
         switch frame {
@@ -39,7 +39,7 @@ public enum FrameCoding {
         return serialized(wire)
     }
 
-    /// The frame that bytes from another member hold.
+    /// Decodes and validates a frame from another node.
     ///
     /// - Parameter bytes: one whole frame, at most `WireLimits.frameBytes`.
     /// - Throws: `WireFormatError`, naming the field; `unknownKind` for a frame that a later version may have added, which may be skipped.
@@ -72,7 +72,7 @@ public enum FrameCoding {
         }
     }
 
-    /// Whether these are the bytes of an operator's request, told without decoding them.
+    /// Whether the bytes are an operator's request. Only the first tag is read, so nothing is decoded.
     public static func isOperatorRequest(_ bytes: [UInt8]) -> Bool { bytes.first == operatorRequestTag }
 
     private static let operatorRequestTag: UInt8 = 8 << 3 | 2

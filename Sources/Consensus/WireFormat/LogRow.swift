@@ -1,13 +1,13 @@
 public import RaftCore
 
-/// One entry of the log as a row of the store: content as bytes, and the chain through it.
+/// One log entry as a row of the store, with its encoded content and its chained checksum.
 public struct LogRow: Equatable, Sendable {
     public var index: UInt64
     public var term: UInt64
-    /// `EntryCoding.Kind`'s number.
+    /// The raw value of an `EntryCoding.Kind`.
     public var kind: UInt64
     public var content: [UInt8]
-    /// Stands for this row and all before it.
+    /// The checksum of this row and of all rows before it.
     public var chain: RowChain
 
     /// A row as it was read; nothing is checked yet.
@@ -21,7 +21,7 @@ public struct LogRow: Equatable, Sendable {
 
     /// The row for an entry.
     ///
-    /// - Parameter chain: of the row before it.
+    /// - Parameter chain: the chained checksum of the previous row.
     public init(_ entry: LogEntry, after chain: RowChain) {
         let (kind, bytes) = EntryCoding.encode(entry.content)
         index = entry.index.rawValue
@@ -32,7 +32,7 @@ public struct LogRow: Equatable, Sendable {
         self.chain = computedChain(after: chain)
     }
 
-    /// The chain value that this row must have after another.
+    /// The chained checksum that this row must have if the previous row's is `previous`.
     public func computedChain(after previous: RowChain) -> RowChain {
         var checksum = WordChecksum(purpose: 1)
         checksum.add(previous.rawValue)
@@ -43,9 +43,9 @@ public struct LogRow: Equatable, Sendable {
         return RowChain(checksum.value)
     }
 
-    /// The entry it holds.
+    /// Decodes the row's log entry.
     ///
-    /// - Throws: `WireFormatError` when the kind or the content cannot be.
+    /// - Throws: `WireFormatError` if the kind or the content is invalid.
     func entry() throws(WireFormatError) -> LogEntry {
         guard let raw = UInt8(exactly: kind), let kind = EntryCoding.Kind(rawValue: raw) else {
             throw .outOfRange(field: "log row \(index).kind", value: kind)
@@ -54,7 +54,7 @@ public struct LogRow: Equatable, Sendable {
     }
 }
 
-/// Where the log ends, or where it begins: an entry's position with the chain through it.
+/// The end or the start of the stored log: an entry's position, with the chained checksum through that entry.
 public struct LogEnd: Equatable, Sendable {
     public var index: LogIndex
     public var term: Term
@@ -66,10 +66,10 @@ public struct LogEnd: Equatable, Sendable {
         self.chain = chain
     }
 
-    /// The end after one more row.
+    /// The end of a log whose last row is `row`.
     public init(after row: LogRow) { self.init(index: LogIndex(row.index), term: Term(row.term), chain: row.chain) }
 
-    /// The position before the first entry of a node's log; the chain begins with the node's identity, so rows of two stores never mix.
+    /// The position before a log's first entry. The checksum chain starts from the node's ID, so rows from another store are detected.
     public static func origin(of incarnation: NodeID) -> LogEnd {
         var checksum = WordChecksum(purpose: 2)
         checksum.add(incarnation.rawValue)

@@ -1,6 +1,6 @@
 import ClusterHealth
 
-// Notices in commands, rounds and snapshots.
+// The encoding of notices in commands, rounds and snapshots.
 
 func wireNotices(_ notices: Notices) -> WireNotices {
     var wire: WireNotices = WireNotices()

@@ -1,16 +1,16 @@
 public import ClusterHealth
 public import RaftCore
 
-/// A node that does not belong yet asks the leader, through any node, to be taken in.
+/// A new node's request to be added to the cluster. Any member forwards it to the leader.
 public struct JoinRequest: Equatable, Sendable {
-    /// The asker's own number, repeated by the answer.
+    /// A number that the sender chooses, and that the reply repeats.
     public var sequence: UInt64
     public var incarnation: NodeID
     public var name: String
     public var address: String
     public var webURL: String
 
-    /// - Parameters: as the properties of the same names; name and addresses bounded as in a hello.
+    /// The name, the address and the URL have the same length limits as in a hello.
     public init(sequence: UInt64, incarnation: NodeID, name: String, address: String, webURL: String) {
         self.sequence = sequence
         self.incarnation = incarnation
@@ -20,17 +20,18 @@ public struct JoinRequest: Equatable, Sendable {
     }
 }
 
-/// The answer to a `JoinRequest`.
+/// The response to a `JoinRequest`.
 public struct JoinReply: Equatable, Sendable {
     public var sequence: UInt64
     public var outcome: Outcome
 
     public enum Outcome: Equatable, Sendable {
-        /// The node belongs: as learner, or already as voter.
+        /// The node is a member now, as a learner or as a voter.
         case joined(Membership)
-        /// One line for the asker's log; asking again by itself makes sense or not.
+        /// The request was refused, with a one-line reason for the node's log. `retry` says whether the node should keep asking.
         case refused(String, retry: Bool)
-        /// It belonged and a committed change removed it: its process ends. An earlier version takes it for a refusal for good.
+        /// The node was a member until a committed change removed it, so its process must exit. Earlier versions read this as a permanent
+        /// refusal.
         case removed(String)
     }
 
@@ -40,17 +41,17 @@ public struct JoinReply: Equatable, Sendable {
     }
 }
 
-/// An operator's command on its way to the leader.
+/// An operator's command that a node forwards to the leader.
 public struct OperatorRequest: Equatable, Sendable {
-    /// The forwarding node's own number, repeated by the answer.
+    /// A number that the forwarding node chooses, and that the reply repeats.
     public var sequence: UInt64
     public var command: Command
 
     public enum Command: Equatable, Sendable {
         case changeMembership(MembershipChange)
-        /// To a voter; nil for the one that has most of the log.
+        /// Transfers leadership to this voter. Nil chooses the most up-to-date voter.
         case transferLeadership(NodeID?)
-        /// About the servers that the members watch.
+        /// Changes the target set, or its maintenance plans or notices.
         case changeRoster(RosterCommand)
     }
 
@@ -60,18 +61,18 @@ public struct OperatorRequest: Equatable, Sendable {
     }
 }
 
-/// The answer to an `OperatorRequest`.
+/// The response to an `OperatorRequest`.
 public struct OperatorReply: Equatable, Sendable {
     public var sequence: UInt64
-    /// Nil when it is done; otherwise one line for the operator.
+    /// The one-line reason for a refusal, or nil if the command has succeeded.
     public var refusal: String?
-    /// The log index at which it was committed; 0 when it was refused or needed no entry.
+    /// The log index at which the command was committed. It is 0 if the command was refused or needed no entry.
     public var index: LogIndex
-    /// Whether the refusal says that nobody can decide just now; false from a version that does not tell.
+    /// Whether the command was refused because no node can decide right now. Older versions always send false.
     public var isUnavailable: Bool
     /// What a `RosterCommand.end` has done.
     public var ended: MaintenanceEnding.Summary?
-    /// Nil without a refusal. A leader up to 0.5.0 tells only `listNeeded`.
+    /// The refusal's code, or nil without a refusal. A leader up to 0.5.0 sends no code other than `listNeeded`.
     public var code: RefusalCode?
 
     public init(sequence: UInt64, refusal: String?, index: LogIndex, isUnavailable: Bool = false, ended: MaintenanceEnding.Summary? = nil) {

@@ -1,6 +1,6 @@
 import ClusterHealth
 
-// The part of a round about outages.
+// The encoding of the part of a round that concerns outages.
 
 func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
     var wire: WireOutageRound = WireOutageRound()

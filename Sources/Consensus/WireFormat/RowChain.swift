@@ -1,7 +1,7 @@
-/// A value that stands for a row of the log and every row before it.
+/// A chained checksum, which covers one row of the store and every row before it.
 ///
-/// Each row stores its own. A row whose bytes changed, or one that stands where another stood, no longer leads to the value stored with it
-/// nor to those after it, and the last value stands in the state row too.
+/// Each row stores its own value, and the state row repeats the last one. A changed or misplaced row therefore no longer matches its stored
+/// value, or those of the later rows.
 public struct RowChain: Equatable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 

@@ -1,10 +1,10 @@
 public import RaftCore
 
-/// Decides whether a set of rows is what was acknowledged: exactly the rows that the state row names, each as it was written.
+/// Verifies that a store holds exactly the rows that its state row names, and that each row is unchanged.
 ///
 /// Add the snapshot's rows and the log's, in either order, then call `finish`.
 ///
-/// Nothing is repaired and nothing is dropped. A store in which one bit flipped gives the same entries or an error that names the row.
+/// The check never repairs or drops a row. A store with one flipped bit yields either the same entries or an error that names the row.
 public struct RowCheck: Sendable {
     private let state: StateRow
     private var end: LogEnd
@@ -12,7 +12,7 @@ public struct RowCheck: Sendable {
     private var entries: [LogEntry] = []
     private var snapshot: SnapshotCheck?
 
-    /// - Parameter state: already checked with `StateRow.check(checksum:)`.
+    /// - Parameter state: the state row, which must have passed `StateRow.check(checksum:)`.
     public init(_ state: StateRow) {
         self.state = state
         end = state.start
@@ -45,7 +45,7 @@ public struct RowCheck: Sendable {
         end = LogEnd(after: row)
     }
 
-    /// What the store held, once every row of the snapshot and of the log was added.
+    /// Runs the final checks and returns the store's content. Call it after all rows of the snapshot and the log have been added.
     ///
     /// - Throws: `WireFormatError`: `wrongRows` when rows are missing at the end, `checksum`, `wrongTerm` or `wrongCluster` when state row,
     ///   snapshot and log do not fit each other.
@@ -59,7 +59,7 @@ public struct RowCheck: Sendable {
         return RecoveredState(hardState: state.hardState, snapshot: found, start: start, entries: entries)
     }
 
-    /// The snapshot's last entry, where the log still holds it, is that of the log.
+    /// Checks that the snapshot's term equals the log's term at the snapshot's index, and does not exceed the stored term.
     private func checkFit(of snapshot: Snapshot) throws(WireFormatError) {
         let position = snapshot.position
         let distance = Int(position.index.rawValue - state.start.index.rawValue)

@@ -1,7 +1,7 @@
 import ClusterHealth
 import RaftCore
 
-// Planned maintenance in commands, rounds and snapshots.
+// The encoding of planned maintenance in commands, rounds and snapshots.
 
 func wireSchedule(_ schedule: MaintenanceSchedule) -> WireMaintenanceSchedule {
     var wire: WireMaintenanceSchedule = WireMaintenanceSchedule()
@@ -12,7 +12,7 @@ func wireSchedule(_ schedule: MaintenanceSchedule) -> WireMaintenanceSchedule {
 }
 
 func readSchedule(_ wire: WireMaintenanceSchedule, _ field: String) throws(WireFormatError) -> MaintenanceSchedule {
-    // Each window may also have an occurrence that is about to be ended.
+    // The limit is generous, because each window may also have an occurrence that is about to be ended.
     let limit: Int = MaintenanceSchedule.maximumPlans + 2 * MaintenanceSchedule.maximumWindows * MaintenanceSchedule.occurrencesAhead
     try checkedCount(wire.plans.count, field + ".plans", limit: limit)
     try checkedCount(wire.exempt.count, field + ".exempt", limit: TargetList.maximumTargets)

@@ -1,6 +1,6 @@
 import RaftCore
 
-/// Puts the stored snapshot together, and decides whether it is the one that the state row names.
+/// Reassembles the stored snapshot from its rows, and verifies that it is the one that the state row names.
 struct SnapshotCheck: Sendable {
     private let mark: SnapshotMark
     private var chain: RowChain
@@ -34,10 +34,10 @@ struct SnapshotCheck: Sendable {
 
     private var isComplete: Bool { head != nil && UInt64(bytes.count) == mark.bytes }
 
-    /// The snapshot, once every row was added.
+    /// Returns the verified snapshot. Call it after all rows have been added.
     ///
-    /// - Throws: `WireFormatError`: `wrongRows` when rows are missing at the end, `checksum` when the state row does not fit, or when the
-    ///   state is not what was taken.
+    /// - Throws: `WireFormatError`: `wrongRows` if rows are missing at the end, or `checksum` if the rows do not match the state row or the
+    ///   snapshot's own checksum.
     func finish() throws(WireFormatError) -> Snapshot {
         guard isComplete, let head else { throw .wrongRows(expected: .snapshot(part: parts), found: nil) }
         guard chain == mark.chain, head.position == mark.position else { throw .checksum(row: .state) }

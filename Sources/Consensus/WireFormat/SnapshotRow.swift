@@ -1,11 +1,11 @@
 public import RaftCore
 
-/// A part of the stored snapshot as a row of the store: the first one says what it is of, those after it are its bytes in order.
+/// One row of the stored snapshot. The first row (the head) has the metadata, and the following rows have the snapshot's bytes in order.
 public struct SnapshotRow: Equatable, Sendable {
-    /// 0 for the head, then ascending by one.
+    /// The row's number: 0 for the head, and then counting up.
     public var part: UInt64
     public var content: [UInt8]
-    /// Stands for this row and all parts before it.
+    /// The checksum of this row and of all rows before it.
     public var chain: RowChain
 
     /// A row as it was read; nothing is checked yet.
@@ -20,7 +20,7 @@ public struct SnapshotRow: Equatable, Sendable {
         self.chain = computedChain(after: chain)
     }
 
-    /// The chain value that this row must have after another.
+    /// The chained checksum that this row must have if the previous row's is `previous`.
     public func computedChain(after previous: RowChain) -> RowChain {
         var checksum = WordChecksum(purpose: 6)
         checksum.add(previous.rawValue)
@@ -29,22 +29,22 @@ public struct SnapshotRow: Equatable, Sendable {
         return RowChain(checksum.value)
     }
 
-    /// The chain before the head: it begins with the node's identity, so rows of two stores never mix.
+    /// The start of the checksum chain. It depends on the node's ID, so rows from another store are detected.
     public static func origin(of incarnation: NodeID) -> RowChain {
         var checksum = WordChecksum(purpose: 7)
         checksum.add(incarnation.rawValue)
         return RowChain(checksum.value)
     }
 
-    /// Bytes of the state in one row, as this version writes them.
+    /// How many bytes of the snapshot this version writes into one row.
     public static let partBytes = 256 << 10
 
-    /// Calls back with every row of a snapshot, in order.
+    /// Splits a snapshot into rows, and calls `body` with each in order.
     ///
     /// - Parameters:
-    ///   - incarnation: of the store they are for.
-    ///   - partBytes: of the state in one row, above 0.
-    /// - Returns: what the state row must say of them.
+    ///   - incarnation: the ID of the node whose store gets the rows.
+    ///   - partBytes: how many bytes of the snapshot go into one row. It must be positive.
+    /// - Returns: the description of these rows that the state row must store.
     public static func forEach(
         of snapshot: Snapshot, in incarnation: NodeID, partBytes: Int = SnapshotRow.partBytes, _ body: (SnapshotRow) throws -> Void
     ) rethrows -> SnapshotMark {
@@ -59,7 +59,7 @@ public struct SnapshotRow: Equatable, Sendable {
         return SnapshotMark(position: snapshot.position, bytes: UInt64(count), chain: row.chain)
     }
 
-    /// A chunk without bytes: where the snapshot stands, its membership and its checksum.
+    /// The content of the head row: the snapshot's position, membership and checksum, encoded as a chunk without bytes.
     private static func head(of snapshot: Snapshot) -> [UInt8] {
         let chunk = SnapshotChunk(
             position: snapshot.position, membership: snapshot.membership, membershipIndex: snapshot.membershipIndex,
@@ -71,9 +71,9 @@ public struct SnapshotRow: Equatable, Sendable {
 /// What the state row says of the stored snapshot.
 public struct SnapshotMark: Equatable, Sendable {
     public var position: LogPosition
-    /// Of the state, without the head.
+    /// The size of the snapshot's state, without the head row.
     public var bytes: UInt64
-    /// Of the last row.
+    /// The chained checksum of the snapshot's last row.
     public var chain: RowChain
 
     public init(position: LogPosition, bytes: UInt64, chain: RowChain) {

@@ -1,7 +1,7 @@
 public import ClusterHealth
 import RaftCore
 
-// The sources of imported targets, and what nodes report about them.
+// The encoding of the sources of imported targets, and of the nodes' reports about them.
 
 func wireSource(_ source: TargetSource) -> WireTargetSource {
     var wire = WireTargetSource()
@@ -86,7 +86,8 @@ func readSourceReport(_ wire: WireSourceReport, _ field: String) throws(WireForm
 }
 
 extension SourceReport {
-    /// Why the leader could not read the report; nil when it can. An unreadable frame would end the connection to the leader.
+    /// Why the leader would fail to decode this report, or nil if it is valid. Sending an invalid frame would close the connection to the
+    /// leader.
     public var flaw: String? {
         do {
             _ = try readSourceReport(wireSourceReport(self), "poll")

@@ -1,14 +1,15 @@
 public import RaftCore
 
-/// The one row beside the log: whose store it is, its hard state, and exactly which rows the log must have.
+/// The store's single row of metadata. It says which node owns the store, holds the hard state, and names exactly the rows that the log
+/// must have.
 public struct StateRow: Equatable, Sendable {
     /// The version of the store's layout.
     public var format: UInt32
     public var clusterName: String
     public var memberName: String
-    /// The identity drawn with the store.
+    /// The node's ID, which was chosen when the store was created.
     public var incarnation: NodeID
-    /// Of the last membership stored; nil before the first.
+    /// The cluster ID of the last stored configuration, or nil before the first.
     public var clusterID: ClusterID?
     public var hardState: HardState
     /// The position before the first row of the log.
@@ -23,31 +24,31 @@ public struct StateRow: Equatable, Sendable {
     /// The version of the layout that a new store has.
     public static let currentFormat: UInt32 = 2
 
-    /// The current layout, once an entry or the snapshot is about watched servers. Programs that do not know those would drop them from the
-    /// view, so they must not open the store.
+    /// The format of a store whose log or snapshot has targets. The layout is unchanged, but versions that do not know targets would drop
+    /// them from the view, so they must not open the store.
     public static let formatWithWatchedServers: UInt32 = 3
 
-    /// The same, once an entry or the snapshot needs `FeatureLevel.modules`.
+    /// The format of a store whose log or snapshot needs `FeatureLevel.modules`.
     public static let formatWithModules: UInt32 = 4
 
-    /// The same, once one needs `FeatureLevel.plans`.
+    /// The format of a store whose log or snapshot needs `FeatureLevel.plans`.
     public static let formatWithPlans: UInt32 = 5
 
-    /// The same, once one needs `FeatureLevel.probers`.
+    /// The format of a store whose log or snapshot needs `FeatureLevel.probers`.
     public static let formatWithProbers: UInt32 = 6
 
-    /// The same, once one needs `FeatureLevel.checks`.
+    /// The format of a store whose log or snapshot needs `FeatureLevel.checks`.
     public static let formatWithChecks: UInt32 = 7
 
-    /// The latest version that this program reads.
+    /// The newest format that this program reads.
     public static let latestFormat = formatWithChecks
 
-    /// The last layout without snapshots; read, and turned into the current one when the store is opened.
+    /// The first format, which had no snapshots. Such a store is upgraded to the current format when it is opened.
     public static let formatWithoutSnapshots: UInt32 = 1
 
-    /// The row of a new store, its log empty.
+    /// The state row of a new store with an empty log.
     ///
-    /// - Parameter incarnation: random; never used for a store before.
+    /// - Parameter incarnation: a random ID that no store has had before.
     public init(clusterName: String, memberName: String, incarnation: NodeID) {
         format = StateRow.currentFormat
         self.clusterName = clusterName
@@ -88,9 +89,9 @@ public struct StateRow: Equatable, Sendable {
         return checksum.value
     }
 
-    /// Checks what was read against the checksum read with it.
+    /// Validates a state row that was read from the store, including its stored checksum.
     ///
-    /// - Throws: `WireFormatError.checksum`, `.newerFormat`, or `.outOfRange` for a format that never was or positions that cannot be.
+    /// - Throws: `WireFormatError.checksum`, `.newerFormat`, or `.outOfRange` for an impossible format or impossible positions.
     public func check(checksum stored: UInt64) throws(WireFormatError) {
         guard stored == checksum else { throw .checksum(row: .state) }
         guard format <= StateRow.latestFormat else { throw .newerFormat(found: format, supported: StateRow.latestFormat) }
@@ -99,7 +100,8 @@ public struct StateRow: Equatable, Sendable {
         if let snapshot, snapshot.bytes > UInt64(WireLimits.snapshotBytes) {
             throw .outOfRange(field: "state row.snapshot_bytes", value: snapshot.bytes)
         }
-        // The rows go on where the snapshot ends, or before; without one they begin with the first entry.
+        // The log must start at or before the snapshot's index, and reach at least that far. Without a snapshot, it starts at the first
+        // entry.
         let covered = format == StateRow.formatWithoutSnapshots ? .zero : snapshot?.position.index ?? .zero
         guard start.index <= covered, covered <= end.index else {
             throw .outOfRange(field: "state row.start", value: start.index.rawValue)

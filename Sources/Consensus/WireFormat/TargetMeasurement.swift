@@ -1,35 +1,36 @@
 public import ClusterHealth
 
-/// One prober's latest probes of a target. It is only shown, and never stored.
+/// One prober's latest results for a target. They are only displayed, and never stored.
 public struct TargetMeasurement: Equatable, Sendable {
-    /// Nil when there is no result.
+    /// Whether the latest probe has succeeded, or nil if it had no result.
     public var isSuccess: Bool?
     public var reason = ""
     public var detail: String
-    /// Nil when no probe has ended yet.
+    /// The age of the latest probe, or nil if none has finished yet.
     public var ageMicroseconds: UInt64?
     public var latencyMicroseconds: UInt64?
     public var phases: [Phase] = []
     public var certificateExpiry: WallTime?
-    /// Empty when it is the target's own certificate that matters.
+    /// Names the relevant certificate if it is a CA's, or that of a host after a redirect. Empty if it is the target's own certificate.
     public var certificateNote: String = ""
     public var recent: RecentProbes = RecentProbes()
     public var lastFailure: Failure?
-    /// If all probes were like the latest one. Both are 0 without an estimate, as from an earlier version.
+    /// The estimated traffic per day, if all probes were like the latest one. Both values are 0 without an estimate, as from an earlier
+    /// version.
     public var requestsPerDay: UInt64 = 0
     public var bytesPerDay: UInt64 = 0
-    /// Only of the hosts that have several.
+    /// The results for single addresses. Only hosts with several addresses are listed.
     public var addresses: [Address] = []
-    /// Why the prober raises that warning, in words; empty when it does not.
+    /// Why the prober raises the target's fallback warning, as text. Empty if it does not raise that warning.
     public var fallback: String = ""
 
     public struct Address: Equatable, Sendable {
         public var address: String
-        /// The name to which a redirect has led; empty for the target's own.
+        /// The host name that a redirect has led to. Empty for the target's own host.
         public var host: String
-        /// Nil before the first result.
+        /// The age of the address's latest result, or nil before the first.
         public var ageMicroseconds: UInt64?
-        /// Empty for a success.
+        /// Why the probe of this address has failed. Empty for a success.
         public var reason: String
         public var certificateExpiry: WallTime?
 
@@ -72,7 +73,7 @@ public struct TargetMeasurement: Equatable, Sendable {
     }
 }
 
-/// Cuts what is too long, because the receiver would close the connection.
+/// Encodes a measurement, and truncates texts and lists that exceed the limits, because the receiver would otherwise close the connection.
 func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> WireMeasurementReply {
     func cut(_ text: String, _ bytes: Int) -> String { String(text.unicodeScalars.prefix(bytes / 4)) }
     var wire = WireMeasurementReply()

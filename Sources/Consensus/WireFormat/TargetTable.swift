@@ -2,12 +2,12 @@ import ClusterHealth
 
 // Targets and reasons in columns, with each distinct text stored once. Decoded targets share the memory of their texts.
 
-/// Numbers texts in the order of their first use. The empty text is 0.
+/// Assigns each distinct text a number, in the order of first use. The empty text is 0.
 private struct TextTable {
     private(set) var texts: [String] = []
     private var numbers: [Key: UInt32] = [:]
 
-    /// Compares bytes, because `String` equates different spellings of a character, and digests do not.
+    /// A text that is compared by its bytes. `String` treats different Unicode spellings of a character as equal, but digests do not.
     private struct Key: Hashable {
         let text: String
 
@@ -93,7 +93,7 @@ func checkPaired(_ counts: [Int], with expected: Int, _ field: String) throws(Wi
     for count in counts where count != expected { throw .unpaired(field: field, count: count, expected: expected) }
 }
 
-/// - Returns: nil when no problem has a reason of its own.
+/// Encodes the problems' reasons, with each distinct text stored once. Returns nil if no problem has a reason.
 func wireReasons(_ problems: some Collection<TargetProblem?>) -> WireReasons? {
     guard problems.contains(where: { $0?.reason.isEmpty == false }) else { return nil }
     var wire = WireReasons()

@@ -1,9 +1,9 @@
-/// A request for a member's recorded events, or the reply. Consensus does not look into it.
+/// A request for a member's recorded events, or the reply. Its content is opaque to the consensus modules.
 public struct TimelineFrame: Equatable, Sendable {
-    /// A reply has that of its request.
+    /// The request's number, which the reply repeats.
     public let sequence: UInt64
     public let isReply: Bool
-    /// At most `maximumBytes`. An empty reply says that the member is busy.
+    /// The payload, of at most `maximumBytes`. An empty reply means that the member is busy.
     public let content: [UInt8]
 
     public static let maximumBytes: Int = 16 << 10

@@ -4,17 +4,17 @@
 public enum WireFormatError: Error, Equatable, Sendable {
     /// More bytes or items than allowed.
     case tooLarge(field: String, count: Int, limit: Int)
-    /// Not the protobuf encoding of what was expected.
+    /// The bytes are not valid protobuf for the expected message.
     case malformed(what: String)
-    /// A field that must be there is not, or is empty.
+    /// A required field is missing or empty.
     case missing(field: String)
     /// A number outside of its range, or an enumeration's number that this version does not know.
     case outOfRange(field: String, value: UInt64)
-    /// A list that must ascend, without an item twice, does not from this position on.
+    /// A list that must be strictly ascending is out of order, or has a duplicate, at this position.
     case notAscending(field: String, position: Int)
-    /// A list whose indices must follow each other does not.
+    /// A list of consecutive indexes has a gap.
     case notContiguous(field: String, expected: UInt64, found: UInt64)
-    /// A list that must pair with another has another length.
+    /// A list differs in length from the list that it must be paired with.
     case unpaired(field: String, count: Int, expected: Int)
     /// A frame, message or command of a kind that a later version may have added; safe to skip where frames are independent.
     case unknownKind(what: String)
@@ -22,16 +22,16 @@ public enum WireFormatError: Error, Equatable, Sendable {
     case checksum(row: StoreRow)
     /// A row of the store is missing, or is there and should not be: the state row names exactly which there must be.
     case wrongRows(expected: StoreRow, found: StoreRow?)
-    /// A row's terms must not fall along the log, nor be above the stored term.
+    /// A row's term is lower than the previous row's, or higher than the stored term.
     case wrongTerm(row: StoreRow, term: UInt64)
-    /// The state row does not fit the log: what it says of the cluster is not what the log's membership says.
+    /// The cluster ID in the state row differs from the one in the stored configuration.
     case wrongCluster(row: StoreRow)
     /// Made by a later version of the program.
     case newerFormat(found: UInt32, supported: UInt32)
 
     /// One row of the store.
     public enum StoreRow: Equatable, Sendable {
-        /// The one row of hard state and identity.
+        /// The state row, which has the hard state and the node's identity.
         case state
         /// The log's row of this index.
         case log(UInt64)

@@ -1,32 +1,33 @@
-/// The largest of everything that is read from others.
+/// The upper limits for everything that is decoded from other nodes or from the store.
 public enum WireLimits {
-    /// Bytes of one frame between members.
+    /// The maximum size of one frame between nodes.
     public static let frameBytes = 16 << 20
-    /// Bytes of one entry's command, and of one stored row's content.
+    /// The maximum size of one entry's command, and of one stored row's content.
     public static let commandBytes = 15 << 20
-    /// Bytes of one snapshot.
+    /// The maximum size of one snapshot.
     public static let snapshotBytes = 1 << 30
-    /// Entries in one append.
+    /// The maximum number of entries in one append.
     public static let appendEntries = 65_536
-    /// UTF-8 bytes of a cluster's or member's name, a version, a reason.
+    /// The maximum length in UTF-8 bytes of a cluster's or member's name, a version or a reason.
     public static let nameBytes = 256
-    /// UTF-8 bytes of an address, `host:port`.
+    /// The maximum length in UTF-8 bytes of a `host:port` address.
     public static let addressBytes = 512
-    /// UTF-8 bytes of a URL, a mount point or a rejection's text.
+    /// The maximum length in UTF-8 bytes of a URL, a mount point or a rejection's text.
     public static let textBytes = 4_096
-    /// Bytes of a member's sample, by `HealthSample.size`, as the member itself sends it. Once a leader has taken it into the log, all must
-    /// be able to read it.
+    /// The maximum `HealthSample.size` of a sample that a member sends. It does not apply to samples in the log, which every node must be
+    /// able to read.
     public static let sampleBytes = 64 << 10
-    /// Bytes of a later version's fields in one membership or one of its members.
+    /// The maximum size of the unknown fields in one membership, or in one of its members.
     public static let extraBytes = 4_096
-    /// Nodes in a membership.
+    /// The maximum number of nodes in a membership.
     public static let nodes = 1_024
-    /// Members in one round or report, agents included.
+    /// The maximum number of members in one round or report, including agents.
     public static let members = 65_536
-    /// Labels of one watched server.
+    /// The maximum number of labels of one target.
     public static let targetLabels = 64
-    /// File systems, or reasons to be degraded, in one sample.
+    /// The maximum number of file systems, or of reasons for being degraded, in one sample.
     public static let sampleItems = 1_024
-    /// Terms, log indices and counters: what is above can only be damage, and the next one is always there.
+    /// The maximum of terms, log indexes and counters. A higher value can only come from corruption, and the limit rules out an overflow on
+    /// increment.
     public static let counter: UInt64 = 1 << 62
 }
