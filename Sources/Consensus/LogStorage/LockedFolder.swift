@@ -2,17 +2,18 @@ import FileErrors
 import Foundation
 import Synchronization
 
-/// A folder on a disk, held by one process at a time.
+/// A directory on disk that one process at a time can lock.
 ///
-/// The lock is on the folder itself, so that nothing is created in a folder that is then refused, and it ends with the process.
+/// The lock is on the directory itself, so no lock file is left in a directory that is then refused. The lock is released when the process
+/// exits.
 final class LockedFolder: StoreFolder {
     let path: String
-    /// The folder's descriptor; -1 once released.
+    /// The directory's file descriptor, or -1 once it is released.
     private let descriptor: Atomic<Int32>
 
-    /// Makes the folder if it is not there, and takes its lock.
+    /// Creates the directory if it is missing, and locks it.
     ///
-    /// - Parameter synchronizeParent: makes durable that a folder is in the one above it.
+    /// - Parameter synchronizeParent: syncs a directory's parent, so that the directory's entry is durable.
     /// - Throws: `LogStorageError.cannotOpen`, `LogStorageError.locked`.
     init(
         _ path: String, synchronizeParent: (String) throws(LogStorageError) -> Void = LockedFolder.synchronizeParent
@@ -33,7 +34,7 @@ final class LockedFolder: StoreFolder {
     func release() {
         let held = descriptor.exchange(-1, ordering: .acquiringAndReleasing)
         guard held >= 0 else { return }
-        // Unlocked by name: a process that is just being spawned shares the descriptor until it becomes another program.
+        // Unlock explicitly. Closing is not enough, because a child that is being spawned shares the descriptor until it calls `exec`.
         flock(held, LOCK_UN)
         close(held)
     }
@@ -48,7 +49,7 @@ final class LockedFolder: StoreFolder {
             guard errno == ENOENT else { throw .cannotOpen(file: file, reason: systemReason()) }
             return false
         }
-        // Opening a pipe would wait for its other end.
+        // Refuse anything but a regular file, because opening a named pipe would block.
         if unsafe stat(file, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
             throw .cannotOpen(file: file, reason: "it is not a regular file")
         }
@@ -83,7 +84,7 @@ final class LockedFolder: StoreFolder {
     func makePrivate(_ file: String) throws(LogStorageError) {
         let opened = unsafe open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard opened >= 0 else { throw .cannotWrite(file: file, reason: systemReason()) }
-        // Another user's file stays as it is: this one may write it, and no more.
+        // Ignore a failure. If another user owns the file, this process may write to it but cannot change its mode.
         fchmod(opened, 0o600)
         close(opened)
     }
@@ -96,9 +97,10 @@ final class LockedFolder: StoreFolder {
         guard unsafe Foundation.rename(file, name) == 0 else { throw .cannotWrite(file: name, reason: systemReason()) }
     }
 
-    /// Makes a folder and those it is to be in; what was made is durable once the folder above each of them is.
+    /// Creates a directory with its missing parents, and syncs each one's parent to make it durable.
     ///
-    /// As long as there is no store, that is so of folders that are there already too: a start that was killed may have made them.
+    /// Until a store exists, directories that were already there are synced too, because an earlier start may have created them and been
+    /// killed before the sync.
     private static func create(_ path: String, _ synchronizeParent: (String) throws(LogStorageError) -> Void) throws(LogStorageError) {
         let folders = folders(upTo: path)
         let missing = folders.filter { unsafe access($0, F_OK) != 0 }
@@ -110,13 +112,13 @@ final class LockedFolder: StoreFolder {
             do {
                 try synchronizeParent(folder)
             } catch .cannotOpen where !missing.contains(folder) {
-                // Somebody else's: nobody made a folder in it who may not even look.
+                // The parent belongs to another user and is unreadable, so this program cannot have created the directory. Skip the sync.
             }
         }
     }
 
-    /// The folder at a path and those above it, the innermost first; without the root, and without the working folder that a relative path
-    /// begins in.
+    /// The directory at `path` and its ancestors, innermost first. The root is left out, and so is the working directory of a relative
+    /// path.
     static func folders(upTo path: String) -> [String] {
         let names = path.split(separator: "/")
         let root = path.hasPrefix("/") ? "/" : ""
@@ -127,10 +129,10 @@ final class LockedFolder: StoreFolder {
         let parent = unsafe open(path + "/..", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard parent >= 0 else { throw .cannotOpen(file: path, reason: systemReason()) }
         defer { close(parent) }
-        // On a read-only file system, and on one whose folders have nothing to write, such as autofs, there is nothing to wait for.
+        // EROFS and EINVAL are harmless: a read-only file system, or one such as autofs, has nothing to sync.
         guard fsync(parent) == 0 || errno == EROFS || errno == EINVAL else { throw .cannotWrite(file: path, reason: systemReason()) }
     }
 }
 
-/// The last failure of the system, in its own words.
+/// The description of the current `errno`.
 func systemReason() -> String { fileReason(errno) }

@@ -1,20 +1,20 @@
-/// Why a store cannot be used, or could not be written. Each is one line that names the file.
+/// Why a store cannot be opened or written. Each error's description is one line that names the file.
 public enum LogStorageError: Error, Equatable, Sendable {
     /// Another process, or another part of this one, has the store open.
     case locked(folder: String)
-    /// The folder or the file cannot be created, opened or read.
+    /// The directory or the file cannot be created, opened or read.
     case cannotOpen(file: String, reason: String)
     /// A change cannot be made durable: no space, no permission, a failing disk.
     case cannotWrite(file: String, reason: String)
-    /// The store does not hold what was acknowledged.
+    /// The store is corrupt, or lacks writes that it has confirmed.
     case damaged(file: String, reason: String)
-    /// The store of another cluster.
+    /// The store belongs to another cluster.
     case otherCluster(file: String, found: String, expected: String)
-    /// The store of another member.
+    /// The store belongs to another member.
     case otherMember(file: String, found: String, expected: String)
     /// Made by a later version of the program.
     case newerFormat(file: String, found: UInt32, supported: UInt32)
-    /// A write that does not continue or replace the stored log, or whose term falls: a mistake of the caller.
+    /// A write does not fit the stored log, or lowers the term. This is a bug in the caller.
     case impossibleWrite(file: String, reason: String)
     /// The store was closed, or an earlier write failed: nothing more is written.
     case closed(file: String)

@@ -2,7 +2,7 @@ import Glibc
 public import RaftCore
 import WireFormat
 
-/// The storage path of a node that does not run. No node can start on it while this value lives.
+/// The locked storage directory of a stopped node. No node can start there while this value exists.
 public struct StoppedStore {
     private let folder: LockedFolder
 
@@ -20,7 +20,8 @@ public struct StoppedStore {
         return (row.clusterName, row.memberName, held)
     }
 
-    /// Replaces the store by one that holds only a snapshot. One rename does it, so a kill leaves the old store or the new one.
+    /// Replaces the store by one that holds only a snapshot. The switch is a single rename, so a killed process leaves either the old store
+    /// or the new one.
     ///
     /// Call `read` first, because that rolls back an unfinished transaction.
     ///
@@ -32,7 +33,7 @@ public struct StoppedStore {
         try StoreOpening(folder: folder, cluster: cluster, member: member.name).prepare(incarnation: member.id, writes: [write])
         try giveToOwner(folder.newStoreFile)
         let kept = try keepOldStore()
-        // SQLite would play the old store's journal back into the new one.
+        // Remove the old store's journal, because SQLite would otherwise replay it into the new store.
         try folder.remove(folder.journalFile)
         try folder.synchronize()
         try folder.rename(folder.newStoreFile, to: folder.storeFile)
@@ -40,7 +41,8 @@ public struct StoppedStore {
         return kept
     }
 
-    /// Hard links need no space, and also keep a file that cannot be read.
+    /// Keeps the old store in a new directory `before-recovery-N`. It uses hard links, which need no space and also work for an unreadable
+    /// file.
     private func keepOldStore() throws(LogStorageError) -> String? {
         guard try folder.exists(folder.storeFile) else { return nil }
         let prefix = folder.path + (folder.path.hasSuffix("/") ? "" : "/") + "before-recovery-"
@@ -56,7 +58,7 @@ public struct StoppedStore {
         return kept.path
     }
 
-    /// Root recovers, but the node runs as the user who owns the old store, or else the directory.
+    /// When run as root, gives a file to the owner of the old store, or else of the directory, because the node will run as that user.
     public func giveToOwner(_ file: String) throws(LogStorageError) {
         guard geteuid() == 0 else { return }
         var owner = stat()

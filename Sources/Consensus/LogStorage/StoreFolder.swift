@@ -1,32 +1,32 @@
-/// Where a store's files are, held by one user at a time: a folder on a disk, or anything else that has files by the paths that SQLite's
-/// default file system opens.
+/// The directory of a store's files, which one owner at a time can lock. It is a directory on disk, or a simulated one that SQLite's
+/// default file system can open by the same paths.
 ///
 /// Each function throws a `LogStorageError` that names the file.
 public protocol StoreFolder: Sendable {
     var path: String { get }
-    /// Gives the folder back. What comes after the first time changes nothing.
+    /// Releases the directory's lock. Further calls have no effect.
     func release()
-    /// Makes the folder's list of files durable.
+    /// Syncs the directory, so that created, renamed and removed files are durable.
     func synchronize() throws(LogStorageError)
-    /// Whether a file is there; a broken link is.
+    /// Whether a file exists. A broken symbolic link counts as existing.
     func exists(_ file: String) throws(LogStorageError) -> Bool
-    /// 0 for a file that is not there.
+    /// The size of a file, or 0 if it does not exist.
     func bytes(of file: String) -> UInt64
     /// Distinguishes a file from later ones with the same name; nil when there is none.
     func identity(of file: String) -> FileIdentity?
-    /// The first byte of a file that is there; nil when it is empty.
+    /// The first byte of an existing file, or nil if the file is empty.
     func firstByte(of file: String) throws(LogStorageError) -> UInt8?
-    /// Refuses a file that may not be written, before anything is tried on it.
+    /// Throws if this process may not write to the file.
     func checkWritable(_ file: String) throws(LogStorageError)
-    /// Lets only its owner read and write a file, and makes it if it is not there.
+    /// Restricts a file's permissions to its owner, and creates the file if it is missing.
     func makePrivate(_ file: String) throws(LogStorageError)
     /// Removes a file, if it is there.
     func remove(_ file: String) throws(LogStorageError)
-    /// Gives a file its name, in one step.
+    /// Renames a file atomically.
     func rename(_ file: String, to name: String) throws(LogStorageError)
 }
 
-/// A file, independent of its name. No other file gets these numbers as long as a process has this one open.
+/// A file's device and inode numbers. No other file can get the same numbers while a process has this one open.
 public struct FileIdentity: Equatable, Sendable {
     public let device: UInt64
     public let number: UInt64
@@ -38,14 +38,14 @@ public struct FileIdentity: Equatable, Sendable {
 }
 
 extension StoreFolder {
-    /// Enough for files that no other process can reach.
+    /// The default is a constant identity, which is enough where no other process can replace the files.
     public func identity(of file: String) -> FileIdentity? { FileIdentity(device: 0, number: 0) }
 
-    /// Enough for files that no other user can reach.
+    /// The default does nothing, which is enough where no other user can access the files.
     public func makePrivate(_ file: String) throws(LogStorageError) {}
 }
 
-/// The store, its journal, and the store while it is being made.
+/// The paths of the store, of its journal, and of a store that is being created.
 extension StoreFolder {
     var storeFile: String { Self.storeFile(in: path) }
     var journalFile: String { storeFile + "-journal" }
@@ -53,10 +53,10 @@ extension StoreFolder {
 
     static func storeFile(in path: String) -> String { path + (path.hasSuffix("/") ? "" : "/") + "quorum.sqlite" }
 
-    /// Bytes of the store and its journal together.
+    /// The total size of the store and its journal.
     func fileBytes() -> UInt64 { bytes(of: storeFile) + bytes(of: journalFile) }
 
-    /// Whether a process that was killed left a transaction to roll back: the journal's first byte says so.
+    /// Whether a killed process has left a transaction to roll back. The journal's first byte is not zero in that case.
     func hasHotJournal() throws(LogStorageError) -> Bool {
         guard try exists(journalFile), let first = try firstByte(of: journalFile) else { return false }
         return first != 0
