@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// The bytes of a backup.
+/// The file format of a backup.
 ///
 /// Six lines of text come first: the signature, the required feature level, the cluster, the member, the index and the term. The view
 /// follows as in a snapshot, then a checksum of all that in 16 hexadecimal digits.

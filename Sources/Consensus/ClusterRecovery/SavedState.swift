@@ -2,7 +2,7 @@ public import ClusterHealth
 public import RaftCore
 import WireFormat
 
-/// Why a store or a backup cannot be recovered from. The text follows the name of the file.
+/// Why a store or a backup cannot be used for a recovery. The description continues a sentence that begins with the file's name.
 public struct RecoveryError: Error, Equatable, CustomStringConvertible {
     public let description: String
 }
@@ -10,9 +10,9 @@ public struct RecoveryError: Error, Equatable, CustomStringConvertible {
 /// One node's copy of the replicated state, from which a new cluster can start.
 public struct SavedState: Equatable, Sendable {
     public let clusterName: String
-    /// Of the node that had the copy.
+    /// The name of the node from which this copy comes.
     public let memberName: String
-    /// The last entry in the view, and the latest term that the node knew.
+    /// The index of the last entry applied to the view, with the latest term that the node knew.
     public let position: LogPosition
     public let view: ClusterHealthView
 
@@ -23,7 +23,7 @@ public struct SavedState: Equatable, Sendable {
         self.view = view
     }
 
-    /// Applies the whole log of a store. A store does not say which entries are committed, and any of them may be.
+    /// Builds the state by applying a store's whole log. A store does not record which entries are committed, so all are assumed to be.
     public init(clusterName: String, memberName: String, stored: RecoveredState) throws(RecoveryError) {
         var view = ClusterHealthView()
         var index = stored.snapshot?.position.index ?? .zero
@@ -41,12 +41,14 @@ public struct SavedState: Equatable, Sendable {
         self.init(clusterName: clusterName, memberName: memberName, position: position, view: view)
     }
 
-    /// The first snapshot of a cluster with this state and one voter. Index and term continue, so that their metrics do not fall.
+    /// Makes the first snapshot of a new cluster with this state and a single voter. The index and the term continue from the old cluster,
+    /// so that their metrics do not decrease.
     ///
     /// - Parameters:
-    ///   - member: keeps its incarnation, because its history and the digest of its target files belong to that.
-    ///   - clusterID: random. It alone keeps former members out.
-    ///   - isFromBackup: whether the member's files may be others than those of this state.
+    ///   - member: the voter. It keeps its incarnation, because its history and the digest of its target files are stored under that ID.
+    ///   - clusterID: a new random ID. Only this keeps the former members out of the new cluster.
+    ///   - isFromBackup: whether the state comes from a backup, so that the member's target files may differ from those that the state
+    ///     knows.
     public func snapshot(for member: Membership.Member, at address: String, clusterID: ClusterID, isFromBackup: Bool = false) -> Snapshot {
         let voter = Membership.Member(
             id: member.id, name: member.name, role: .voter, address: address, webURL: member.webURL, maintenance: member.maintenance,
