@@ -1,7 +1,7 @@
 /// The waits between the dials of one peer: none, then 10 ms doubling up to a maximum.
 ///
-/// The first dial after a connection broke comes at once, because its outcome tells a crash from a lost connection. A peer that accepts
-/// and breaks again and again gets that at most once a second.
+/// The first dial after a broken connection is immediate, because its outcome distinguishes a crash from a lost connection. If a peer keeps
+/// accepting and dropping connections, the backoff is reset at most once a second.
 struct Backoff {
     private let maximum: Duration
     private var step = 0
@@ -14,7 +14,7 @@ struct Backoff {
 
     /// The wait before the next dial.
     ///
-    /// - Parameter jitter: from 0 to 1; the wait is shortened by up to half of it, so that peers do not dial in step.
+    /// - Parameter jitter: a random number from 0 to 1. It shortens the wait by up to half, so that peers do not dial at the same moment.
     mutating func next(jitter: Double) -> Duration {
         defer { step = min(step + 1, 32) }
         guard step > 0 else { return .zero }
@@ -22,13 +22,13 @@ struct Backoff {
         return full - full / 2 * min(max(jitter, 0), 1)
     }
 
-    /// An established connection broke.
+    /// Resets the backoff after an established connection has broken, at most once per `resetInterval`.
     mutating func connectionBroke(at now: SuspendingClock.Instant) {
         if let lastReset, now - lastReset < Backoff.resetInterval { return }
         lastReset = now
         step = 0
     }
 
-    /// The peer refused this node in words: asking again soon is of no use.
+    /// Jumps to the longest wait after an explicit refusal, because an early retry would be refused again.
     mutating func peerRefused() { step = 32 }
 }

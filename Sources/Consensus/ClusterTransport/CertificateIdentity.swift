@@ -1,6 +1,6 @@
 import Certificates
 
-/// The member that a certificate in DER belongs to, as its subject alternative URIs tell.
+/// Reads which member a DER certificate belongs to from the URIs among its subject alternative names.
 enum CertificateIdentity {
     /// The subject alternative URIs, in the certificate's order.
     static func uris(of certificate: [UInt8]) -> [String] {
@@ -9,7 +9,7 @@ enum CertificateIdentity {
         }
     }
 
-    /// The reason why a certificate does not speak for a node; nil when it does.
+    /// Why a certificate is not valid for the named node, or nil if it is valid.
     static func problem(of certificate: [UInt8]?, cluster: String, name: String) -> String? {
         guard let certificate else { return "no certificate was shown" }
         let expected = CertificateNames.node(name, cluster: cluster)

@@ -17,16 +17,17 @@ public import WireFormat
 /// 1. Every node dials every other one, and sends all its frames for a peer on the connection that it has dialled.
 /// 2. On the connections that others have dialled it only reads, after the hellos.
 ///
-/// So the two directions of a pair fail separately and are seen separately. The answer to a ping travels on the answering side's own
-/// connection, and proves that this peer's replies arrive.
+/// So the two directions of a pair fail separately and are seen separately. A pong travels on the connection that the responding peer has
+/// dialled, and so proves that this peer's replies arrive.
 ///
-/// All state lives on one event loop. Calls made on that loop take effect before they return; others are carried over to it, in order.
-/// Events are delivered on it, in order, one after the other and never within a call; the receiver may call back into the transport.
+/// All state lives on one event loop. A call on that loop takes effect before it returns, and calls from other threads are queued for the
+/// loop in order. Events are delivered on the loop, in order, and never during a call into the transport. An event handler may call the
+/// transport.
 public final class ClusterTransport: Sendable {
     private let configuration: TransportConfiguration
     private let executor: LoopExecutor
     private let confined: Confined
-    /// The hello that the certificates were checked for. Its names stay.
+    /// The initial hello. Its cluster and member names never change, and reloaded certificates are checked against them.
     private let hello: Hello
     private let tls: Mutex<TLSContexts?>
 
@@ -44,15 +45,15 @@ public final class ClusterTransport: Sendable {
         nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe executor.asUnownedSerialExecutor() }
     }
 
-    /// When other members stop accepting this one because a certificate has ended, in seconds since 1970; nil without TLS.
+    /// When the other members will stop accepting this node because a certificate expires, in seconds since 1970. Nil without TLS.
     public var certificateExpirySeconds: Int64? { certificateTerm?.expiry }
     public var certificateTerm: CertificateTerm? { tls.withLock { $0?.term } }
 
-    /// Loads the certificates; opens nothing.
+    /// Loads the certificates, but opens no socket yet.
     ///
     /// - Parameters:
-    ///   - hello: what this node says of itself. An empty `listenAddress` is filled in with the advertised address or the bound one.
-    ///   - executor: the event loop that runs everything here; may be the owner's.
+    ///   - hello: the hello that this node sends. An empty `listenAddress` is filled in with the advertised address or the bound one.
+    ///   - executor: the event loop that runs the transport. It may be the owner's own loop.
     ///   - onEvent: called on the event loop.
     /// - Throws: `TransportConfigurationError`, naming the file that cannot be used.
     public init(
@@ -92,26 +93,26 @@ public final class ClusterTransport: Sendable {
         }
     }
 
-    /// Greets further connections with another hello. An empty `listenAddress` keeps the present one.
+    /// Sets the hello for new connections. An empty `listenAddress` keeps the current address.
     public func greet(with hello: Hello) { onLoop { $0.greet(with: hello) } }
 
-    // MARK: Answers to `NetworkEvent.greeted`
+    // MARK: Responses to `NetworkEvent.greeted`
 
-    /// Accepts a connection: from now on its frames arrive.
+    /// Accepts a connection, so that its frames are delivered from now on.
     ///
-    /// - Parameter isTrusted: whether to take frames of full size.
+    /// - Parameter isTrusted: whether the peer may send frames of full size.
     public func accept(_ connection: ConnectionID, isTrusted: Bool) { onLoop { $0.accept(connection, isTrusted: isTrusted) } }
 
-    /// Takes frames of full size on a connection that was accepted without that.
+    /// Allows frames of full size on a connection that was accepted as untrusted.
     public func trust(_ connection: ConnectionID) { onLoop { $0.trust(connection) } }
 
-    /// Ends a connection, accepted or not, and says why. No event tells of its end.
+    /// Closes a connection, accepted or not, and sends the peer the reason. No `closed` event follows.
     public func refuse(_ connection: ConnectionID, _ refusal: Refusal) { onLoop { $0.refuse(connection, refusal) } }
 
-    /// Ends a connection that a newer one replaces. No event tells of its end.
+    /// Closes a connection, for example one that a newer one replaces. No `closed` event follows.
     public func close(_ connection: ConnectionID, saying rejection: Rejection? = nil) { onLoop { $0.close(connection, saying: rejection) } }
 
-    /// Reads the certificate files again. New connections use what is in them; those that stand go on.
+    /// Reads the certificate files again. New connections use the new certificates, and open connections are not affected.
     ///
     /// Waits for the disk, so it must not be called on an event loop.
     ///
@@ -132,31 +133,31 @@ public final class ClusterTransport: Sendable {
         return true
     }
 
-    /// Holds connections with exactly these endpoints. A link whose address stays is kept. This node's own name is skipped, and so are
-    /// repeated addresses and endpoints above the limit.
+    /// Keeps connections to exactly these endpoints. An existing link is kept if its address is still listed. An endpoint is skipped if it
+    /// has this node's own name, repeats an address, or exceeds the limit on peers.
     public func setPeers(_ peers: [PeerEndpoint]) { onLoop { $0.setPeers(peers) } }
 
-    /// Queues a frame for a peer; it may be lost, never doubled, and those that arrive on one connection arrive in order.
+    /// Queues a frame for a peer. A frame may be lost, but is never duplicated, and the frames of one connection arrive in order.
     ///
-    /// - Parameter id: a peer's; frames for anyone else are counted and dropped.
+    /// - Parameter id: the peer's ID. A frame for an unknown node is counted and dropped.
     public func send(_ frame: Frame, to id: NodeID) { onLoop { $0.send(frame, to: id) } }
 
-    /// Tries the connection to a peer at once: a dial when there is none, a ping when there is.
+    /// Tests the connection to a peer at once, by dialling if there is none, or by a ping if it is open.
     public func probe(_ id: NodeID) { onLoop { $0.probe(id) } }
 
-    /// What was counted since the start.
+    /// The transport's counters and the state of its peers.
     public func statistics() async -> TransportStatistics { await withCore { $0.statistics() } }
 
-    /// What was counted since the start; only on the event loop.
+    /// Like `statistics()`, but synchronous. Call it only on the event loop.
     public func statisticsOnEventLoop() -> TransportStatistics { call { $0.statistics() } }
 
-    /// Whether the name in `host:port` is known not to exist. It never waits for a lookup; only on the event loop.
+    /// Whether the host name in `host:port` is known not to exist. This never waits for a lookup. Call it only on the event loop.
     public func isNameDenied(in address: String) -> Bool {
         guard let place = HostPort(address), place.socketAddress == nil else { return false }
         return call { !$0.isStopped && $0.names.isDenied(place.host) }
     }
 
-    /// Closes all sockets. No event comes once this has begun; the transport cannot be started again.
+    /// Closes all sockets. No further events are delivered, and the transport cannot be started again.
     public func shutdown() async { await withCore { $0.stop() } }
 
     /// Runs `body` on the event loop, after all earlier calls.

@@ -7,40 +7,44 @@ import WireFormat
 final class Connection {
     let id: ConnectionID
     let direction: LinkDirection
-    /// The dialled address, or the remote one.
+    /// The dialled address of an outbound connection, or the remote address of an inbound one.
     let address: String
-    /// Dropped by `finish`, so it may hold the connection.
+    /// The event handler. It may retain this connection, because `finish` clears it and so breaks the cycle.
     var onEvent: ((ConnectionEvent) -> Void)?
-    /// The other side's hello. Set before the owner accepts it.
+    /// The peer's hello. It is set on arrival, before the transport's owner accepts or refuses it.
     var greeted: Hello?
-    /// The other side's hello, once the owner has accepted it.
+    /// The peer's hello, once the transport's owner has accepted it.
     private(set) var hello: Hello?
-    /// The owner has ended it, and needs no event about its end.
+    /// Set when the transport's owner has closed the connection itself, and so needs no `closed` event.
     var isForgotten: Bool = false
     /// Set when this side is done with the connection: what still arrives is ignored.
     private(set) var isFinished: Bool = false
-    /// False from the high watermark down to the low one. Frames then wait in their queue, where stale ones can still be dropped.
+    /// Becomes false when the unsent bytes exceed the high watermark, and true again below the low one. Meanwhile frames wait in the link's
+    /// queue, where stale ones can still be dropped.
     private(set) var isWritable: Bool = true
     var lastReceived: SuspendingClock.Instant = .now
-    /// How long sent bytes may stay unacknowledged, once that differs from the configured time.
+    /// The socket's current timeout for unacknowledged bytes, or nil while the configured one applies.
     var unacknowledgedLimit: Duration?
     private let loop: IOLoop
     private let stream: ByteStream
     private let usesTLS: Bool
     private var decoder: FrameDecoder
-    /// Read since the last whole frame. They are counted below TLS, because one record can take seconds on a slow link.
+    /// The bytes read since the last complete frame. They are counted before decryption, because one TLS record can take seconds on a slow
+    /// link.
     private var unframedBytes: Int = 0
     private var helloTimer: IOLoop.Timer?
     private var paced: PacedFrame?
     private var pacingTimer: IOLoop.Timer?
 
-    /// Only one read is sure to come before an expired timer, so it must take what has piled up while the process stood still.
+    /// The size of one read. After the process was paused, only one read is sure to run before an expired timer, so it must be large enough
+    /// for the backlog.
     private static let readBytes: Int = 256 << 10
     private static let lowWatermark: Int = 64 << 10
     private static let highWatermark: Int = 256 << 10
-    /// More than the end of a TLS session takes.
+    /// The fewest bytes of an incomplete frame that are reported as progress. The closing of a TLS session takes fewer, and so does not
+    /// count.
     private static let leastProgressBytes: Int = 1_024
-    /// For a member without certificates, which could not read it if it were encrypted.
+    /// The rejection for a peer that connects without TLS. It is sent in plaintext, so that the peer can read it.
     private static let plaintextReply: [UInt8] = {
         let text = "the members of this cluster use TLS, and this node does not: see --cluster.tls-certificate"
         return FrameDecoder.framed(FrameCoding.encode(.rejection(Rejection(reason: .malformed, text: text))))
@@ -63,10 +67,10 @@ final class Connection {
         stream.onEvent = handle
     }
 
-    /// Whether the owner waits for an event about its end.
+    /// Whether the transport's owner knows of this connection, and so expects a `closed` event for it.
     var isAnnounced: Bool { greeted != nil && !isForgotten }
 
-    /// The host of its address.
+    /// The host part of `address`.
     var remoteHost: String { HostPort(address)?.host ?? address }
 
     var socket: Socket { stream.socket }
@@ -74,10 +78,10 @@ final class Connection {
     /// The certificate the other side showed, in DER; nil without TLS.
     var peerCertificate: [UInt8]? { stream.peerCertificate }
 
-    /// Runs the clock for the hellos.
+    /// Starts the timeout for the exchange of hellos.
     func expectHello(within time: Duration, onTimeout: @escaping () -> Void) { helloTimer = loop.schedule(after: time, onTimeout) }
 
-    /// The owner has accepted the other side's hello.
+    /// Marks the connection as open, because the transport's owner has accepted the peer's hello.
     func opened(frameLimit: Int) {
         loop.cancel(helloTimer)
         hello = greeted
@@ -86,14 +90,14 @@ final class Connection {
 
     func raiseLimit(to bytes: Int) { decoder.limit = max(decoder.limit, bytes) }
 
-    /// Sends one frame outside of any queue; only hellos and rejections. Under TLS it waits for the end of the handshake.
+    /// Sends a hello or a rejection, bypassing the link's queue. With TLS, the frame leaves once the handshake is complete.
     func writeNow(_ frame: Frame) { stream.send(FrameDecoder.framed(FrameCoding.encode(frame))) }
 
-    /// Sends a frame that has its prefix. Small ones of one turn of the loop leave in one system call.
+    /// Sends an encoded frame, including its length prefix. Small frames from one turn of the event loop leave in one system call.
     func write(_ bytes: [UInt8]) {
         stream.send(bytes)
         guard stream.unsentBytes > Connection.highWatermark else { return }
-        // Only a full socket holds frames back, so a link's last frame also leaves when it follows a large one.
+        // Flush now, so that only a full socket holds frames back. A link's last frame is then also sent if it follows a large one.
         var before: Int
         repeat {
             before = stream.unsentBytes
@@ -102,7 +106,7 @@ final class Connection {
         isWritable = stream.unsentBytes < Connection.lowWatermark
     }
 
-    /// Sends a frame that has its prefix as a `PacedFrame`. The connection is not writable meanwhile.
+    /// Sends an encoded frame in slices (see `PacedFrame`). The connection is not writable until the whole frame is sent.
     func writePaced(_ bytes: [UInt8], roundTrip: Duration) {
         (paced, isWritable) = (PacedFrame(bytes, roundTrip: roundTrip, at: .now), false)
         writeSlice()
@@ -116,7 +120,7 @@ final class Connection {
         if !slice.isEmpty { stream.send(slice) }
     }
 
-    /// Closes the socket, after writing what it takes at once. No event follows.
+    /// Writes as much pending data as the socket accepts without blocking, and closes it. No further events follow.
     func finish() {
         isFinished = true
         loop.cancel(helloTimer)
@@ -142,7 +146,8 @@ final class Connection {
         }
     }
 
-    /// Delivers each frame before it cuts the next, because the response to a hello raises the limit.
+    /// Splits received bytes into frames. Each frame is delivered before the next is decoded, because accepting a hello raises the size
+    /// limit.
     private func received(_ bytes: [UInt8], wireBytes: Int) {
         unframedBytes += wireBytes
         decoder.add(bytes)

@@ -1,20 +1,20 @@
 import NodeReplica
 import WireFormat
 
-/// What happens on a connection. After `violation` and `ended`, its owner must finish it.
+/// An event on one connection. After `violation` and `ended`, the receiver must call `Connection.finish`.
 enum ConnectionEvent: Sendable {
     case frame(Frame, byteCount: Int)
-    /// A frame that a later version may have added; frames are independent of each other.
+    /// A frame of an unknown kind, perhaps from a later version. It can be skipped, because frames are independent of each other.
     case unknownFrame
     /// More of a large frame has arrived.
     case progress(PartialFrame?)
     /// An operator's request that would take long to decode.
     case longRequest([UInt8])
-    /// It takes frames again.
+    /// The connection can accept frames again.
     case writable
-    /// Bytes that are no frame of this protocol, or a failed TLS handshake.
+    /// The peer sent bytes that are not a frame of this protocol, or the TLS handshake has failed.
     case violation(Refusal)
-    /// The other side has closed it, or it has failed.
+    /// The peer has closed the connection, or the connection has failed.
     case ended(problem: String)
 
     /// - Parameter bytes: a frame without its prefix.

@@ -3,9 +3,10 @@
 ///     decoder.add(bytes)
 ///     while let frame = try decoder.next() { … }
 ///
-/// A length above the limit is refused when its four bytes are there. So it holds at most one frame and one `add`.
+/// A frame above the limit is refused as soon as its length has arrived. So the decoder buffers at most one frame plus the bytes of one
+/// `add`.
 package struct FrameDecoder {
-    /// Bytes of a frame; raised once the other side has said who it is. A change applies from the next frame on.
+    /// The maximum size of a frame. It is raised once the peer's hello is accepted, and a change applies from the next frame on.
     package var limit: Int
     private var pending: ArraySlice<UInt8> = []
 
@@ -13,7 +14,7 @@ package struct FrameDecoder {
 
     package enum Failure: Error, Equatable {
         case oversized(length: Int, limit: Int)
-        /// TLS where plaintext is spoken: its first bytes read as an absurd length.
+        /// The peer has begun a TLS handshake on a plaintext connection. A TLS record's first bytes read as a huge frame length.
         case tlsRecord
         /// The connection ended within a frame.
         case truncated(bytes: Int)
@@ -33,7 +34,7 @@ package struct FrameDecoder {
     /// - Returns: the next frame without its prefix; nil until it is whole.
     package mutating func next() throws(Failure) -> [UInt8]? {
         guard let length = try nextLength(), pending.count >= FrameDecoder.prefixBytes + length else {
-            // The slice would keep the frames before it alive, which may have megabytes.
+            // Copy the remainder, because the slice would keep the earlier frames in memory, and they may be megabytes long.
             if pending.startIndex > 0 { pending = Array(pending)[...] }
             return nil
         }

@@ -1,6 +1,6 @@
 import Streams
 
-/// A `host:port` as configuration, memberships and hellos carry it; an IPv6 host stands in brackets.
+/// A `host:port` address, as used in options, memberships and hellos. An IPv6 host is written in brackets.
 struct HostPort: Equatable, Sendable, CustomStringConvertible {
     let host: String
     let port: Int
@@ -27,7 +27,7 @@ struct HostPort: Equatable, Sendable, CustomStringConvertible {
         self.port = port
     }
 
-    /// Whether it can only be reached from the same machine. A name other than `localhost` may mean any machine.
+    /// Whether the address is a loopback address. Any name other than `localhost` might resolve to another machine, and does not count.
     var isLoopback: Bool { host == "localhost" || host == "::1" || host.hasPrefix("127.") && socketAddress != nil }
 
     /// The socket address, when the host is numeric: no look-up is needed then.

@@ -14,14 +14,14 @@ import WireFormat
 final class ListCoder: @unchecked Sendable {
     private let executor: LoopExecutor
     private let queue: DispatchQueue = DispatchQueue(label: "lists")
-    /// In the order of the queue.
+    /// The completion handlers of the pending work, in the order in which the queue runs it.
     private var completions: [(any Sendable) -> Void] = []
 
-    /// Further ones run on the loop, which then reads no more.
+    /// The limit on pending work. Further work runs on the event loop itself, which keeps the loop from reading more requests meanwhile.
     private static let maximumInFlight: Int = 8
-    /// More than a non-member may send.
+    /// The size above which a request counts as long. It equals the default limit on a non-member's frames.
     private static let longBytes: Int = 128 << 10
-    /// More than a batch of ordinary entries.
+    /// The entry size above which an append counts as long. A batch of ordinary entries stays below it.
     private static let longAppendBytes: Int = 2 << 20
 
     init(executor: LoopExecutor) { self.executor = executor }
@@ -38,12 +38,12 @@ final class ListCoder: @unchecked Sendable {
         return request.entries.contains { $0.size > longAppendBytes }
     }
 
-    /// - Parameter complete: runs on the loop, and gets the frame with its prefix.
+    /// Encodes a frame on the other thread. `complete` runs on the event loop, and gets the bytes including the length prefix.
     func encode(_ frame: Frame, complete: @escaping ([UInt8]) -> Void) {
         run({ FrameDecoder.framed(FrameCoding.encode(frame)) }, complete: complete)
     }
 
-    /// - Parameter complete: runs on the loop.
+    /// Runs `work` on the other thread, and then `complete` on the event loop.
     func run<Value: Sendable>(_ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void) {
         guard completions.count < ListCoder.maximumInFlight else { return complete(work()) }
         completions.append { if let value = $0 as? Value { complete(value) } }

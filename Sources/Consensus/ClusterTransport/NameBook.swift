@@ -2,12 +2,12 @@ import Dispatch
 import EventLoops
 import Streams
 
-/// Where the peers' names lead; confined to the event loop.
+/// Resolves and caches the peers' host names. It is confined to the event loop.
 ///
-/// A silent name server blocks a lookup for half a minute. It must cost no other peer its connection, so:
-/// 1. Each lookup has a thread of its own. The event loop waits for none, and none waits for another.
-/// 2. A name has at most one lookup under way. Later dials wait for its answer as well.
-/// 3. A dial waits for a short time only. Then it uses the addresses that the name had last.
+/// An unresponsive name server blocks a lookup for half a minute. That must not cost any other peer its connection, so:
+/// 1. Each lookup has its own thread, and blocks neither the event loop nor another lookup.
+/// 2. A name has at most one lookup in flight, which later dials share.
+/// 3. A dial waits only briefly, and then uses the name's last known addresses.
 ///
 /// It is `Sendable` only so that a lookup's thread can carry the reference back to the loop. That thread touches nothing but constants.
 final class NameBook: @unchecked Sendable {
@@ -16,11 +16,11 @@ final class NameBook: @unchecked Sendable {
     private var names: [String: Name] = [:]
     private var lastNumber: UInt64 = 0
 
-    /// Lookups under way at once, each on its thread.
+    /// The maximum number of lookups in flight, each of which has a thread.
     static let maximumLookups = 64
-    /// Names that are remembered.
+    /// The maximum number of cached names.
     static let maximumNames = 1_024
-    /// How long a dial waits for the answer about a name whose last addresses are known.
+    /// How long a dial waits for a lookup if it can fall back on the name's last known addresses.
     static let patienceWithKnownNames: Duration = .milliseconds(50)
     /// How often `isDenied` looks a name up.
     private static let checkInterval: Duration = .seconds(15)
@@ -28,13 +28,13 @@ final class NameBook: @unchecked Sendable {
     /// The addresses of a name.
     struct Answer: Equatable {
         var addresses: [SocketAddress]
-        /// Set when the lookup did not succeed: the addresses are the last known ones then, or there are none.
+        /// Why the lookup has failed, or nil. After a failure, `addresses` has the last known ones, if any.
         var failure: HostLookupFailure?
     }
 
     private struct Name {
         var known: [SocketAddress] = []
-        /// Set while a lookup is under way.
+        /// When the lookup in flight began, or nil if there is none.
         var lookupBegan: SuspendingClock.Instant?
         var dials: [WaitingDial] = []
         var lookupEnded: SuspendingClock.Instant?
@@ -55,7 +55,7 @@ final class NameBook: @unchecked Sendable {
     /// Looks a name up.
     ///
     /// - Parameters:
-    ///   - patience: the longest wait for a name without a known address.
+    ///   - patience: the timeout for a name that has no known address.
     ///   - answer: called once, perhaps before this call returns.
     func find(_ host: String, within patience: Duration, answer: @escaping (Answer) -> Void) {
         let known = names[host]?.known ?? []
@@ -71,31 +71,31 @@ final class NameBook: @unchecked Sendable {
         names[host, default: Name()].dials.append(WaitingDial(number: number, expiry: expiry, answer: answer))
     }
 
-    /// Whether the last answer was that the name does not exist. An old answer is renewed for later calls.
+    /// Whether the last lookup found that the name does not exist. An old result starts a new lookup, for the benefit of later calls.
     func isDenied(_ host: String) -> Bool {
         let isRecent: Bool = names[host]?.lookupEnded.map { SuspendingClock.now - $0 < NameBook.checkInterval } ?? false
         if !isRecent, names[host]?.lookupBegan == nil { _ = beginLookup(of: host) }
         return names[host]?.isDenied ?? false
     }
 
-    /// A peer was reached by its name at an address. Remembered unless the name itself has led somewhere.
+    /// Remembers the address at which a peer with this host name was reached, unless addresses are already known for the name.
     func reached(_ host: String, at address: SocketAddress) {
         if names[host]?.known.isEmpty ?? true { names[host, default: Name()].known = [address] }
     }
 
-    /// No dial is answered any more; lookups that are under way end by themselves.
+    /// Drops all waiting dials without calling them back. Lookups in flight run to their end, and are ignored.
     func close() {
         for dial in names.values.flatMap(\.dials) { executor.loop.cancel(dial.expiry) }
         names = [:]
     }
 
-    /// - Returns: when it began; nil when too many are under way.
+    /// Starts a lookup on a new thread. Returns its start time, or nil if too many lookups are in flight.
     private func beginLookup(of host: String) -> SuspendingClock.Instant? {
         forgetSome()
         guard names.values.count(where: { $0.lookupBegan != nil }) < NameBook.maximumLookups else { return nil }
         let now = SuspendingClock.now
         names[host, default: Name()].lookupBegan = now
-        // A serial queue of its own gives it a thread of its own.
+        // Each lookup gets its own serial queue, and so its own thread.
         DispatchQueue(label: "name lookup").async { [self] in
             let result = Result { () throws(HostLookupFailure) in try lookUp(host) }
             executor.execute { self.ended(host, result) }
@@ -130,7 +130,8 @@ final class NameBook: @unchecked Sendable {
         name.dials[position].answer(Answer(addresses: name.known, failure: .noAnswer))
     }
 
-    /// Strangers may name many hosts. Names are forgotten when there are too many, except for those that are looked up right now.
+    /// Empties a full cache, except for the names that are being looked up. The limit is needed because non-members can advertise any
+    /// number of hosts.
     private func forgetSome() {
         if names.count >= NameBook.maximumNames { names = names.filter { $0.value.lookupBegan != nil } }
     }

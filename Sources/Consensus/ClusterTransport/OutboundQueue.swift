@@ -1,7 +1,7 @@
 /// The frames that wait for one peer, bounded in number and bytes.
 ///
-/// When it is full the oldest frame that the next of its kind makes useless goes first (a ping, a heartbeat), then the oldest of all:
-/// consensus repeats what is lost, and newer frames tell more.
+/// A full queue first drops its oldest expendable frame, such as a ping or a heartbeat, which the next one supersedes anyway. Without one,
+/// it drops its oldest frame. That is safe because Raft resends what is lost, and newer frames are more useful.
 struct OutboundQueue {
     private var items: [Item] = []
     private var expendables = 0
@@ -12,7 +12,7 @@ struct OutboundQueue {
     struct Item {
         var buffer: [UInt8]
         var expendable: Bool
-        /// It leaves as a `PacedFrame`.
+        /// Whether the frame is sent in slices, as a `PacedFrame`.
         var isPaced: Bool = false
     }
 
@@ -26,7 +26,7 @@ struct OutboundQueue {
 
     /// Adds a frame at the end. O(1), or O(count) when the queue is full.
     ///
-    /// - Returns: how many frames were dropped to make room; the new one itself counts when it alone is too large.
+    /// - Returns: how many frames were dropped. A new frame that exceeds the whole queue's size is itself dropped, and counts as one.
     mutating func append(_ item: Item) -> Int {
         guard item.buffer.count <= maximumBytes else { return 1 }
         var dropped = 0
@@ -50,7 +50,7 @@ struct OutboundQueue {
 
     /// Empties the queue.
     ///
-    /// - Returns: how many frames that dropped.
+    /// - Returns: how many frames were dropped.
     mutating func removeAll() -> Int {
         let dropped = items.count
         items.removeAll()

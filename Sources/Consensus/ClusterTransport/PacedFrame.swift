@@ -1,24 +1,24 @@
-/// A long list on its way to the leader, which the socket gets in slices.
+/// Sends a long target list to the leader in slices, so that it does not saturate a slow link.
 ///
-/// TCP alone would keep the queue before a narrow link full. The other followers' replies would then be dropped there, and the leader could
-/// commit nothing. So the bytes in flight are limited to those that the peer has acknowledged in a little more than a round trip. That limit
-/// grows while the link has room, and then keeps its queue short.
+/// TCP alone would keep the queue in front of such a link full. The other followers' replies would then be dropped there, and the leader
+/// could commit nothing. So the bytes in flight are limited to what the peer has acknowledged in a little more than one round trip. That
+/// limit grows while the link has spare capacity, and then keeps the link's queue short.
 struct PacedFrame {
     private var rest: ArraySlice<UInt8>
     private let horizon: Duration
-    /// Oldest first.
+    /// How many bytes the peer has recently acknowledged, and when, oldest first.
     private var acknowledged: [(at: SuspendingClock.Instant, bytes: Int)]
-    /// As of the last slice.
+    /// The number of unacknowledged bytes right after the last slice.
     private var inFlight: Int = 0
 
-    /// Between two calls of `nextSlice`.
+    /// The time between two calls of `nextSlice`.
     static let interval: Duration = .milliseconds(10)
-    /// About TCP's own first window.
+    /// The initial limit on the bytes in flight, about the size of TCP's initial window.
     private static let firstBytes: Int = 16 << 10
-    /// Three packets, so that a lost one is noticed without a timeout.
+    /// The lowest limit on the bytes in flight. It is three packets, so that TCP notices a lost one without a timeout.
     private static let leastBytes: Int = 4 << 10
 
-    /// - Parameter roundTrip: without the time that packets wait in queues.
+    /// - Parameter roundTrip: the path's round-trip time, without queueing delay.
     init(_ bytes: [UInt8], roundTrip: Duration, at now: SuspendingClock.Instant) {
         rest = bytes[...]
         horizon = roundTrip * 5 / 4 + .milliseconds(50)
@@ -27,10 +27,10 @@ struct PacedFrame {
 
     var isDone: Bool { rest.isEmpty }
 
-    /// What may be written now, which may be nothing.
+    /// The bytes that may be written now, possibly none.
     mutating func nextSlice(unacknowledged: Int, at now: SuspendingClock.Instant) -> [UInt8] {
         if unacknowledged < inFlight { acknowledged.append((now, inFlight - unacknowledged)) }
-        // Two always count, so that the limit also grows on a busy machine, where the calls come late.
+        // Always keep the last two records, so that the limit also grows on a busy machine, where the calls come late.
         while acknowledged.count > 2, acknowledged[0].at + horizon < now { acknowledged.removeFirst() }
         let limit: Int = max(PacedFrame.leastBytes, acknowledged.reduce(0) { $0 + $1.bytes })
         let slice: [UInt8] = Array(rest.prefix(max(0, limit - unacknowledged)))

@@ -5,7 +5,7 @@ import RaftCore
 import Streams
 import WireFormat
 
-/// From the wait for the next dial to the hello on its connection.
+/// Dialling a peer: the backoff, the name lookup, the connection and the first hello.
 extension PeerLink {
     func dial() {
         guard !core.isStopped else { return }
@@ -24,15 +24,16 @@ extension PeerLink {
 
     private func found(_ answer: NameBook.Answer, of place: HostPort) {
         guard answer.addresses.isEmpty else { return connect(to: answer.addresses, of: place) }
-        // A peer that has connected to this node is most likely where its connection comes from. But if it is reached at another
-        // address already, this name must not seem to work, or the cluster would keep it.
+        // The name does not resolve, so fall back on the source address of the peer's inbound connection. Do not do that if another link
+        // already reaches the peer. This name would then seem to work, and the cluster would keep it.
         guard id.flatMap(core.link(to:))?.openHello == nil, let source = core.sourceAddress(of: id) else {
             return brokeOff("\(answer.failure ?? .notFound)")
         }
         connect(to: [source], of: place, isGuess: true)
     }
 
-    /// - Parameter isGuess: whether another machine than the peer's may be at the address. Its refusal proves nothing then.
+    /// - Parameter isGuess: whether the address may belong to another machine. A refused connection then does not prove that the peer is
+    ///   down.
     private func connect(to addresses: [SocketAddress], of place: HostPort, isGuess: Bool = false) {
         hasOnlyIPv6 = addresses.allSatisfy(\.isIPv6)
         let targets = addresses.map { address in
@@ -65,12 +66,12 @@ extension PeerLink {
         connection.writeNow(.hello(core.hello))
     }
 
-    /// A dial ended before the hellos were exchanged, and not by a refusal.
+    /// Handles a dial that has failed before the hellos were exchanged, for any reason other than a refused TCP connection.
     func brokeOff(_ problem: String) {
         wait(problem: problem, event: .dialFailed(knownEndpoint, problem: problem, isRefused: false))
     }
 
-    /// Sets the next dial, then tells the owner; the owner may already act on the link.
+    /// Drops the queued frames and schedules the next dial. The event is emitted last, because its handler may act on this link at once.
     func wait(problem: String, event: NetworkEvent?) {
         counters.droppedFrames += UInt64(queue.removeAll())
         self.problem = problem

@@ -5,7 +5,7 @@ import RaftCore
 import Streams
 import WireFormat
 
-/// What happens on the dialled connection, and its end from either side.
+/// The events on the outbound connection, and its closing by either side.
 extension PeerLink {
     func happened(_ event: ConnectionEvent, on connection: Connection) {
         switch event {
@@ -46,7 +46,7 @@ extension PeerLink {
         core.emit(.greeted(connection.id, core.greeting(hello, on: connection, dialled: endpoint)))
     }
 
-    /// The owner accepts the hello on the present connection.
+    /// Opens the link, because the transport's owner has accepted the peer's hello.
     func accepted(frameLimit: Int) {
         guard case .greeting(let connection) = state, !connection.isFinished, let hello = connection.greeted else { return }
         connection.opened(frameLimit: frameLimit)
@@ -63,7 +63,7 @@ extension PeerLink {
         }
     }
 
-    /// The owner refuses the present connection. It has been told why.
+    /// Closes the current connection, which the transport's owner has refused. The peer has already been sent the reason.
     func refuse(_ refusal: Refusal) {
         guard let connection else { return }
         if case .greeting = state { backoff.peerRefused() }
@@ -91,9 +91,9 @@ extension PeerLink {
         }
     }
 
-    /// Ends the link for ever.
+    /// Stops the link permanently.
     func stop(announcing: Bool) {
-        // What was said before leaves if it can: a removed node is told so with the last frame.
+        // Send what is still queued, if possible, because the last frame may tell a node of its removal.
         drain()
         attempt += 1
         let last = state

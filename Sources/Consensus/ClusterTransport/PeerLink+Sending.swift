@@ -5,9 +5,9 @@ import RaftCore
 import Streams
 import WireFormat
 
-/// Frames out: queued, then handed to the socket as fast as it takes them.
+/// Sending frames: they are queued, and then written as fast as the socket accepts them.
 extension PeerLink {
-    /// Queues a frame, or drops it when there is nothing to queue it for. Never waits.
+    /// Queues a frame without blocking. The frame is dropped if the link is neither connected nor dialling.
     func send(_ frame: Frame) {
         if let count = framesBehindAppend?.count, !frame.isExpendable {
             if count < core.configuration.limits.queuedFrames { framesBehindAppend?.append(frame) } else { counters.droppedFrames += 1 }
@@ -24,7 +24,7 @@ extension PeerLink {
         }
     }
 
-    /// - Parameter encode: gives the frame with its prefix.
+    /// - Parameter encode: yields the encoded frame with its length prefix. It is not evaluated if the link is down.
     private func send(_ encode: @autoclosure () -> [UInt8], isExpendable: Bool, isPaced: Bool = false) {
         switch state {
         case .idle, .waiting:
@@ -49,9 +49,9 @@ extension PeerLink {
         send(.ping(Ping(sequence: pings.begin(at: sent), sentNanoseconds: sent, waitsToHeal: core.hello.waitsToHeal)))
     }
 
-    /// The peer answered a ping of ours.
+    /// Handles the peer's response to one of this link's pings.
     ///
-    /// - Returns: the time since it was sent; nil when it answers none of the last that were sent on this link.
+    /// - Returns: the round-trip time, or nil if the pong matches no recent ping.
     func answered(_ pong: Pong) -> Duration? {
         guard let elapsed = pings.end(pong.sequence, at: core.loop.now) else { return nil }
         guard case .open(let connection, _) = state else { return elapsed }

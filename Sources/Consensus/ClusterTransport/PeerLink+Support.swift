@@ -11,7 +11,7 @@ extension PeerLink {
         return metadata
     }
 
-    /// The share of the transport's statistics.
+    /// This link's part of the transport's statistics.
     func statistics(inboundOpen: Bool) -> TransportStatistics.Peer {
         var result = TransportStatistics.Peer(endpoint: knownEndpoint)
         result.endpoint.name = endpoint.name ?? openHello?.memberName
@@ -35,7 +35,7 @@ extension PeerLink {
 }
 
 extension Frame {
-    /// Whether the next frame of its kind makes it useless.
+    /// Whether a full queue may drop this frame first, because a later frame of the same kind supersedes it.
     var isExpendable: Bool {
         switch self {
         case .ping, .pong, .measurementRequest, .measurementReply, .timeline, .moves, .padding: return true

@@ -6,41 +6,42 @@ import WireFormat
 
 /// The connection this node dials to one peer, on which it sends everything for that peer; confined to the event loop.
 ///
-/// The queue exists while a dial or a connection does. While the link waits for its next dial, frames are dropped: what consensus has to
-/// say after the wait is not what it had to say before.
+/// Frames are queued only during a dial and while connected. They are dropped while the link waits for its next dial, because they would be
+/// outdated by then.
 final class PeerLink {
-    /// Keeps its links as well, until it stops them: a link whose connection lives never loses its core.
+    /// The core and its links retain each other on purpose, so that a live link always has its core. The core drops a link when it stops
+    /// it.
     let core: TransportCore
     var endpoint: PeerEndpoint
-    /// The identity that the last accepted hello showed.
+    /// The peer's node ID, from the last accepted hello.
     var learned: NodeID?
     var state = State.idle
     var roundTrip: Duration?
     var path: PathDelay = PathDelay()
     var counters = Counters()
     var queue: OutboundQueue
-    /// Set while a long append is being encoded. Heartbeats and other expendable frames overtake it. The rest waits here, because the
-    /// peer would reject a later append that came first, and get the long one twice.
+    /// The frames that wait for a long append to be encoded, or nil if none is being encoded. Only expendable frames such as heartbeats may
+    /// overtake that append. If a later append arrived first, the peer would reject it, and the long one would be sent twice.
     var framesBehindAppend: [Frame]?
     var backoff: Backoff
-    /// Tells the present dial's name lookup from those that were given up.
+    /// Numbers the dials, so that a late name lookup of an abandoned dial is ignored.
     var attempt: UInt64 = 0
     var pings = PingTable()
     var failureLogged = false
     /// Why the last dial failed or the last connection ended; nil while one is open.
     var problem: String? { didSet { isNameTaken = false } }
-    /// As in `TransportStatistics.Peer`.
+    /// Whether `problem` is that the peer knows another node under this node's name.
     var isNameTaken: Bool = false
     var hasOnlyIPv6: Bool = false
-    /// From the last accepted hello that had one. It outlasts the connection.
+    /// The peer's metrics path, from the last accepted hello that had one. It is kept after a disconnect.
     var telemetryPath: String?
 
     enum State {
-        /// Before the first dial, and once stopped.
+        /// The link has not dialled yet, or has been stopped.
         case idle
-        /// Without a dialler while the peer's name is looked up.
+        /// A dial is in progress. The dialler is nil while the peer's name is being looked up.
         case dialling(Dialler?)
-        /// Connected; the hellos are under way.
+        /// The socket is connected, and the hellos are being exchanged.
         case greeting(Connection)
         case open(Connection, Hello)
         case waiting(IOLoop.Timer)

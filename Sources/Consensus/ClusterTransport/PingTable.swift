@@ -1,12 +1,12 @@
-/// When the last pings of a link were sent.
+/// The send times of a link's latest pings.
 ///
-/// A round trip is measured by what this node remembers: what the other side echoes may be anything.
+/// Round trips are measured from these times, because the time that a peer echoes cannot be trusted.
 struct PingTable {
     private var lastSequence: UInt64 = 0
-    /// Ascending by sequence; those without an answer yet.
+    /// The pings that have had no response yet, oldest first.
     private var unanswered: [(sequence: UInt64, sent: Int64)] = []
 
-    /// An answer that is later than so many pings measures nothing any more.
+    /// How many pings are remembered. A response to an older ping is not measured.
     static let maximumUnanswered = 32
 
     /// - Returns: the sequence number of a ping that is sent now.
@@ -17,11 +17,11 @@ struct PingTable {
         return lastSequence
     }
 
-    /// - Returns: the time since the ping was sent; nil when none with that number waits for its answer.
+    /// - Returns: the time since the ping was sent, or nil if no ping with that number is waiting for a response.
     mutating func end(_ sequence: UInt64, at now: Int64) -> Duration? {
         guard let position = unanswered.firstIndex(where: { $0.sequence == sequence }) else { return nil }
         let sent = unanswered[position].sent
-        // Answers come in the order of the pings: what is older has been lost.
+        // Pongs arrive in the order of their pings, so all older pings have been lost.
         unanswered.removeFirst(position + 1)
         return .nanoseconds(max(0, now - sent))
     }

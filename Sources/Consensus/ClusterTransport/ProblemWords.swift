@@ -40,7 +40,7 @@ func tlsProblem(_ error: TLSError) -> String {
 }
 
 extension Refusal {
-    /// `HTTP` and `GET `, read as the length of a frame.
+    /// The frame lengths that result when the bytes `HTTP` or `GET ` are read as a length prefix.
     private static let httpLengths: [Int] = [0x4854_5450, 0x4745_5420]
 
     init(_ failure: FrameDecoder.Failure) {

@@ -8,19 +8,19 @@ struct RejectionLog {
     private let maximum: Int
     private var budget = LineBudget()
 
-    /// One line is logged for each of these.
+    /// What makes a rejection distinct. One line is logged for each key.
     struct Key: Hashable {
-        /// The address without its port, which differs from attempt to attempt, for an inbound connection.
+        /// The peer's address. For an inbound connection the port is left out, because it differs with each attempt.
         let address: String
-        /// Nil unless this node knows the name: a stranger may give any.
+        /// The peer's name, if this node knows it. Other names are left out, because a non-member can claim any name.
         let member: String?
         let kind: String
     }
 
     init(maximum: Int) { self.maximum = maximum }
 
-    /// Whether to log this one: the first of its kind among the last `maximum` kinds. One that the budget holds back may be logged when it
-    /// happens again.
+    /// Whether to log a rejection: its key is not among the last `maximum` logged keys, and the budget allows a line. A rejection that the
+    /// budget suppresses may be logged when it recurs.
     mutating func isNew(_ key: Key, at now: SuspendingClock.Instant) -> Bool {
         guard !known.contains(key), budget.allows(at: now) else { return false }
         known.insert(key)
@@ -30,7 +30,7 @@ struct RejectionLog {
     }
 }
 
-/// A number of lines for each minute. Others decide how often the events behind them happen.
+/// Limits the log lines per minute, for events whose rate other machines control.
 struct LineBudget {
     private var minuteBegan: SuspendingClock.Instant?
     private var used = 0

@@ -8,12 +8,12 @@ import WireFormat
 struct TLSContexts: Sendable {
     let server: TLSContext
     let client: TLSContext
-    /// The contents of the files.
+    /// The file contents from which the contexts were made, to detect a change at a reload.
     let contents: TLSContents
-    /// When other members stop accepting this one: its certificate or the last of the authorities has ended.
+    /// When the other members will stop accepting this node, because its certificate or the last of the CAs expires.
     let term: CertificateTerm
 
-    /// - Throws: `unusableFile` naming the file, `foreignCertificate` when the certificate does not speak for this member.
+    /// - Throws: `unusableFile` naming the file, `foreignCertificate` if the certificate does not name this member.
     init(files: TransportSecurity.TLSFiles, hello: Hello) throws(TransportConfigurationError) {
         try self.init(try TLSContents(files), of: files, hello: hello)
     }
@@ -38,7 +38,7 @@ struct TLSContexts: Sendable {
         var settings = settings
         (settings.chain, settings.key, settings.authorities) = (contents.certificate, contents.key, contents.authority)
         settings.minimumVersion = .tls12
-        // The name in the certificate is a member's, not a host's: it is checked against the hello.
+        // Verify only the chain here. The certificate names a member, not a host, and that name is checked against the hello.
         settings.peerCertificates = .verified
         do {
             return try TLSContext(settings)
@@ -67,14 +67,14 @@ struct TLSContexts: Sendable {
 }
 
 extension TransportSecurity.TLSFiles {
-    /// Checks that the other members would accept the certificate, since they trust the same authority.
+    /// Checks that the other members would accept the certificate, assuming that they trust the same CA.
     ///
     /// - Throws: `unusableFile` naming the certificate, or a file that cannot be read.
     public func checkAcceptance() throws(TransportConfigurationError) { try TLSContents(self).checkAcceptance(of: self) }
 }
 
 extension TLSContents {
-    /// The same for contents that were read already.
+    /// Checks that the other members would accept the certificate in these contents, assuming that they trust the same CA.
     func checkAcceptance(of files: TransportSecurity.TLSFiles) throws(TransportConfigurationError) {
         let chain = String(decoding: certificate, as: UTF8.self)
         switch CertificateAcceptance(ofChain: chain, by: String(decoding: authority, as: UTF8.self)) {
@@ -87,7 +87,7 @@ extension TLSContents {
     }
 }
 
-/// The bytes of the files that a member's TLS is made of.
+/// The contents of a member's certificate, key and CA files.
 struct TLSContents: Equatable, Sendable {
     let certificate: [UInt8]
     let key: [UInt8]
@@ -104,7 +104,7 @@ struct TLSContents: Equatable, Sendable {
     static let maximumBytes = 1 << 20
 
     private static func read(_ path: String) throws(TransportConfigurationError) -> [UInt8] {
-        // A pipe in the place of a file must not hold anybody up.
+        // O_NONBLOCK keeps the call from hanging if the path is a named pipe.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw .unusableFile(path: path, problem: "cannot be read: \(fileReason(errno))") }
         defer { close(descriptor) }

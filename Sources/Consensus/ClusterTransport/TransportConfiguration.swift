@@ -2,11 +2,11 @@ import EventLoops
 public import Streams
 import WireFormat
 
-/// How a transport listens, dials and limits what it holds; valid once made.
+/// A transport's addresses, security, limits and timeouts. The initialiser validates them.
 public struct TransportConfiguration: Sendable {
-    /// Where members dial this one, `host:port`; port 0 lets the system choose.
+    /// The `host:port` to listen on. Port 0 lets the system choose.
     public let listenAddress: String
-    /// The address other members are told; nil derives it from the listening socket.
+    /// The address that the other members are told to dial. With nil, it is derived from the listening socket.
     public let advertiseAddress: String?
     public let security: TransportSecurity
     public let limits: Limits
@@ -16,52 +16,52 @@ public struct TransportConfiguration: Sendable {
 
     let listen: HostPort
 
-    /// The largest of everything a transport holds.
+    /// The limits on a transport's frames, queues and connections.
     public struct Limits: Equatable, Sendable {
-        /// Bytes of one frame, sent or received.
+        /// The maximum size of one frame, sent or received.
         public var frameBytes = WireLimits.frameBytes
-        /// Bytes of the first frame of a connection, while nothing is known of who speaks.
+        /// The maximum size of a connection's first frame, which arrives before the peer is identified.
         public var helloBytes = 16 << 10
-        /// Frames that wait for one peer.
+        /// The maximum number of frames queued for one peer.
         public var queuedFrames = 1_024
-        /// Bytes that wait for one peer; at least `frameBytes`.
+        /// The maximum number of bytes queued for one peer. It must be at least `frameBytes`.
         public var queuedBytes = 2 * WireLimits.frameBytes
-        /// Bytes of one frame from a node that is no member, so that many of them cannot fill the memory.
+        /// The maximum size of a frame from a non-member. It is small, so that many such peers cannot exhaust the memory.
         public var guestFrameBytes = 128 << 10
-        /// Connections from others without a hello yet; one more takes the place of the oldest.
+        /// The maximum number of inbound connections without an accepted hello. A further one displaces an older one.
         public var strangerConnections = 64
-        /// Peers that are dialled.
+        /// The maximum number of peers that are dialled.
         public var peers = WireLimits.nodes
 
         public init() {}
     }
 
-    /// The waits of a transport.
+    /// A transport's timeouts and intervals.
     public struct Timing: Equatable, Sendable {
-        /// From the start of a dial to its connection; and before it, for the answer about a name without a known address.
+        /// The timeout for establishing a TCP connection. It also applies to the lookup of a name that has no known address.
         public var connect: Duration = .seconds(1)
-        /// From a connection to the other side's valid hello, a TLS handshake included.
+        /// The timeout for the peer's hello on a new connection, including the TLS handshake.
         public var hello: Duration = .seconds(2)
-        /// Between two pings on one connection.
+        /// The time between two pings on one connection.
         public var ping: Duration = .milliseconds(200)
-        /// The longest wait between two dials of a peer: with the dial that a cut path swallowed, a path that carries again is found within
-        /// two seconds.
+        /// The longest wait between two dials of a peer. Together with the `connect` timeout of a lost dial, it ensures that a repaired
+        /// path is found within two seconds.
         public var maximumBackoff: Duration = .milliseconds(800)
-        /// How long sent bytes may stay unacknowledged before the connection is given up and dialled anew. TCP's own retransmissions
-        /// double their wait, so that a connection that outlived a partition would resume too late.
+        /// How long sent bytes may stay unacknowledged before the connection is closed and dialled again. TCP doubles its wait with each
+        /// retransmission, so a connection that survived a partition would resume too late.
         public var unacknowledged: Duration = .milliseconds(1_500)
-        /// How long an inbound connection may bring nothing; pings arrive several times a second from a living peer.
+        /// How long an inbound connection may be silent before it is closed. A live peer sends several pings a second.
         public var inboundSilence: Duration = .seconds(30)
 
         public init() {}
 
-        /// `unacknowledged` on a long path: time for TCP to repeat a packet three times, up to four times the usual wait. A new connection
-        /// would take longer there, and would begin a large frame again.
+        /// The `unacknowledged` timeout for a path with this round trip. It allows for three TCP retransmissions, up to four times the
+        /// usual timeout. On a long path, reconnecting would take longer than waiting, and would restart a large frame.
         func unacknowledged(roundTrip: Duration) -> Duration { min(max(unacknowledged, roundTrip * 24), unacknowledged * 4) }
     }
 
-    /// - Throws: `TransportConfigurationError`, when an address is malformed, a limit or a time is not positive or does not fit another,
-    ///   or plaintext would be spoken beyond loopback without being allowed to.
+    /// - Throws: `TransportConfigurationError` for a malformed address, for a limit or time that is out of range, or for plaintext on a
+    ///   non-loopback address without explicit permission.
     public init(
         listenAddress: String, advertiseAddress: String? = nil, security: TransportSecurity = .plaintext(beyondLoopback: false),
         limits: Limits = Limits(), timing: Timing = Timing(), lookUp: @escaping HostLookup = SystemNames.addresses
@@ -84,7 +84,7 @@ public struct TransportConfiguration: Sendable {
 
     private static func check(_ limits: Limits) throws(TransportConfigurationError) {
         let frameRange = 1_024...WireLimits.frameBytes
-        // The other ranges need a valid bound, also when this limit is the mistake.
+        // Clamp the value, because it is a bound of the other ranges, which must be valid even if `frameBytes` itself is not.
         let frameBytes = min(max(limits.frameBytes, frameRange.lowerBound), frameRange.upperBound)
         let values = [
             ("frameBytes", limits.frameBytes, frameRange), ("helloBytes", limits.helloBytes, 1_024...frameBytes),
@@ -111,18 +111,18 @@ public struct TransportConfiguration: Sendable {
 
 /// How the bytes between members are protected.
 public enum TransportSecurity: Equatable, Sendable {
-    /// Not at all: for one machine, or, when allowed to go beyond loopback, for a network that is trusted as a whole.
+    /// No encryption or authentication. It is limited to loopback unless `beyondLoopback` is set, which suits only a fully trusted network.
     case plaintext(beyondLoopback: Bool)
-    /// Both sides show a certificate of the same authority; each carries cluster, role and name.
+    /// Both sides present a certificate from the same CA. Each certificate names the cluster, the role and the member.
     case mutualTLS(TLSFiles)
 
-    /// PEM files.
+    /// The paths of the PEM files.
     public struct TLSFiles: Equatable, Sendable {
         /// This member's certificate, followed by intermediate ones if there are any.
         public var certificate: String
-        /// Its private key.
+        /// The certificate's private key.
         public var key: String
-        /// The certificates of the authorities that members' certificates must come from.
+        /// The CA certificates against which the members' certificates are verified.
         public var authority: String
 
         public init(certificate: String, key: String, authority: String) {
@@ -141,9 +141,9 @@ public enum TransportConfigurationError: Error, Equatable, Sendable, CustomStrin
     case outOfRange(name: String, value: Int, range: ClosedRange<Int>)
     /// A file of the TLS configuration that cannot be read or used.
     case unusableFile(path: String, problem: String)
-    /// The own certificate does not name this member: every peer would refuse it.
+    /// This node's own certificate does not name this member, so every peer would refuse it.
     case foreignCertificate(path: String, expected: String, found: [String])
-    /// The system does not let the process listen there.
+    /// The process cannot listen on the address.
     case cannotListen(address: String, problem: String)
 
     public var description: String {

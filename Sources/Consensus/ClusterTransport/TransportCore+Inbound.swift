@@ -5,7 +5,7 @@ import WireFormat
 
 /// The connections that others dialled: hellos are exchanged on them, then this node only reads.
 extension TransportCore {
-    /// A new connection, before any of its bytes are read.
+    /// Sets up a newly accepted socket, and starts the timeout for its hello.
     func admit(_ socket: Socket) {
         makeRoomForStranger()
         let connection = makeConnection(socket, direction: .inbound, address: socket.remoteAddress?.description ?? "unknown")
@@ -17,8 +17,8 @@ extension TransportCore {
         }
     }
 
-    /// Ends the oldest connection without a hello when there are too many, of the host that has most of them. So a host that floods this
-    /// node displaces itself, and takes no place from nodes that have said hello.
+    /// If too many connections have no hello yet, closes the oldest one of the host that has the most. A host that floods this node thus
+    /// displaces only its own connections.
     private func makeRoomForStranger() {
         let strangers = inbound.values.filter { $0.hello == nil }
         guard strangers.count >= configuration.limits.strangerConnections else { return }
@@ -69,7 +69,7 @@ extension TransportCore {
         guard !connection.isFinished, let hello = connection.greeted else { return }
         connection.opened(frameLimit: frameLimit)
         connection.writeNow(.hello(self.hello))
-        // A node that dials can be dialled.
+        // The peer is evidently up, so dial it now instead of waiting out the backoff.
         if let link = links.first(where: { $0.id == hello.incarnation || $0.endpoint.name == hello.memberName }) {
             if case .waiting = link.state { link.probe() }
         }
@@ -103,7 +103,8 @@ extension TransportCore {
         emit(.closed(connection.id))
     }
 
-    /// Ends the connections of peers that vanished without a word: nothing is sent on them, so TCP would never notice.
+    /// Closes inbound connections that have been silent for too long. This node sends nothing on them, so TCP would never notice that the
+    /// peer has vanished.
     func endSilentInbound(at now: SuspendingClock.Instant = .now) {
         for connection in Array(inbound.values) where connection.hello != nil {
             guard now - connection.lastReceived > configuration.timing.inboundSilence else { continue }

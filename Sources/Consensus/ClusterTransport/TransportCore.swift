@@ -10,12 +10,12 @@ import WireFormat
 final class TransportCore {
     let loop: IOLoop
     let configuration: TransportConfiguration
-    /// For the connections to come; nil without TLS.
+    /// The TLS contexts for new connections, or nil without TLS.
     var tls: TLSContexts?
     let logger: Logger
     let names: NameBook
     let lists: ListCoder
-    /// What this node says of itself on the next connections.
+    /// The hello that this node sends on new connections.
     var hello: Hello
     private var listener: Listener?
     private(set) var links: [PeerLink] = []
@@ -28,7 +28,7 @@ final class TransportCore {
     private var peerLines = LineBudget()
     private var unroutableFrames: UInt64 = 0
     private var pingTimer: IOLoop.Timer?
-    /// At most a few for each link and connection: they are delivered before the event loop turns to the next socket.
+    /// The events that wait for delivery. The queue stays short, because it is emptied before the event loop turns to the next socket.
     private var undelivered: [NetworkEvent] = []
     private var isDelivering = false
     private var callDepth = 0
@@ -50,7 +50,7 @@ final class TransportCore {
         for cause in RejectionCause.allCases { rejections[cause] = 0 }
     }
 
-    // MARK: What the owner asks for
+    // MARK: Calls from the owner
 
     /// Listens, then dials the peers and pings them.
     ///
@@ -101,7 +101,8 @@ final class TransportCore {
 
     private func link(with id: ConnectionID) -> PeerLink? { links.first { $0.connection?.id == id } }
 
-    /// Keeps the links whose address stays, in the order given; ends the others and dials the new ones.
+    /// Updates the links to match `endpoints`, in that order. A link whose address is still listed is kept, the others are stopped, and new
+    /// addresses are dialled.
     func setPeers(_ endpoints: [PeerEndpoint]) {
         guard !isStopped else { return }
         var kept: [PeerLink] = []
@@ -136,10 +137,10 @@ final class TransportCore {
         link(to: id)?.probe()
     }
 
-    /// The link to a node. A member that has moved may have two for a while: the one that works is the right one.
+    /// The link to a node. A member that has moved may have two links for a while, and the open one is preferred.
     func link(to id: NodeID) -> PeerLink? { links.first { $0.id == id && $0.openHello != nil } ?? links.first { $0.id == id } }
 
-    /// Where a node's connection to this one comes from; nil while it has none.
+    /// The source address of a node's inbound connection, or nil if it has none.
     func sourceAddress(of id: NodeID?) -> SocketAddress? {
         inbound.values.first { $0.hello != nil && $0.hello?.incarnation == id }?.socket.remoteAddress
     }
@@ -162,12 +163,12 @@ final class TransportCore {
         return result
     }
 
-    /// Ends everything; no event comes from here on.
+    /// Closes the listener and all connections. No further events are delivered.
     func stop() {
         isStopped = true
         loop.cancel(pingTimer)
         names.close()
-        // First, so that a peer which sees its connections close is refused when it dials again.
+        // Close the listener first, so that a peer which sees its connections close is refused when it dials again.
         listener?.close()
         listener = nil
         for link in links { link.stop(announcing: false) }
@@ -178,7 +179,7 @@ final class TransportCore {
 
     // MARK: Shared by both directions
 
-    /// Later connections have higher IDs.
+    /// Wraps a socket in a `Connection`. Connection IDs ascend, so a higher ID means a newer connection.
     func makeConnection(_ socket: Socket, direction: LinkDirection, address: String) -> Connection {
         lastConnection += 1
         return Connection(
@@ -186,7 +187,8 @@ final class TransportCore {
             helloLimit: configuration.limits.helloBytes, tls: tls, loop: loop)
     }
 
-    /// Tells the owner, after the event before it and never within a call of the owner's: an owner that is not re-entrant stays whole.
+    /// Delivers an event to the owner, in order. During one of the owner's calls the delivery is deferred, so the owner need not be
+    /// re-entrant.
     func emit(_ event: NetworkEvent) {
         guard !isStopped else { return }
         undelivered.append(event)
@@ -204,7 +206,7 @@ final class TransportCore {
         isDelivering = false
     }
 
-    /// Runs a call of the owner's.
+    /// Runs a call from the owner, during which `emit` defers its events.
     func call<Value>(_ body: (TransportCore) -> Value) -> Value {
         callDepth += 1
         defer { callDepth -= 1 }
@@ -219,7 +221,7 @@ final class TransportCore {
         return Greeting(hello: hello, dialled: dialled, host: connection.remoteHost, certificateProblem: problem)
     }
 
-    /// Counts a connection that this side has ended, and logs the first of its kind.
+    /// Counts a connection that this node has rejected, and logs the first rejection of its kind.
     func rejected(_ connection: Connection, _ refusal: Refusal) {
         rejections[refusal.cause, default: 0] += 1
         let address = connection.address
@@ -237,7 +239,7 @@ final class TransportCore {
         logger.log(level: rejectionLog.isNew(key, at: .now) ? .warning : .debug, message, metadata: metadata)
     }
 
-    /// Logs the state of a connection to a peer. Guests are peers too, and may come and go as often as they like.
+    /// Logs a change of a peer's connection, within a budget of lines, because guests can connect and disconnect as often as they like.
     func logPeer(_ level: Logger.Level, _ message: String, _ metadata: Logger.Metadata) {
         logger.log(level: peerLines.allows(at: .now) ? level : .debug, message, metadata: metadata)
     }

@@ -2,45 +2,46 @@ public import NodeReplica
 
 /// What a transport counts, since it started.
 public struct TransportStatistics: Equatable, Sendable {
-    /// In the order the peers were given.
+    /// The statistics of each peer, in the order that `setPeers` gave.
     public var peers: [Peer] = []
-    /// Connections cut off by this side; every cause is there.
+    /// The number of connections that this node has rejected, by cause. Every cause has an entry.
     public var rejectedConnections: [RejectionCause: UInt64] = [:]
-    /// Frames for a node that is no peer.
+    /// The number of frames that were dropped because their recipient is not a peer.
     public var unroutableFrames: UInt64 = 0
-    /// Connections from others, those without a hello yet included.
+    /// The number of inbound connections, including those without a hello yet.
     public var inboundConnections = 0
-    /// The loopback address that this node listens on, if a name other than `localhost` has led to it.
+    /// The loopback address on which this node listens, if it got there by resolving a name other than `localhost`. Otherwise nil.
     public var loopbackByName: String?
     public var listensOnlyOnIPv4: Bool = false
 
-    /// One peer's share. Counts begin anew when a peer is removed and added again.
+    /// The statistics of one peer. The counts restart if the peer is removed and added again.
     public struct Peer: Equatable, Sendable {
         public var endpoint: PeerEndpoint
-        /// Whether the connection that this node dialled is established, on which it sends.
+        /// Whether the outbound connection is established. This node dials it, and sends on it.
         public var outboundOpen = false
-        /// Whether the connection that the peer dialled is established, on which it is heard.
+        /// Whether the inbound connection is established. The peer dials it, and this node receives on it.
         public var inboundOpen = false
-        /// Whether that connection has brought something within a second. It outlasts a peer that has vanished.
+        /// Whether the inbound connection has received data within the last second. `inboundOpen` can stay true after the peer has
+        /// vanished.
         public var isHeard: Bool = false
-        /// The program's version that the peer's hello told; nil while the dialled connection is not established.
+        /// The peer's program version, from its hello. Nil while the outbound connection is not established.
         public var programVersion: String?
-        /// The path of its metrics, as it last announced it.
+        /// The peer's metrics path, as last announced in its hello.
         public var telemetryPath: String?
-        /// Why the dialled connection is not established, in plain words; nil while it is, and before the first dial has ended.
+        /// Why the outbound connection is down, in plain words. Nil while it is up, and before the first dial has finished.
         public var problem: String?
-        /// The problem is that the peer knows another node by this node's name.
+        /// Whether `problem` is that the peer knows another node under this node's name.
         public var isNameTaken: Bool = false
         /// Whether the last dial had only IPv6 addresses to try.
         public var hasOnlyIPv6: Bool = false
-        /// The latest ping's.
+        /// The round-trip time of the latest ping.
         public var roundTrip: Duration?
         /// Frames and bytes handed to the socket, prefixes included.
         public var sentFrames: UInt64 = 0
         public var sentBytes: UInt64 = 0
         public var receivedFrames: UInt64 = 0
         public var receivedBytes: UInt64 = 0
-        /// Frames given up: the queue was full, or the connection was down.
+        /// The number of frames that were dropped, for example because the queue was full or the connection was down.
         public var droppedFrames: UInt64 = 0
         /// Frames and bytes that wait for the socket now.
         public var queuedFrames = 0

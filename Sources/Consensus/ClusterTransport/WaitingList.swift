@@ -4,14 +4,14 @@ package import NodeReplica
 package import RaftCore
 package import StatusDocuments
 
-/// Names the nodes that this one waits for while it knows of no leader, and says why each of them is not there.
+/// Lists the nodes that this node is waiting for while it knows no leader, each with the reason.
 package struct WaitingList {
     let own: Membership.Member
     /// The nodes that this one dials, as its transport sees them.
     let peers: [TransportStatistics.Peer]
     let loopbackByName: String?
     let listensOnlyOnIPv4: Bool
-    /// As in `Node`, unless the stored name no longer exists.
+    /// The value of `Node.keepsStoredAddress`, except that it is false if the stored host name no longer exists.
     package var keepsStoredAddress: Bool = false
 
     private static let untried = "not reached yet"
@@ -29,7 +29,7 @@ package struct WaitingList {
         self.listensOnlyOnIPv4 = listensOnlyOnIPv4
     }
 
-    /// Before the cluster is founded: the initial members that have not answered. When all have, the one that founds the cluster.
+    /// The nodes to wait for before the bootstrap: the initial members that have not responded or, once all have, the one that bootstraps.
     ///
     /// - Parameter others: the initial members without this node.
     package func founding(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
@@ -45,9 +45,9 @@ package struct WaitingList {
         return [document(founder) { _ in WaitingList.founds }]
     }
 
-    /// Before a cluster has taken this node in: those that it asks, or tries to reach.
+    /// The nodes to wait for while joining: those that this node has reached or, if there are none, those that it is dialling.
     ///
-    /// - Parameter refusal: why this node was not taken in when it last asked.
+    /// - Parameter refusal: why the last request to join was refused, if it was.
     package func joining(through others: [PeerEndpoint], refusal: String?) -> [WaitingDocument] {
         let reached = others.filter { peer(at: $0.address)?.outboundOpen == true }
         return (reached.isEmpty ? others : reached).map { other in
@@ -55,11 +55,11 @@ package struct WaitingList {
         }
     }
 
-    /// Of a member: the voters that it has no working connection with, when the others are too few to elect a leader.
+    /// The voters that a member has no working connection with. Empty if the remaining voters are enough to elect a leader.
     ///
     /// - Parameters:
-    ///   - emptied: the members in whose place a node with another store answers.
-    ///   - unreached: the members that do not respond. A frozen one keeps its connections.
+    ///   - emptied: the members whose name is now used by a node with a different store.
+    ///   - unreached: the members that do not respond. Their connections may still be open, as with a frozen process.
     package func quorum(of membership: Membership, emptied: [NodeID] = [], unreached: [NodeID] = []) -> [WaitingDocument] {
         let voters = membership.members.filter { $0.role == .voter }
         let absent = voters.filter { voter in
@@ -84,7 +84,8 @@ package struct WaitingList {
             + "If the others have not moved, start them."
     }
 
-    /// Debian and Ubuntu resolve a machine's own name to 127.0.1.1.
+    /// Advice for a node that listens on the wrong address, so that it cannot be dialled. A common cause is that Debian and Ubuntu resolve
+    /// a machine's own name to 127.0.1.1.
     private func listeningAdvice(about peer: TransportStatistics.Peer, _ name: String) -> String? {
         guard !(peer.outboundOpen && peer.inboundOpen), let there = HostPort(peer.endpoint.address), let here = HostPort(own.address),
             !there.isLoopback, there.host != here.host
@@ -106,7 +107,7 @@ package struct WaitingList {
 
     private var oneWay: String { "reached, but it has not connected to this node at \(own.address)" }
 
-    /// - Parameter whenReached: the reason when a connection to it stands.
+    /// - Parameter whenReached: supplies the reason for waiting if the outbound connection to the endpoint is open.
     private func document(_ endpoint: PeerEndpoint, whenReached: (TransportStatistics.Peer) -> String) -> WaitingDocument {
         let known = peer(at: endpoint.address)
         let name = endpoint.name ?? known?.endpoint.name ?? endpoint.address
@@ -123,18 +124,18 @@ package struct WaitingList {
 }
 
 extension TransportStatistics.Peer {
-    /// Why a peer cannot be dialled that this node hears from; nil for any other.
+    /// Why dialling the peer fails, although this node receives from it. Nil if the connection is not one-way like that.
     package var oneWayProblem: String? { isHeard && !outboundOpen ? problem : nil }
 }
 
-/// Decides when the log says that the node waits: once, and again when something has changed.
+/// Decides when to log what this node is waiting for: once, and again when something has changed.
 package struct WaitingLog {
-    /// The lines of the last minutes, oldest first.
+    /// The lines that were logged within `memory`, oldest first.
     private var said: [(line: String, at: MonotonicInstant)] = []
 
-    /// Between two lines.
+    /// The minimum time between two log lines.
     static let pause = Duration.seconds(5)
-    /// After this time, a line is said again although it is known. Reasons may alternate for days.
+    /// How long a logged line is not repeated. Several lines are remembered, because the reasons may alternate for days.
     static let memory = Duration.seconds(600)
     private static let maximumLines = 64
 
@@ -148,7 +149,7 @@ package struct WaitingLog {
         return unlessKnown(line, at: now)
     }
 
-    /// The same while a store waits to heal.
+    /// The next log line while a rolled-back store waits to heal, or nil if there is nothing new to say.
     package mutating func line(_ healing: HealingDocument, at now: MonotonicInstant) -> String? {
         healing.awaited.isEmpty ? nil : unlessKnown("\(healing.cause). \(healing.advice)", at: now)
     }
@@ -161,6 +162,6 @@ package struct WaitingLog {
         return line
     }
 
-    /// The wait is over. The next one is told from its beginning.
+    /// Forgets the logged lines when the wait is over, so that the next wait is logged from its start.
     package mutating func ended() { said = [] }
 }
