@@ -2,26 +2,26 @@ import RaftCore
 
 /// Decides what a target in one source's list means for the target set.
 ///
-/// Members and the files keep their names. Of several sources that list a target, the one with the lowest slot gives it its labels and
-/// timing, so that a pair that disagrees does not rewrite it at every poll.
+/// An imported target cannot take the name of a member or of a target from the files. If several sources list a target, the source with the
+/// lowest slot sets its labels and timing, so that two sources that disagree do not rewrite the target at every poll.
 struct ImportRule {
     private let roster: Roster
     private let memberNames: [String]
     private let bit: UInt8
     private let byName: [Int]
 
-    /// The numbers are positions in the target set.
+    /// How a listed target relates to the target set. Each `Int` is the position of the existing target in the roster.
     enum Finding: Equatable {
         case new
         case known(Int, isUpdate: Bool)
-        /// The target with this name is probed in another way, and no other source lists it.
+        /// An imported target with this name is probed differently, and no other source lists it. The new target replaces it.
         case replaces(Int)
-        /// The files have the same probe under the same name.
+        /// The target files already have a target with the same name and the same probe.
         case inFiles
         case nameTaken
     }
 
-    /// - Parameter bit: of the source; 0 when it has none yet.
+    /// - Parameter bit: the source's `TargetSource.bit`, or 0 if the source has no slot yet.
     init(_ roster: Roster, members: Membership?, bit: UInt8) {
         self.roster = roster
         self.bit = bit

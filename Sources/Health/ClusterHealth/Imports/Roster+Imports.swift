@@ -48,7 +48,7 @@ extension Roster {
             name: report.source, slot: free, reporter: report.node, intervalMilliseconds: report.intervalMilliseconds, since: wallTime)
     }
 
-    /// - Returns: the positions of the known targets among them, ascending.
+    /// - Returns: the roster positions of the listed targets that were already imported, ascending.
     private func list(_ list: TargetList, by source: TargetSource, _ members: Membership?, _ change: inout RosterChange) -> [Int] {
         guard !list.targets.isEmpty else { return [] }
         let rule = ImportRule(self, members: members, bit: source.bit)
@@ -76,7 +76,7 @@ extension Roster {
         _ report: SourceReport, except listed: [Int], by source: inout TargetSource, wasStale: Bool, at time: ClusterTime,
         _ change: inout RosterChange
     ) {
-        // Polls in quick succession count once, such as those of a node that restarts or takes over.
+        // Polls in quick succession count only once. They happen when a node restarts, or takes over from another node.
         let counts = source.countedAt.map { time.millisecondsSince($0) >= UInt64(source.intervalMilliseconds / 2) } ?? true
         for id in report.missing + report.missingWithJob {
             guard let position = position(of: id), listed.position(of: position) == nil else { continue }
@@ -90,7 +90,7 @@ extension Roster {
             listing.missingSince = since
             var isDue = false
             if report.missing.position(of: id) == nil {
-                // The first list after an outage may be incomplete.
+                // Remove nothing on the first poll after the source was stale, because that list may be incomplete.
                 isDue = !wasStale && time.millisecondsSince(since) >= TargetListing.missingJobMilliseconds
             } else if counts {
                 source.countedAt = time

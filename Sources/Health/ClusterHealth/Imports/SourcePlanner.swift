@@ -1,8 +1,9 @@
 public import RaftCore
 
-/// A leader's record of which nodes reach each source. It decides whose polls count, and notices a source that nobody polls.
+/// The leader's record of which nodes reach each source. It decides whose polls count, and detects a source that no node polls.
 ///
-/// It is not replicated, so that a poll without news writes nothing. A new leader presumes that each source's reporter still reaches it.
+/// The record is not replicated, so that a poll without changes writes nothing to the log. A new leader assumes that each source's reporter
+/// still reaches that source.
 public struct SourcePlanner: Equatable, Sendable {
     private let leadingSince: MonotonicInstant
     /// The last poll of each member, for each source.
@@ -15,15 +16,16 @@ public struct SourcePlanner: Equatable, Sendable {
         let at: MonotonicInstant
     }
 
-    /// A request may take longer than a short interval.
+    /// The minimum time without a poll before a source is stale. With a short interval, a single request may take longer than three
+    /// intervals.
     private static let shortestSilence = Duration.seconds(30)
 
     public init(leadingSince: MonotonicInstant) { self.leadingSince = leadingSince }
 
     /// Records a poll.
     ///
-    /// - Returns: whether it counts. A list counts unless another node is the reporter and reaches the source. A failure counts when no
-    ///   node reaches the source.
+    /// - Returns: whether the poll counts. A successful poll counts unless another node is the reporter and still reaches the source. A
+    ///   failed poll counts only if no node reaches the source.
     public mutating func admits(_ report: SourceReport, view: ClusterHealthView, at now: MonotonicInstant) -> Bool {
         polls.removeAll {
             ($0.source, $0.node) == (report.source, report.node) || view.roster.source(named: $0.source) == nil
@@ -38,7 +40,7 @@ public struct SourcePlanner: Equatable, Sendable {
         return report.failure == nil ? report.node == source.reporter || !reaching.contains(source.reporter) : reaching.isEmpty
     }
 
-    /// The change that marks a source as stale which no node has polled for three intervals; nil when there is none.
+    /// A change that marks a source as stale because no node has polled it for three intervals. Nil if there is no such source.
     public func plan(_ roster: Roster, at now: MonotonicInstant, wallTime: WallTime) -> RosterChange? {
         for var source in roster.sources where !source.isStale {
             let last = polls.last { $0.source == source.name }?.at ?? leadingSince

@@ -2,18 +2,18 @@ public import RaftCore
 
 /// The result of one node's request to a source.
 public struct SourcePoll: Equatable, Sendable {
-    /// As `TargetSource.name`.
+    /// The source's URL, without credentials.
     public var source: String
-    /// Until this node's next poll.
+    /// The time until this node's next poll.
     public var interval: Duration
     public var result: Result
     /// Whether the list may lack targets that still exist.
     public var isPartial: Bool
 
     public enum Result: Equatable, Sendable {
-        /// Each target has its job in `Target.source`. An empty list counts as a failure.
+        /// The poll returned a list, in which each target has its job in `Target.source`. An empty list counts as a failure.
         case listed(TargetList)
-        /// The text is replicated, so it must have no secrets.
+        /// The poll failed. The error text is replicated, so it must contain no secrets.
         case failed(String)
     }
 
@@ -27,20 +27,21 @@ public struct SourcePoll: Equatable, Sendable {
 
 /// What a node tells the leader about a poll: only the differences from its own copy of the target set.
 ///
-/// Each statement is true of the polled list, whatever the age of that copy. The next poll makes up for what an old copy has hidden.
+/// Everything in the report is true of the polled list, even if the node's copy of the target set is old. An old copy can only hide
+/// differences, and the next poll reports those.
 public struct SourceReport: Equatable, Sendable {
     public var source: String
     public var node: NodeID
     public var intervalMilliseconds: UInt32
-    /// Nil for a successful poll.
+    /// Why the poll failed, or nil if it succeeded.
     public var failure: String?
     /// Targets that are new or have changed.
     public var listed = TargetList([])
-    /// Targets that the list lacks although it has their job, ascending.
+    /// The targets that are missing from the list although their job is still in it, sorted by ID.
     public var missing: [TargetID] = []
-    /// Targets whose whole job the list lacks, ascending.
+    /// The targets whose whole job is missing from the list, sorted by ID.
     public var missingWithJob: [TargetID] = []
-    /// How many targets found no free name.
+    /// How many targets were left out because their names are taken.
     public var skipped: UInt32 = 0
 
     public static let maximumFailureBytes = 512

@@ -2,21 +2,21 @@ public import RaftCore
 
 /// A Prometheus server from which targets are imported, as a part of the replicated view.
 public struct TargetSource: Equatable, Sendable {
-    /// Its URL, without credentials.
+    /// The server's URL, without credentials.
     public var name: String
-    /// The position of its bit in `TargetListing.sources`, below `maximumCount`.
+    /// The number of the source's bit in `TargetListing.sources`. It is less than `maximumCount`.
     public var slot: UInt8
     /// The node whose list counts. Nodes may read different lists, for example while their module files differ.
     public var reporter: NodeID
-    /// Between two polls of that node.
+    /// The time between two polls by the reporter.
     public var intervalMilliseconds: UInt32
     /// Why the source became stale; nil while it is not.
     public var failure: String?
-    /// When it was added, became stale or recovered.
+    /// When the source was added, became stale or recovered.
     public var since: WallTime
-    /// How many of its targets are left out, because the target set is full or no name is free.
+    /// How many of the source's targets are left out, because the target set is full or their names are taken.
     public var skipped: UInt32 = 0
-    /// When a poll last counted against missing targets.
+    /// When a poll last increased `TargetListing.missedPolls` of a missing target.
     public var countedAt: ClusterTime?
 
     public static let maximumCount = UInt8.bitWidth
@@ -29,7 +29,7 @@ public struct TargetSource: Equatable, Sendable {
         self.since = since
     }
 
-    /// Whether no node gets a list from it. Its last good list stays active.
+    /// Whether no node gets a list from the source. Its last good list stays active.
     public var isStale: Bool { failure != nil }
 
     var bit: UInt8 { 1 << slot }
@@ -38,14 +38,15 @@ public struct TargetSource: Equatable, Sendable {
 
 /// Which sources list a target.
 public struct TargetListing: Equatable, Sendable {
-    /// A bit for each source; 0 for a target of the files. A missing target keeps the bit of the last source that listed it.
+    /// A bit mask of the sources that list the target, which is 0 for a target from the files. A missing target keeps the bit of the last
+    /// source that listed it.
     public var sources: UInt8
-    /// Since when no source lists it.
+    /// Since when no source has listed the target. Nil while a source lists it.
     public var missingSince: ClusterTime?
-    /// The successful polls that had its job, but not the target.
+    /// How many successful polls have listed the target's job, but not the target.
     public var missedPolls: UInt8
 
-    /// The poll that removes a missing target.
+    /// After how many missed polls a target is removed.
     static let pollsUntilRemoval: UInt8 = 3
     /// How long the targets of a missing job stay, because service discovery may be slow after a restart of Prometheus.
     static let missingJobMilliseconds: UInt64 = 600_000

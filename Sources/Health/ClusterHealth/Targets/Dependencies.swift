@@ -1,6 +1,6 @@
-/// Which target is the gateway or host of which, by their label `quorum_depends_on`.
+/// The parent of each target, such as its gateway or host, according to the label `quorum_depends_on`.
 public struct Dependencies: Equatable, Sendable {
-    /// Both are at the positions of the targets, and empty if no target has the label.
+    /// `parents` and `depths` are indexed like the targets. Both are empty if no target has the label.
     private var parents: [Int?] = []
     private var depths: [Int] = []
     /// The positions of the targets whose label names no target.
@@ -11,7 +11,7 @@ public struct Dependencies: Equatable, Sendable {
     public static let label: String = "quorum_depends_on"
     private static let mostAncestors: Int = 8
 
-    /// A target that names itself has no parent, so that the label may stand on a group that includes the parent.
+    /// A target that names itself has no parent. So the label can be set on a whole group that includes the parent.
     ///
     /// - Complexity: O(n log n) if a target has the label, and otherwise O(n).
     public init(_ targets: [Target]) {
@@ -41,12 +41,14 @@ public struct Dependencies: Equatable, Sendable {
 
     public func parent(of position: Int) -> Int? { isEmpty ? nil : parents[position] }
 
-    /// The positions of a target's parent, of the parent of that, and so on. A list can be one chain, so only the nearest ones count.
+    /// The positions of a target's parent, grandparent and so on. Only the nearest `mostAncestors` count, because a whole list could form
+    /// one chain.
     public func ancestors(of position: Int) -> [Int] {
         Array(sequence(first: position, next: parent(of:)).dropFirst().prefix(Self.mostAncestors))
     }
 
-    /// The positions of the targets that depend on some others, directly or in a chain, ascending. Those others are left out.
+    /// The positions of the targets that depend, directly or indirectly, on any target at `positions`. The result is sorted, and excludes
+    /// `positions` themselves.
     ///
     /// - Complexity: O(targets × log targets)
     public func descendants(of positions: [Int]) -> [Int] {
@@ -63,6 +65,6 @@ public struct Dependencies: Equatable, Sendable {
 }
 
 extension Target {
-    /// The other target that its label names.
+    /// The name in the target's label `quorum_depends_on`. Nil if the label is missing or empty, or names the target itself.
     public var parentName: String? { labels.first { $0.name == Dependencies.label && !$0.value.isEmpty && $0.value != name }?.value }
 }

@@ -2,9 +2,9 @@ import RaftCore
 
 /// Identifies the content of a target list.
 public struct ListDigest: Hashable, Sendable {
-    /// The one that users see, and the only one in the roster's chain. Two small edits can cancel in it.
+    /// The weak checksum that users see, and the only one that goes into `Roster.chain`. Two small edits can cancel each other out in it.
     public var checksum: UInt64
-    /// 32 bytes; nil when it has passed through version 0.2.0. So replicas may differ in whether they have it.
+    /// The SHA-256 of the list. Nil if the digest has passed through version 0.2.0, so some replicas may have it while others do not.
     public var sha256: [UInt8]?
 
     public init(checksum: UInt64, sha256: [UInt8]? = nil) { (self.checksum, self.sha256) = (checksum, sha256) }
@@ -13,7 +13,7 @@ public struct ListDigest: Hashable, Sendable {
     init(of targets: [Target]) {
         var (weak, strong): (WordChecksum, WordSHA256) = (WordChecksum(purpose: 6), WordSHA256())
         for target in targets {
-            // The words alone do not say where a target ends.
+            // Hash which fields the target has, because its words alone do not show where it ends.
             strong.add(target.isOfFirstLevel ? 0 : 1)
             target.forEachWord { word in
                 weak.add(word)
@@ -32,7 +32,8 @@ public struct ListDigest: Hashable, Sendable {
 extension Target {
     func add(to checksum: inout WordChecksum) { forEachWord { checksum.add($0) } }
 
-    /// Packs texts as `WordChecksum` does, but without an array, because a list has half a million and is summed on the Raft loop.
+    /// Calls `add` with each 64-bit word of the target. Texts are packed as in `WordChecksum`, but without allocating an array, because a
+    /// list can have half a million texts and is hashed on the Raft loop.
     fileprivate func forEachWord(_ add: (UInt64) -> Void) {
         func addText(_ text: String) {
             add(UInt64(text.utf8.count))
@@ -54,7 +55,7 @@ extension Target {
             addText(label.name)
             addText(label.value)
         }
-        // Programs of the first level must reach the same sum.
+        // Programs at `FeatureLevel.watchedServers` do not know the following fields, and must compute the same checksum.
         guard !isOfFirstLevel else { return }
         add(UInt64(intervalMilliseconds) << 32 | UInt64(timeoutMilliseconds))
         for text in [module, hostname, source] { addText(text) }

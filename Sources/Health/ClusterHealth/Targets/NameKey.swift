@@ -1,18 +1,18 @@
 import RaftCore
 
-/// Stands for a target's name where names would take too much room. Keys are stored.
+/// A 64-bit hash that stands for a target's name where names would take too much space. Keys are stored, so the hash must not change.
 public enum NameKey {
-    /// Byte by byte. Summed in words, names as ordinary as `db-rack1-n09` and `db-rack9-n02` would have the same key.
+    /// Hashes the name byte by byte. Hashed word by word, names as ordinary as `db-rack1-n09` and `db-rack9-n02` would collide.
     public static func of(_ name: String) -> UInt64 {
         var checksum: WordChecksum = WordChecksum(purpose: 0x6e61_6d65)
         for byte in name.utf8 { checksum.add(UInt64(byte)) }
         return checksum.value
     }
 
-    /// Ascending, each once.
+    /// The keys of `names`, sorted and without duplicates.
     static func all(of names: [String]) -> [UInt64] { distinct(names.map(of)) }
 
-    /// Ascending, each once.
+    /// Sorts `keys` and removes duplicates.
     static func distinct(_ keys: [UInt64]) -> [UInt64] {
         let sorted: [UInt64] = keys.sorted()
         return sorted.indices.filter { $0 == 0 || sorted[$0 - 1] != sorted[$0] }.map { sorted[$0] }

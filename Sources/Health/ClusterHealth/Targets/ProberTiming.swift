@@ -1,9 +1,9 @@
 /// The settings of one prober that decide how long its probes take. Module files and flags are each node's own.
 public struct ProberTiming: Equatable, Sendable {
-    /// `--watch.interval` and `--watch.timeout`.
+    /// The prober's `--watch.interval` and `--watch.timeout`.
     public var interval: Duration
     public var timeout: Duration?
-    /// `--watch.url-interval`.
+    /// The prober's `--watch.url-interval`.
     public var urlInterval: Duration?
     /// The modules in use that have a timeout, ascending by name.
     public var modules: [Module]
@@ -25,7 +25,7 @@ public struct ProberTiming: Equatable, Sendable {
         self.modules = modules
     }
 
-    /// - Parameter timeout: of a target's module, by this prober's module file.
+    /// - Parameter timeout: returns the timeout of a target's module, according to this prober's module file.
     public init(_ defaults: RosterTiming, for targets: [Target], timeout: (Target) -> Duration?) {
         self.init(interval: defaults.interval, timeout: defaults.timeout, urlInterval: defaults.urlInterval, modules: [])
         for target in targets where !target.module.isEmpty && modules.position(of: target.module, by: \.name) == nil {
@@ -35,7 +35,7 @@ public struct ProberTiming: Equatable, Sendable {
         }
     }
 
-    /// - Parameter defaults: the leader's own.
+    /// - Parameter defaults: the leader's own timing. This prober's intervals and timeout override it.
     func timing(of target: Target, defaults: RosterTiming) -> TargetTiming {
         let moduleTimeout = modules.position(of: target.module, by: \.name).map { modules[$0].timeout }
         return TargetTiming(

@@ -1,37 +1,37 @@
 public import RaftCore
 
-/// The watched servers and their states, as a part of the replicated view.
+/// The target set with the state of each target, as a part of the replicated view.
 ///
-/// A cluster that watches nothing has an empty one. Its version then does not matter: nodes of earlier versions know no roster.
+/// An unused roster has a `requiredLevel` of 0, so nodes of versions that know no roster can still be members.
 public struct Roster: Equatable, Sendable {
-    /// Ascending by number.
+    /// The state of each target, sorted by target ID.
     public private(set) var rows: [TargetRow] = []
-    /// The targets at the same positions as their rows.
+    /// The targets, in the same order as `rows`.
     public private(set) var targets: [Target] = []
-    /// The greatest number that any target has had.
+    /// The greatest ID that any target has had.
     public private(set) var lastID = TargetID(0)
-    /// The list in force; nil before the first one.
+    /// The digest and origin of the active list. Nil before the first list.
     public private(set) var list: RosterChange.ListMark?
-    /// The digest of each node's own file, as the node last had it.
+    /// The digest of each node's own target file, as that node last reported it.
     public private(set) var files = NodeMap<ListDigest>()
     /// The servers from which targets are imported, ascending by slot.
     public private(set) var sources: [TargetSource] = []
-    /// Targets that were set aside, ascending. The end of some may have passed.
+    /// The targets that were put in maintenance, sorted by ID. Some of these maintenances may have ended.
     public private(set) var maintained: [RosterChange.Maintained] = []
-    /// Also for members.
+    /// The planned maintenance of both targets and members.
     public private(set) var schedule: MaintenanceSchedule = MaintenanceSchedule()
     public private(set) var notices: Notices = Notices()
-    /// Too few places can judge in every `ProberSet`, so that no state is known.
+    /// Whether every `ProberSet` has too few voting probers, so that the states of all targets are unknown.
     public private(set) var isBlind = false
-    /// Also those that maintenance hides.
+    /// The committed warnings, including those that are hidden because their target is in maintenance.
     public internal(set) var warnings: ClusterWarnings = ClusterWarnings()
-    /// Oldest first, at most `maximumEvents`.
+    /// The latest events, oldest first. At most `maximumEvents` are kept.
     public private(set) var events: [RosterEvent] = []
-    /// Rises with every change.
+    /// A counter that increases with every change of the roster.
     public private(set) var revision: UInt64 = 0
-    /// A checksum of all changes and their results. Equal replicas have equal ones.
+    /// A running checksum of all changes and their results. Replicas in the same state have the same value.
     public private(set) var chain: UInt64 = 0
-    /// The least `FeatureLevel` that understands this roster. It never falls.
+    /// The lowest `FeatureLevel` that understands this roster. It never decreases.
     public private(set) var requiredLevel: UInt32 = 0
     private(set) var groupsByProbers: ProberGroups = ProberGroups()
     public private(set) var dependencies: Dependencies = Dependencies([])
@@ -43,10 +43,10 @@ public struct Roster: Equatable, Sendable {
 
     public init() {}
 
-    /// A roster as it was stored.
+    /// Restores a stored roster.
     ///
-    /// - Parameter rows: with their targets, ascending by number.
-    /// - Returns: nil when rows and targets do not pair, or are not in order.
+    /// - Parameter rows: the rows, sorted by ID, in the same order as `targets`.
+    /// - Returns: nil if rows and targets differ in number, or the rows are out of order.
     public init?(
         rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<ListDigest>,
         maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,
@@ -75,13 +75,13 @@ public struct Roster: Equatable, Sendable {
         readSettings()
     }
 
-    /// Whether nothing was ever watched.
+    /// Whether no round has ever changed the roster.
     public var isUnused: Bool { revision == 0 }
 
-    /// Whether it has ever had a list, a source or a target. One with only the plans of members has not.
+    /// Whether the roster has ever had a list, a source or a target. Planned maintenance of members alone does not count.
     public var hasHadTargets: Bool { list != nil || !sources.isEmpty || lastID.rawValue > 0 }
 
-    /// The position of a target; nil when there is none with this number.
+    /// The position of a target; nil when there is none with this ID.
     /// - Complexity: O(log n)
     public func position(of id: TargetID) -> Int? { rows.position(of: id, by: \.id) }
 
@@ -110,11 +110,11 @@ public struct Roster: Equatable, Sendable {
         public init() {}
     }
 
-    /// Takes the roster's part of a round.
+    /// Applies the roster's part of a round.
     ///
     /// - Parameters:
-    ///   - members: the configuration before the round.
-    ///   - history: it knows the outages that have outlasted an edit.
+    ///   - members: the membership before the round.
+    ///   - history: the uptime history, which knows the outages that continue across an edit of the list.
     mutating func apply(_ round: RosterRound, members: Membership?, history: UptimeLedger? = nil, at time: ClusterTime, wallTime: WallTime)
         -> Outcome
     {
@@ -140,7 +140,8 @@ public struct Roster: Equatable, Sendable {
         }
         events += outcome.events
         outcome.events += apply(round.verdicts, history, at: time, wallTime: wallTime, &checksum)
-        // The chain leaves out these marks, warnings and incidents, because earlier versions ignore them and must reach the same digest.
+        // `chain` leaves out the no-data marks, the warnings and the incidents, because earlier versions ignore them and must compute the
+        // same digest.
         for position in round.dataLost.compactMap(position(of:)) { rows[position].hasNoData = true }
         for position in round.dataRegained.compactMap(position(of:)) { rows[position].hasNoData = false }
         if round.warnings != nil || round.change != nil {
@@ -159,13 +160,14 @@ public struct Roster: Equatable, Sendable {
         hasWaitingChecks = requiredLevel < FeatureLevel.checks && targets.contains(where: \.hasChecks)
     }
 
-    /// Other content of that node is then no edit of the active list. Nothing changes for the same content.
+    /// Forgets a node's file if it matches the active list. Different content from that node then does not count as an edit of the active
+    /// list. The same content changes nothing.
     mutating func forgetFile(ifActive node: NodeID) {
         guard let active = list?.digest else { return }
         files.keep { other, digest in other != node || digest.differs(from: active) }
     }
 
-    /// Forgets the files of nodes that are no members any more, and the trouble of those that no longer probe.
+    /// Forgets the files of nodes that have left the cluster, and the `ProberTrouble` of nodes that are no longer voters.
     mutating func keepNodes(of membership: Membership) {
         files.keep { node, _ in membership.member(node) != nil }
         warnings.probers.keep { node, _ in membership.member(node)?.role == .voter }
@@ -179,11 +181,13 @@ public struct Roster: Equatable, Sendable {
         var outage: Int? = incident == nil ? nil : events.lastIndex { $0.kind == .down }
         for verdict in verdicts {
             guard let position = position(of: verdict.target) else { continue }
-            // Service discovery adds targets all the time. Their first success would push the outages out of the events.
+            // An imported target's first success is no event. Service discovery adds targets all the time, and those events would push out
+            // the outages.
             let isRoutine = verdict.isUp && rows[position].isUp == nil && rows[position].isImported
             let isFirstFailure: Bool = !verdict.isUp && rows[position].isUp == nil
             let continued: Outage.Details? = isFirstFailure ? history?.track(of: UInt64(verdict.target.rawValue))?.details : nil
-            // A target that has come back since that event must not be listed as down before its return.
+            // Start a new event if the target has recovered since the incident's "down" event. Otherwise its new outage would be listed
+            // before its recovery.
             if let earlier = outage, !verdict.isUp, continued == nil, rows[position].timesDown > 0,
                 rows[position].since >= events[earlier].clusterTime
             {
@@ -218,7 +222,7 @@ public struct Roster: Equatable, Sendable {
         guard let first = positions.first else { return nil }
         var common = targets[first].labels
         for position in positions.dropFirst() where !common.isEmpty { common.removeAll { !targets[position].labels.contains($0) } }
-        // A label that every target has says nothing about these.
+        // A label that every target has says nothing about the targets of this event.
         common.removeAll { label in targets.allSatisfy { $0.labels.contains(label) } }
         var event: RosterEvent = RosterEvent(
             kind: kind, count: UInt32(positions.count), names: positions.prefix(RosterEvent.maximumNames).map { targets[$0].name },
@@ -298,10 +302,11 @@ public struct Roster: Equatable, Sendable {
         }
     }
 
-    /// What a target with the same name carries on: one that is moved to another address stays in maintenance, for example.
+    /// What a removed target passes on to an added target with the same name. For example, a target that moves to another address stays in
+    /// maintenance.
     private typealias Former = (name: String, row: TargetRow, maintenance: Membership.Maintenance?)
 
-    /// - Returns: ascending by name.
+    /// - Returns: the removed targets, sorted by name.
     private mutating func remove(_ removed: [TargetID], _ checksum: inout WordChecksum) -> [Former] {
         guard !removed.isEmpty else { return [] }
         var gone: [Former] = []

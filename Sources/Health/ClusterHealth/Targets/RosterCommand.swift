@@ -1,14 +1,15 @@
 public import RaftCore
 
-/// A wish to change the roster, on its way to the leader.
+/// A request to change the roster, which is sent to the leader.
 public enum RosterCommand: Equatable, Sendable {
-    /// A node's own file has this content. It takes effect when the node had another content before, or when no list is in force.
+    /// Reports the content of a node's own target file. It takes effect if the node had different content before, or if no list is active.
     case file(TargetList, of: NodeID, name: String)
-    /// The same without the content, which is refused with `listNeeded` if it matters. Needs a leader of `FeatureLevel.decisions`.
+    /// Like `file`, but with only the digest. The leader refuses it with `listNeeded` if the list would take effect. It needs a leader at
+    /// `FeatureLevel.decisions`.
     case offer(ListDigest, of: NodeID)
-    /// An operator puts a list in force, at the node with this name.
+    /// An operator makes a list the active one, through the node with this name.
     case apply(TargetList, at: String)
-    /// An operator sets targets aside, or takes them back when there is no maintenance.
+    /// An operator puts the named targets in maintenance. A nil maintenance ends their maintenance.
     case maintain([String], Membership.Maintenance?)
     /// A node has polled a source.
     case poll(SourceReport)
@@ -18,14 +19,14 @@ public enum RosterCommand: Equatable, Sendable {
     case plan(MaintenancePlan)
     /// An operator ends or cancels maintenance, as `MaintenanceEnding` decides. Needs a leader of `FeatureLevel.decisions`.
     case end(MaintenancePlan.Subject, onlyPlans: Bool)
-    /// An operator cancels plans, when the leader or the node that was asked is below that level.
+    /// An operator cancels plans. This replaces `end` if the leader or the node that was asked is below `FeatureLevel.decisions`.
     case cancel([MaintenancePlan])
-    /// These are the running and the next occurrences of a node's recurring windows. The leader adds which node has sent them.
+    /// Reports the running and the next occurrences of a node's recurring maintenance windows. The leader fills in which node sent them.
     case windows([MaintenancePlan], of: NodeID? = nil)
     /// An operator adds or ends a notice.
     case notice(Notices.Command)
 
-    /// The targets that it carries.
+    /// The target list that the command carries, if any.
     public var list: TargetList? {
         switch self {
         case .file(let list, _, _), .apply(let list, _): list
@@ -39,22 +40,22 @@ public enum RosterCommand: Equatable, Sendable {
 public enum RosterRefusal: Error, Equatable, Sendable {
     case noSuchTarget(String)
     case notLeader
-    /// Too many commands wait already.
+    /// Too many commands are already waiting.
     case tooMany
     /// The list does not fit into one entry of the log.
     case tooLarge
     /// The members could not read the list: a text in it is longer than their format allows, for example.
     case unreadable(String)
-    /// The program of this member is too old to watch servers.
+    /// The program of this member is too old to support targets.
     case memberTooOld(String)
-    /// A target has the name of a member, so that their series would be one.
+    /// A target has the same name as a member, so their time series would collide.
     case nameOfMember(String)
     case notInMaintenance(String)
     /// The program of this member is below `FeatureLevel.modules`.
     case memberLacksModules(String)
     case noSuchSource(String)
     case tooManySources
-    /// The list and the imported targets would be this many together.
+    /// The list and the imported targets together exceed the limit. The value is their total.
     case tooManyTargets(Int)
     /// The program of this member is below `FeatureLevel.plans`.
     case memberLacksPlans(String)
@@ -64,16 +65,16 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     case memberLacksChecks(String)
     case tooManyPlans
     case planIsOver
-    /// It has begun, or was cancelled already.
+    /// The plan to cancel has already begun, or was already cancelled.
     case noSuchPlan
     case noPlanWaiting
-    /// The list of an offer would take effect, and the leader lacks it.
+    /// An offered list would take effect, so the leader needs its content and not only its digest.
     case listNeeded
     case notice(Notices.Refusal)
 }
 
 extension Roster {
-    /// The change that a command means here; nil when the roster needs none.
+    /// Translates a command into a change of this roster. Returns nil if nothing needs to change.
     public func change(
         for command: RosterCommand, members: Membership?, at time: ClusterTime, wallTime: WallTime
     ) throws(RosterRefusal) -> RosterChange? {
@@ -115,7 +116,8 @@ extension Roster {
             let released: RosterChange? = try change(for: .maintain(ending.targets, nil), members: members, at: time, wallTime: wallTime)
             guard !ending.cancelled.isEmpty else { return released }
             var left: MaintenanceSchedule = try (released?.schedule ?? schedule).cancelling(ending.cancelled)
-            // One entry cannot change the configuration too. The planner ends what a withdrawn plan has given, so the plan adopts it.
+            // A member's maintenance is in the Raft configuration, which this log entry cannot change as well. So mark that maintenance as
+            // given by the cancelled plan. The planner then ends it, as it does for every withdrawn plan.
             if let own = ending.member.flatMap({ members?.member($0)?.maintenance }) {
                 for position in left.plans.indices where left.plans[position].subject == subject && left.plans[position].given != nil {
                     left.plans[position].given = own
@@ -136,9 +138,10 @@ extension Roster {
         return active.sha256 != nil || ListDigest(of: positionsByName.filter { !rows[$0].isImported }.map { targets[$0] }) == wanted
     }
 
-    /// Whether a node had another content before this one, which is not the active list.
+    /// Whether a node had different content before `digest`. The caller has checked that `digest` is not the active list.
     private func isEdit(_ digest: ListDigest, of node: NodeID) -> Bool {
-        // Version 0.2.0 took a content with the active list's checksum for that list, so it has missed this edit.
+        // Version 0.2.0 compared only checksums. If an edit kept the active list's checksum, that version missed the edit, so it counts
+        // now.
         files[node].map { $0.differs(from: digest) || list?.digest == ListDigest(checksum: digest.checksum) } ?? false
     }
 
@@ -148,7 +151,7 @@ extension Roster {
         return wanted == schedule ? nil : change
     }
 
-    /// - Returns: ascending.
+    /// - Returns: the IDs of the named targets, sorted.
     private func ids(of names: [String]) throws(RosterRefusal) -> [TargetID] {
         let wanted = names.sorted()
         let found = targets.indices.filter { wanted.position(of: targets[$0].name) != nil }
@@ -159,7 +162,8 @@ extension Roster {
         return found.map { rows[$0].id }
     }
 
-    /// The difference between the targets here and those of a list. An imported target stays, unless the list has its name.
+    /// The change that turns the roster's targets into those of `wanted`. An imported target stays, unless the list has a target of the
+    /// same name.
     private func change(
         to wanted: TargetList, source: String, isByHand: Bool, _ members: Membership?, _ wallTime: WallTime
     ) throws(RosterRefusal) -> RosterChange {

@@ -4,16 +4,17 @@
 public struct RosterEvent: Equatable, Sendable {
     public var kind: Kind
     public var count: UInt32
-    /// The first targets by their number, at most `maximumNames`.
+    /// The names of the targets with the lowest IDs, at most `maximumNames`.
     public var names: [String]
-    /// The labels that all of them have, ascending by name. Labels that every watched target has are left out.
+    /// The labels that all targets of the event share, sorted by name. Labels that every target in the roster has are left out.
     public var labels: [Target.Label]
-    /// The reason of the first one; nil when they are not down.
+    /// Why the first target is down. Nil unless the event is about targets that went down.
     public var problem: TargetProblem?
-    /// Of a list: how many names of the former one it lacks. No digest includes it, because earlier versions drop it.
+    /// For a `list` event, how many names of the former list are missing from the new one. No digest includes this count, because earlier
+    /// versions drop it.
     public var removed: UInt32 = 0
-    /// Why several went down, in the order of first appearance. It leaves out those beyond `maximumCauses`, and those that a version
-    /// before 0.4.0 has recorded.
+    /// The reasons why the targets went down, in order of first appearance, if there are several targets. At most `maximumCauses` are kept.
+    /// Versions before 0.4.0 recorded none.
     public var causes: [Cause] = []
     public var clusterTime: ClusterTime
     public var wallTime: WallTime
@@ -28,11 +29,11 @@ public struct RosterEvent: Equatable, Sendable {
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
         case up = 1
         case down = 2
-        /// Too few places can judge, so that the state of all targets is unknown.
+        /// Too few probers can vote, so the state of all targets is unknown.
         case blind = 3
-        /// Enough places can judge again.
+        /// Enough probers can vote again.
         case sighted = 4
-        /// Another list is in force.
+        /// Another target list has become active.
         case list = 5
     }
 
@@ -41,10 +42,10 @@ public struct RosterEvent: Equatable, Sendable {
 
     public static let maximumCauses: Int = 8
 
-    /// Targets that come back within this time after the one before are one event.
+    /// A recovery joins the previous recovery's event if it follows within this time.
     static let joiningMilliseconds: UInt64 = 10_000
 
-    /// This event and a later one of its kind as one. An outage keeps its start, and a recovery gets the later time.
+    /// Merges this event with a later one of the same kind. An outage keeps its start time, and a recovery gets the later time.
     func joined(with later: RosterEvent) -> RosterEvent {
         var both = kind == .down ? self : later
         both.count = count &+ later.count
@@ -63,7 +64,7 @@ public struct RosterEvent: Equatable, Sendable {
         }
     }
 
-    /// The cause of a single target is its `problem`.
+    /// The causes with their counts. An event about a single target stores its cause only in `problem`.
     private var countedCauses: [Cause] { count == 1 ? problem.map { [Cause(reason: $0.label, count: 1)] } ?? [] : causes }
 
     public init(

@@ -1,4 +1,4 @@
-/// The watched servers at one moment: their states, and those that an operator looks for.
+/// The states of all targets at one moment, with counting and filtering.
 ///
 ///     let overview = RosterOverview(view.roster, at: time)
 ///     overview.count(.down)
@@ -7,7 +7,7 @@ public struct RosterOverview: Sendable {
     public let roster: Roster
     /// The state of each target, at the position of its row.
     public let states: [TargetState]
-    /// The warnings that people see, at the same positions.
+    /// The visible warnings of each target, at the position of its row. A target in maintenance has none.
     public let warnings: [TargetWarnings]
     private let counts: [Int]
 
@@ -37,20 +37,22 @@ public struct RosterOverview: Sendable {
 
     public func count(_ state: TargetState) -> Int { counts[Int(state.rawValue)] }
 
-    /// Whether so many targets are most of them, so that a common cause is likely. `job:quorum_servers:most_down` draws the same line.
+    /// Whether `some` targets are most of all targets, so that a common cause is likely. The recording rule `job:quorum_servers:most_down`
+    /// uses the same threshold.
     ///
     /// - Parameter unknownAsDown: how many targets without data still count as down.
     public func isMost(_ some: Int, unknownAsDown: Int = 0) -> Bool {
-        // A site's targets become unknown together, and that must not make the few that are down a majority.
+        // Unknown targets count towards the total when probers are named. A site's targets become unknown together, and that must not turn
+        // the few targets that are down into a majority.
         let unknown: Int = roster.hasNamedProbers ? count(.unknown) : unknownAsDown
         return some > 2 && some * 100 >= (count(.down) + count(.up) + count(.flapping) + unknown) * 55
     }
 
-    /// The positions of targets, worst first, then those first whose state has lasted longest.
+    /// The positions of the matching targets, worst state first. Within a state, the target that has been in it longest comes first.
     public func positions(matching filter: TargetFilter) -> [Int] {
         var found: [(order: UInt64, position: Int)] = []
         for position in states.indices where filter.matches(roster.targets[position], states[position], warnings[position]) {
-            // A time in milliseconds needs far fewer than 56 bits.
+            // The sort key has the rank in its top byte, and the time in the other 56 bits, which is plenty for milliseconds.
             let isWarned: Bool = states[position] == .up && !warnings[position].isEmpty
             let rank: UInt8 = isWarned ? 2 * TargetState.flapping.rawValue + 1 : 2 * states[position].rawValue
             let order = UInt64(rank) << 56 | min(roster.rows[position].since.milliseconds, 1 << 56 - 1)
@@ -60,12 +62,12 @@ public struct RosterOverview: Sendable {
     }
 }
 
-/// The state of a target as people are told it, worst first.
+/// The state of a target as users see it. The cases are ordered worst first.
 public enum TargetState: UInt8, Equatable, Sendable, CaseIterable {
     case down = 0
-    /// Not judged yet, or too few places can judge.
+    /// The target has no verdict yet, or too few probers can vote on it.
     case unknown = 1
-    /// Up, and often down lately.
+    /// The target is up, but has often changed between up and down recently.
     case flapping = 2
     case maintenance = 3
     case up = 4
@@ -80,18 +82,18 @@ public enum TargetState: UInt8, Equatable, Sendable, CaseIterable {
     }
 }
 
-/// The targets that an operator looks for.
+/// Selects targets by state, text and labels, for an operator's search.
 public struct TargetFilter: Equatable, Sendable {
-    /// Empty for any state, unless `takesWarnings` is set.
+    /// The states that match. If this is empty and `takesWarnings` is false, every state matches.
     public var states: [TargetState]
-    /// A target with a warning matches in any state.
+    /// Whether a target with a warning matches regardless of its state.
     public var takesWarnings: Bool = false
-    /// As in `TargetSelector`.
+    /// The labels that a target must have, with the rules of `TargetSelector`.
     public var labels: [Target.Label]
-    /// In lower case.
+    /// The search words, in lower case.
     private var words: [[UInt8]]
 
-    /// - Parameter text: words that a target's name, its address or the values of its labels contain. Capital letters do not matter.
+    /// - Parameter text: words that must each occur in a target's name, address or label values. The search ignores case.
     public init(states: [TargetState] = [], text: String = "", labels: [Target.Label] = []) {
         self.states = states
         self.labels = labels
@@ -112,7 +114,7 @@ public struct TargetFilter: Equatable, Sendable {
 private func lowercase(_ byte: UInt8) -> UInt8 { (0x41...0x5A).contains(byte) ? byte | 0x20 : byte }
 
 extension String {
-    /// Faster than `contains`, which compares characters of any script. Here only A to Z have a lower case.
+    /// A case-insensitive search for ASCII letters only. It is faster than `contains`, which compares Unicode characters.
     fileprivate func contains(lowercase word: [UInt8]) -> Bool {
         let bytes = utf8.span
         guard bytes.count >= word.count else { return false }

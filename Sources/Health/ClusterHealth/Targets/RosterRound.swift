@@ -2,19 +2,19 @@ public import RaftCore
 
 /// The part of a health round that is about targets. A round has none while nothing changes.
 public struct RosterRound: Equatable, Sendable {
-    /// A change of the roster itself. A round with one has no verdicts.
+    /// A change of the target set or its settings. A round that has such a change has no verdicts.
     public var change: RosterChange?
-    /// Set when the places lose their sight or have it again.
+    /// The new value of `Roster.isBlind`, or nil if that does not change.
     public var isBlind: Bool?
-    /// The places that could judge some targets, each as the bit of its position among the voters.
+    /// The probers that could vote on at least some targets, as a bit mask. Bit n stands for the nth voter.
     public var fit: UInt8
-    /// Ascending by target: only those whose state changes.
+    /// The verdicts of the targets whose state changes, sorted by target.
     public var verdicts: [TargetVerdict]
-    /// Targets for which too few probers get a result from now on, ascending.
+    /// The targets that have no data from now on, because too few probers get a result. Sorted by ID.
     public var dataLost: [TargetID] = []
-    /// Targets whose last known state is confirmed again, ascending.
+    /// The targets that have data again, because the probers have confirmed their last known state. Sorted by ID.
     public var dataRegained: [TargetID] = []
-    /// All warnings from now on; nil when they stay.
+    /// The complete new set of warnings, or nil if the warnings do not change.
     public var warnings: ClusterWarnings?
     /// The least `FeatureLevel` that can apply this round.
     public var requiredLevel = FeatureLevel.watchedServers
@@ -30,11 +30,11 @@ public struct RosterRound: Equatable, Sendable {
 /// A target's new state, with its evidence.
 public struct TargetVerdict: Equatable, Sendable {
     public var target: TargetID
-    /// Why it is down; nil when it is up.
+    /// Why the target is down, or nil if it is up.
     public var problem: TargetProblem?
-    /// The fit places that have lost it, or that reach it when it is up, as in `RosterRound.fit`.
+    /// The probers that support the verdict: they have lost the target, or reach it if it is up. This is a bit mask like `RosterRound.fit`.
     public var places: UInt8
-    /// Probers of this target that `RosterRound.fit` has only because they vote on targets with other probers.
+    /// The probers of this target that abstain on it, but are in `RosterRound.fit` because they vote in another `ProberSet`.
     public var abstaining: UInt8
 
     public var isUp: Bool { problem == nil }
@@ -49,29 +49,30 @@ public struct TargetVerdict: Equatable, Sendable {
 
 /// A change of the roster, as the leader derived it from a command and the roster before.
 public struct RosterChange: Equatable, Sendable {
-    /// Ascending.
+    /// The targets to remove, sorted by ID.
     public var removed: [TargetID] = []
     /// Targets whose labels have changed, ascending.
     public var relabelled: [Relabelled] = []
-    /// They get the next numbers, in this order.
+    /// The new targets. They get the next IDs, in this order.
     public var added: [Target] = []
-    /// Set when another list comes into force.
+    /// The digest and origin of the new active list, or nil if the active list stays.
     public var list: ListMark?
-    /// The digest of a node's own file, as that node last had it.
+    /// The new digest of one node's own target file.
     public var file: File?
-    /// Targets that an operator sets aside, or takes back.
+    /// The targets whose maintenance begins or ends.
     public var maintained: [Maintained] = []
-    /// Targets that keep their state with other labels, timing or job, ascending. Replaces `relabelled` from `FeatureLevel.modules` on.
+    /// The targets that keep their state but get other labels, timing or job, sorted by ID. This replaces `relabelled` from
+    /// `FeatureLevel.modules` on.
     public var updated: [Updated] = []
-    /// Ascending.
+    /// The targets whose `TargetListing` changes, sorted by ID.
     public var listings: [Listed] = []
-    /// The new state of the source that makes this change. It lists the added targets.
+    /// The new state of the source whose poll makes this change. The added targets belong to this source.
     public var source: TargetSource?
     /// The name of a source that an operator drops.
     public var droppedSource: String?
-    /// The schedule from now on; nil when it stays.
+    /// The new maintenance schedule, or nil if it does not change.
     public var schedule: MaintenanceSchedule?
-    /// The notices from now on; nil when they stay.
+    /// The new notices, or nil if they do not change.
     public var notices: Notices?
 
     var changesTargets: Bool { !(removed.isEmpty && relabelled.isEmpty && added.isEmpty && updated.isEmpty) }
@@ -118,7 +119,7 @@ public struct RosterChange: Equatable, Sendable {
 
     public struct Maintained: Equatable, Sendable {
         public var target: TargetID
-        /// Nil ends it.
+        /// The target's new maintenance. Nil ends its maintenance.
         public var maintenance: Membership.Maintenance?
 
         public init(target: TargetID, maintenance: Membership.Maintenance?) {
@@ -127,12 +128,12 @@ public struct RosterChange: Equatable, Sendable {
         }
     }
 
-    /// The list in force: where it came from, and when.
+    /// Identifies the active list, and says where and when it was applied.
     public struct ListMark: Equatable, Sendable {
         public var digest: ListDigest
-        /// The node whose file it was, or that an operator gave it to.
+        /// The name of the node whose file had the list, or through which an operator applied it.
         public var source: String
-        /// Whether an operator applied it, and no file.
+        /// Whether the list came from `watch apply` rather than from a file.
         public var isByHand: Bool
         public var wallTime: WallTime
 

@@ -1,7 +1,7 @@
 extension Array {
     /// The position of the element with a key; nil when there is none.
     ///
-    /// - Precondition: the array ascends by that key.
+    /// - Precondition: the array is sorted by that key.
     /// - Complexity: O(log n)
     @inlinable public func position<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int? {
         var (low, high) = (0, count)

@@ -1,24 +1,25 @@
 import RaftCore
 
-/// What a change of the target set hands on from one name to another.
+/// Decides what a new target inherits from an existing one when the target set changes, as in a rename.
 ///
-/// Targets with the same address, module, hostname, probers and checks are twins. Other probers may see another machine at a private
-/// address. A new target starts with its twin's history and maintenance, whether the twin leaves in the same change or later. An address
-/// that is used again after its target has left has no twin. A rename within one change may edit the checks too.
+/// Two targets are twins if they have the same address, module, hostname, probers and checks. The probers matter because other probers may
+/// see another machine at a private address. A new target starts with its twin's history and maintenance, whether the twin is removed in
+/// the same change or later. A target that reuses the address of a target removed earlier has no twin. A rename within one change may also
+/// edit the checks.
 struct Succession {
-    /// Ascending by the new target.
+    /// Each new target that has a twin, sorted by the new target's ID.
     private var twins: [(new: TargetID, old: TargetID)] = []
-    /// Ascending.
+    /// The removed targets that were in maintenance, sorted by ID.
     private var leftInMaintenance: [RosterChange.Maintained] = []
-    /// Ascending.
+    /// The removed targets with the `NameKey` of their names, sorted by ID.
     private var removed: [(id: TargetID, key: UInt64)] = []
 
     init() {}
 
-    /// - Parameter roster: before the change.
+    /// - Parameter roster: the roster before the change.
     /// - Complexity: O(targets × log added)
     init(_ roster: Roster, _ change: RosterChange, at time: ClusterTime) {
-        // A plan covers a target that returns by itself, if it still runs then.
+        // Maintenance from a plan is not remembered. If the target returns while the plan still runs, the plan covers it again.
         leftInMaintenance = roster.maintained.filter { item in
             change.removed.position(of: item.target) != nil && item.maintenance?.holds(at: time) == true
                 && !roster.schedule.plans.contains { $0.given == item.maintenance }
@@ -29,7 +30,7 @@ struct Succession {
         }
     }
 
-    /// The IDs are raw values, as the history has them.
+    /// The twin of a new target. Both IDs are raw values, as in the uptime history.
     func twin(of id: UInt64) -> UInt64? { twins.position(of: id, by: { UInt64($0.new.rawValue) }).map { UInt64(twins[$0].old.rawValue) } }
 
     func nameKey(ofRemoved id: UInt64) -> UInt64? { removed.position(of: id, by: { UInt64($0.id.rawValue) }).map { removed[$0].key } }
@@ -40,7 +41,7 @@ struct Succession {
 }
 
 extension Roster {
-    /// How many targets a change replaces by a twin with another name.
+    /// How many targets `change` renames, which means that it replaces them by a twin with another name.
     public func renames(in change: RosterChange) -> Int {
         let names = change.added.map(\.name).sorted()
         let gone = change.removed.compactMap(position(of:)).map { targets[$0] }
@@ -64,7 +65,7 @@ extension Roster {
         change.added.indices.map { TargetID(lastID.rawValue &+ UInt32($0 + 1)) }
     }
 
-    /// For each added target the position of a twin: one that is leaving, or else the oldest.
+    /// The position of a twin for each added target. A twin that is being removed is preferred, and otherwise the oldest one.
     fileprivate func twins(ofAdded change: RosterChange) -> [Int?] {
         guard !change.added.isEmpty else { return [] }
         let added = ProbeIndex(change.added)
@@ -76,7 +77,8 @@ extension Roster {
         }
         var twins: [Int?] = change.added.map { added.group(of: $0).flatMap { chosen[$0] } }
         guard requiredLevel >= FeatureLevel.checks || hasWaitingChecks || change.added.contains(where: \.hasChecks) else { return twins }
-        // An edit of the checks counts as a rename only where one target without a successor gives way to one new name.
+        // A rename may also edit the checks. That is recognised only if, for one probe, exactly one old name goes and exactly one new name
+        // comes.
         let (taken, names): ([Int], [String]) = (twins.compactMap(\.self).sorted(), change.added.map(\.name).sorted())
         let removed: [Int] = change.removed.compactMap(position(of:))
         let formerNames: [String] = removed.map { targets[$0].name }.sorted()
@@ -92,9 +94,9 @@ extension Roster {
 }
 
 extension ClusterHealthView {
-    /// Adds the maintenance that targets inherit from a twin, or from a departed target of their name.
+    /// Adds to `change` the maintenance that targets inherit from a twin, or from a removed target of the same name.
     ///
-    /// The leader spells it out, so that replicas of earlier versions come to the same view.
+    /// The leader writes the inherited maintenance into the entry, so that replicas of earlier versions reach the same view.
     public func handOnMaintenance(in change: inout RosterChange, at time: ClusterTime) {
         var renames: [(former: String, new: String)] = []
         let leaving = change.removed.compactMap { id in
@@ -109,7 +111,7 @@ extension ClusterHealthView {
                 if let group = index.group(of: target) { inherited[group] = (id, maintenance) }
             }
             for (row, target) in zip(roster.rows, roster.targets) where change.removed.position(of: row.id) == nil {
-                // An older twin is no successor.
+                // Only a twin that is newer than the removed target inherits its maintenance.
                 guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id else { continue }
                 if let former = roster.position(of: heritage.from) { renames.append((roster.targets[former].name, target.name)) }
                 guard roster.maintenance(of: row.id, at: time) == nil else { continue }
@@ -134,14 +136,14 @@ extension ClusterHealthView {
 
 /// Sorts targets into groups of twins.
 private struct ProbeIndex {
-    /// One target of each group, ascending.
+    /// One target from each group, sorted.
     private var keys: [Key] = []
     private(set) var groupSizes: [Int] = []
 
     private struct Key: Comparable {
         let target: Target
 
-        /// Only read for equal probes, which are rare.
+        /// The target's probers and checks. They are computed on demand, because they are compared only for equal probes, which are rare.
         private var settings: [String] {
             [target.proberNames?.joined(separator: ",") ?? ""] + target.checkLabels.flatMap { [$0.name, $0.value] }
         }

@@ -1,37 +1,39 @@
-/// A server that is watched and needs nothing installed: how it is probed, and its labels.
+/// A server or service that the cluster probes, with its probe settings and labels. It needs no agent.
 ///
 ///     Target(name: "db1:5432", address: "db1:5432", probe: .tcp, labels: [Target.Label(name: "rack", value: "r7")])
 ///
 /// A target is no member of the Raft configuration: it holds no log and has no vote.
 public struct Target: Equatable, Sendable {
-    /// The metric label `member`. No other target of the list has it.
+    /// The value of the metric label `member`. It is unique within the list.
     public var name: String
     /// `host:port` for `.tcp`, a URL for `.http`, a host for `.icmp`.
     public var address: String
     public var probe: Probe
-    /// Ascending by name, no name twice.
+    /// The target's labels, sorted by name. Each name occurs once.
     public var labels: [Label]
-    /// The module that probes it. Empty when `probe` does; otherwise `probe` has no meaning, and `address` is as the module expects it.
+    /// The name of the module that probes the target, or empty to use `probe`. With a module, `probe` is ignored, and `address` has the
+    /// form that the module expects.
     public var module = ""
     /// Replaces the host in the `Host` header and in the TLS handshake, unless it is empty.
     public var hostname = ""
-    /// 0 for the prober's default.
+    /// The target's own probe interval, or 0 for the prober's default.
     public var intervalMilliseconds: UInt32 = 0
-    /// 0 for the module's or the prober's default.
+    /// The target's own timeout, or 0 for the default of the module or the prober.
     public var timeoutMilliseconds: UInt32 = 0
-    /// The Prometheus job that lists it. Empty for files and `watch apply`.
+    /// The Prometheus job that lists the target. Empty for a target from a file or from `watch apply`.
     public var source = ""
 
-    /// Marks the modules that need no file, so that one never stands in for a module of the same name in another node's file.
+    /// The name prefix of built-in modules. It keeps a built-in module from being confused with a module of the same name in another node's
+    /// file.
     public static let builtInPrefix = "builtin:"
 
-    /// The way in which a target is asked whether it is up.
+    /// The kind of probe for a target that has no module.
     public enum Probe: UInt8, Equatable, Sendable, CaseIterable {
-        /// A TCP connection that is accepted.
+        /// Succeeds if a TCP connection is accepted.
         case tcp = 1
-        /// A request that is answered with status 2xx.
+        /// Succeeds if an HTTP request gets a response with status 2xx.
         case http = 2
-        /// An echo request that is answered.
+        /// Succeeds if an ICMP echo request gets a reply.
         case icmp = 3
 
         /// The probe's name in lists and documents.
@@ -49,7 +51,7 @@ public struct Target: Equatable, Sendable {
         public var name: String
         public var value: String
 
-        /// Whether it configures the target, as `quorum_title` does, and so says nothing about what it has in common with others.
+        /// Whether the label configures the target, as `quorum_title` does. Such a label is not used to group targets.
         public var isSetting: Bool { name.hasPrefix("quorum_") }
 
         public init(name: String, value: String) {
@@ -65,24 +67,24 @@ public struct Target: Equatable, Sendable {
         self.labels = labels
     }
 
-    /// UTF-8 bytes of all texts together.
+    /// The total size of the target's texts, in UTF-8 bytes.
     public var size: Int {
         let probing = module.utf8.count + hostname.utf8.count + source.utf8.count
         return labels.reduce(name.utf8.count + address.utf8.count + probing) { $0 + $1.name.utf8.count + $1.value.utf8.count }
     }
 
-    /// Whether both are probed in the same way, so that the state of one holds for the other.
+    /// Whether both targets are probed in the same way, so that the state of one also holds for the other.
     func hasSameProbe(as other: Target) -> Bool {
         address == other.address && probe == other.probe && module == other.module && hostname == other.hostname
     }
 
-    /// Whether it has only the fields of `FeatureLevel.watchedServers`.
+    /// Whether the target uses only the fields that `FeatureLevel.watchedServers` knows.
     var isOfFirstLevel: Bool {
         module.isEmpty && hostname.isEmpty && source.isEmpty && intervalMilliseconds == 0 && timeoutMilliseconds == 0
     }
 }
 
-/// The number of a target. Later targets have greater numbers, and no number is used twice.
+/// The ID of a target. Later targets have greater IDs, and no ID is reused.
 public struct TargetID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt32
 
@@ -98,27 +100,27 @@ public struct TargetProblem: Equatable, Sendable {
     public let kind: Kind
     /// The HTTP status for `.status`, otherwise 0.
     public let status: UInt16
-    /// A reason that a probe has named itself. Empty when `kind` says it all.
+    /// A more specific reason that the probe has given. Empty if `kind` is enough.
     public private(set) var reason = ""
 
     /// A kind of failure. The raw values are stored.
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
-        /// No answer in time.
+        /// No response arrived before the timeout.
         case silent = 1
-        /// The machine answers that nothing listens there.
+        /// The machine refused the connection.
         case refused = 2
-        /// The connection ended before there was an answer.
+        /// The connection closed before a response arrived.
         case closed = 3
-        /// The network reports that there is no way to the machine.
+        /// The network reports that there is no route to the machine.
         case unreachable = 4
         case nameNotFound = 5
-        /// The name servers do not answer.
+        /// The name servers do not respond.
         case nameServer = 6
         /// An HTTP status other than 2xx.
         case status = 7
         /// The certificate is not valid for the address, or TLS failed otherwise.
         case certificate = 8
-        /// An answer that is no HTTP.
+        /// The response is not valid HTTP, or the probe rejects it for the given `reason`.
         case malformed = 9
     }
 
@@ -127,24 +129,24 @@ public struct TargetProblem: Equatable, Sendable {
         status = 0
     }
 
-    /// An HTTP status other than 2xx.
+    /// Creates the failure for an HTTP status other than 2xx.
     public init(status: UInt16) {
         kind = .status
         self.status = status
     }
 
-    /// The target has responded, and the probe does not accept the response.
+    /// Creates a failure for a response that the probe does not accept.
     ///
     /// - Parameter reason: a few fixed words, such as `body mismatch`. It is a label value, so it has no text from the target.
     public init(reason: String) { self.init(.malformed, reason: reason) }
 
-    /// A failure with a reason of its own. The kind says whether the target has responded.
+    /// Creates a failure with a specific reason. `kind` determines whether the target counts as having responded.
     public init(_ kind: Kind, reason: String) {
         self.init(kind)
         self.reason = reason.printableASCII(limit: TargetProblem.maximumReasonBytes)
     }
 
-    /// A longer reason is cut.
+    /// The limit at which `reason` is truncated.
     public static let maximumReasonBytes = 64
 
     public static let silent = TargetProblem(.silent)
@@ -168,7 +170,7 @@ public struct TargetProblem: Equatable, Sendable {
         }
     }
 
-    /// Whether the target's machine has answered. Then the place that probed can see it.
+    /// Whether the target's machine has responded, which shows that the prober's network reaches it.
     public var isAnswer: Bool {
         switch kind {
         case .refused, .closed, .status, .certificate, .malformed: true
@@ -176,13 +178,13 @@ public struct TargetProblem: Equatable, Sendable {
         }
     }
 
-    /// The same label, for a failure that did not come from the target's machine.
+    /// This problem with the same label, but marked as not being a response from the target's machine.
     public var withoutResponse: TargetProblem { isAnswer ? TargetProblem(.unreachable, reason: label) : self }
 
     /// The kind and the status as one number.
     public var code: UInt32 { UInt32(kind.rawValue) << 16 | UInt32(status) }
 
-    /// The problem with a code; nil where there is none.
+    /// Decodes a `code`. Returns nil if the code is invalid.
     public init?(code: UInt32, reason: String = "") {
         guard code >> 24 == 0, let kind = Kind(rawValue: UInt8(truncatingIfNeeded: code >> 16)) else { return nil }
         let status = UInt16(truncatingIfNeeded: code)
@@ -194,7 +196,7 @@ public struct TargetProblem: Equatable, Sendable {
 }
 
 extension String {
-    /// The first bytes, with a question mark for each that is not printable ASCII.
+    /// The first `limit` bytes of the string, with a question mark in place of each byte that is not printable ASCII.
     func printableASCII(limit: Int) -> String {
         let printable = UInt8(ascii: " ")...UInt8(ascii: "~")
         if utf8.count <= limit, utf8.allSatisfy({ printable.contains($0) }) { return self }

@@ -1,9 +1,9 @@
 /// The targets with the same value of a label.
 public struct TargetGroup: Equatable, Sendable {
     public var label: Target.Label
-    /// How many of them are in each state.
+    /// How many targets of the group are in each state, indexed by the state's raw value.
     public fileprivate(set) var counts: [Int]
-    /// The target that was in the middle when those that are down went down. Its time and its reason stand for all of them.
+    /// The position of the down target with the median failure time. Its time and reason are shown for the whole group.
     public fileprivate(set) var typical: Int?
 
     fileprivate init(_ label: Target.Label) {
@@ -15,16 +15,16 @@ public struct TargetGroup: Equatable, Sendable {
 
     public var total: Int { counts.reduce(0, +) }
 
-    /// First the group with most targets down, then the one with most in the next worst state, and so on.
+    /// The sort key. The group with the most targets down comes first, and ties go by the next worst state.
     fileprivate var order: (Int, Int, Int, Int, String) {
         (-count(.down), -count(.unknown), -count(.flapping), -count(.maintenance), label.value)
     }
 }
 
 extension RosterOverview {
-    /// The targets at some positions by the value of a label, worst first. Targets without the label are left out.
+    /// Groups the targets at `positions` by their value of the label `name`, worst group first. Targets without the label are left out.
     ///
-    /// - Parameter fewest: smaller groups are left out, too.
+    /// - Parameter fewest: the minimum size of a group. Smaller groups are left out.
     public func groups(of positions: [Int], by name: String, fewest: Int = 1) -> [TargetGroup] {
         var values: [(value: String, position: Int)] = []
         for position in positions {
@@ -47,19 +47,21 @@ extension RosterOverview {
         return groups.sorted { $0.order < $1.order }
     }
 
-    /// The groups that explain why targets are down, such as a rack without power. Worst first, all by the same label.
+    /// The groups that explain why targets are down, such as a rack without power. All groups are by the same label, and the worst comes
+    /// first.
     ///
-    /// A label explains much if most targets with one of its values are down, and few others.
+    /// A label is a good explanation if most targets with one of its values are down, and few other targets are.
     ///
     /// - Complexity: O(targets) while any is down, otherwise O(1).
     public var explanation: [TargetGroup] { groups(in: .down, where: explains) }
 
-    /// The groups of which all targets are in maintenance, such as a rack that gets a new switch. All by the same label.
+    /// The groups whose targets are all in maintenance, such as a rack that gets a new switch. All groups are by the same label.
     ///
     /// - Complexity: as for `explanation`
     public var putAside: [TargetGroup] { groups(in: .maintenance) { $0.total < states.count && $0.count(.maintenance) == $0.total } }
 
-    /// The groups that save the most lines when they stand for their targets in one state. All by the same label.
+    /// Finds the label that best summarises the targets in `state`, and returns its groups. The best label saves the most lines when each
+    /// group is shown in place of its targets.
     private func groups(in state: TargetState, where isWorthIt: (TargetGroup) -> Bool) -> [TargetGroup] {
         guard count(state) >= RosterOverview.fewest else { return [] }
         let affected = states.indices.filter { states[$0] == state }
@@ -72,16 +74,17 @@ extension RosterOverview {
             let suspects = groups(of: affected, by: name, fewest: RosterOverview.fewest)
             guard !suspects.isEmpty else { continue }
             let groups = whole(suspects, madeOf: state).filter(isWorthIt)
-            // The number of lines that the groups save. Those with few targets in the state say little.
+            // The weight is the number of lines that the groups save. Each group counts only by the share of its targets that are in the
+            // state.
             let weight = groups.reduce(0) { $0 + Double(($1.count(state) - 1) * $1.count(state)) / Double($1.total) }
             if weight > best.weight { best = (weight, groups) }
         }
         return best.groups
     }
 
-    /// Those of some groups that have a target in a state at one of the positions.
+    /// Filters `groups`, keeping those that have a target in `state` at one of `positions`.
     ///
-    /// - Parameter groups: all by the same label.
+    /// - Parameter groups: groups that are all by the same label.
     /// - Complexity: O(positions × log groups)
     public func groups(_ groups: [TargetGroup], with state: TargetState, at positions: [Int]) -> [TargetGroup] {
         guard let name = groups.first?.label.name else { return [] }
@@ -93,7 +96,7 @@ extension RosterOverview {
         return groups.filter { group in values.position(of: group.label.value).map { isPresent[$0] } ?? false }
     }
 
-    /// Some positions without those of targets that are in a state and belong to one of the groups.
+    /// Filters `positions`, dropping the targets that are in `state` and belong to one of `groups`.
     public func positions(_ positions: [Int], without state: TargetState, of groups: [TargetGroup]) -> [Int] {
         guard let name = groups.first?.label.name else { return positions }
         let values = groups.map(\.label.value).sorted()
@@ -105,7 +108,7 @@ extension RosterOverview {
 
     private func value(of name: String, at position: Int) -> String? { roster.targets[position].label(name) }
 
-    /// Two that are down may share a label by chance.
+    /// The minimum size of a group. Two targets that are down may share a label by chance.
     private static let fewest = 3
 
     private func explains(_ group: TargetGroup) -> Bool {
@@ -115,7 +118,7 @@ extension RosterOverview {
         return 2 * down >= total || (4 * down >= count(.down) && down * states.count >= 2 * total * count(.down))
     }
 
-    /// Groups that were made of the targets in one state, now with all others that belong to them.
+    /// Completes groups that count only their targets in `state`, by adding their targets in all other states.
     private func whole(_ groups: [TargetGroup], madeOf state: TargetState) -> [TargetGroup] {
         guard let name = groups.first?.label.name else { return [] }
         var groups = groups.sorted { $0.label.value < $1.label.value }

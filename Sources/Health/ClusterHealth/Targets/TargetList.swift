@@ -1,19 +1,20 @@
 /// A whole list of targets, as an operator wrote it.
 public struct TargetList: Equatable, Sendable {
-    /// Ascending by name, no name twice.
+    /// The targets, sorted by name. Each name occurs once.
     public let targets: [Target]
-    /// Lists with the same targets have the same one, whatever their order was.
+    /// Lists with the same targets have the same digest, regardless of their order.
     public let digest: ListDigest
     /// The least `FeatureLevel` that can hold the list.
     public let requiredLevel: UInt32
     /// The sum of `Target.size`.
     public let size: Int
 
-    /// What one entry of the log can hold, with room to spare.
+    /// The most targets that a list may have. One log entry holds that many with room to spare.
     public static let maximumTargets = 20_000
-    /// By `Target.size`.
+    /// The limit for `size`.
     public static let maximumBytes = 12 << 20
-    /// The first level repeats each label, with six bytes of framing, in entries of at most 4 MiB.
+    /// The size limits of `FeatureLevel.watchedServers`. Its format repeats each label with six bytes of framing, and an entry has at most
+    /// 4 MiB.
     private static let firstLevel = (textBytes: 2 << 20, entryBytes: 4 << 20, labelFraming: 6)
 
     /// - Parameter targets: in any order. Of two with the same name, the first one counts.
@@ -21,7 +22,7 @@ public struct TargetList: Equatable, Sendable {
     public init(_ targets: [Target]) {
         var sorted: [Target] = []
         sorted.reserveCapacity(targets.count)
-        // The sort is stable only by the position.
+        // Break ties by position, so that the first of two targets with the same name wins.
         let order = targets.indices.sorted { one, other in
             targets[one].name == targets[other].name ? one < other : targets[one].name < targets[other].name
         }

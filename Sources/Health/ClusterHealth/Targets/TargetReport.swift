@@ -1,32 +1,35 @@
 public import RaftCore
 
-/// What one place says of all targets. A place is a voter that probes them.
+/// One prober's report about all targets. A prober is a voter that probes targets, and the code also calls it a place.
 ///
-/// It names exceptions only. A target that it covers and that is not among them answered its last probe.
+/// The report lists only exceptions. If it covers a target and has no exception for it, the target's last probe succeeded.
 public struct TargetReport: Equatable, Sendable {
     public var observer: NodeID
-    /// Whether the place can judge. It cannot before it has probed each target once, after it missed its own deadlines, and while it
-    /// reaches almost no target.
+    /// Whether the prober is ready to vote. It is not ready before it has probed each target once, after it has missed its own deadlines,
+    /// or while it reaches almost no target.
     public var isFit: Bool
-    /// The prober is not fit only because it has lately reached almost no target, or lacked a resource. Its results are valid, and
-    /// `ProberPanel` decides whether they count. Apart from `isFit`, because a leader of an earlier version believes every fit report.
+    /// Whether `isFit` is false only because the prober has recently reached almost no target, or lacked a resource. Its results are valid,
+    /// and `ProberPanel` decides whether they count. This is a separate flag because a leader of an earlier version trusts every report
+    /// with `isFit`.
     public var isProvisional: Bool
-    /// The last target that the place knows. It has no opinion of later ones.
+    /// The highest target ID that the prober knows. The prober has no opinion of newer targets.
     public var knownThrough: TargetID
-    /// The targets that it does not probe, ascending; none unless `isReady`. Its list may be older than the leader's, so it says which.
+    /// The targets that this prober does not probe, sorted by ID. The report names them because the prober's list may be older than the
+    /// leader's. Empty unless `isReady`.
     public var skipped: [TargetID] = []
-    /// Ascending by target. None unless `isReady`.
+    /// The targets whose last probe did not succeed, sorted by ID. Empty unless `isReady`.
     public var exceptions: [TargetException]
-    /// Nil in a report without exceptions, and from earlier versions. The leader then assumes its own flags and default timeouts.
+    /// The prober's intervals and timeouts. Nil in a report without exceptions, or from an earlier version. The leader then assumes its own
+    /// flags and the default timeouts.
     public var timing: ProberTiming?
-    /// Nil unless `isReady`, and from version 0.1.0.
+    /// The prober's opinions about warnings. Nil unless `isReady`, and always nil from version 0.1.0.
     public var opinions: WarningOpinions?
-    /// For some time now, probes have had no result because the prober lacks CPU or descriptors.
+    /// Whether probes have had no result for some time, because the prober lacks CPU or file descriptors.
     public var isOverloaded: Bool = false
-    /// For each target that the prober's view asks for, the latest request that it has answered. Ascending by target.
+    /// For each target of which the view requests a new probe, the latest request that this prober has completed. Sorted by target.
     public var answers: [WantedProbe] = []
 
-    /// Whether the report has results.
+    /// Whether the report has probe results.
     public var isReady: Bool { isFit || isProvisional }
 
     public init(observer: NodeID, isFit: Bool, knownThrough: TargetID, exceptions: [TargetException] = [], isProvisional: Bool = false) {
@@ -37,7 +40,7 @@ public struct TargetReport: Equatable, Sendable {
         self.exceptions = exceptions
     }
 
-    /// Whether it has an opinion of a target, or will have once it has probed it.
+    /// Whether the prober has an opinion of the target, or will have one after probing it.
     ///
     /// - Complexity: O(log n)
     public func covers(_ target: TargetID) -> Bool { target <= knownThrough && skipped.position(of: target) == nil }
@@ -45,9 +48,9 @@ public struct TargetReport: Equatable, Sendable {
     /// - Complexity: O(log n)
     func exception(for target: TargetID) -> TargetException? { exceptions.position(of: target, by: \.target).map { exceptions[$0] } }
 
-    /// Where a search through a report goes on, for a caller that asks in ascending order.
+    /// The current positions in a report's sorted arrays. A caller that looks up targets in ascending order needs only one pass.
     struct Cursor {
-        /// The silence of a skipped target's exception.
+        /// The `silenceTenths` to use in the exception for a skipped target.
         var skippedTenths: UInt32 = 0
         var exception: Int = 0
         var skipped: Int = 0
@@ -59,7 +62,7 @@ public struct TargetReport: Equatable, Sendable {
         return next.skipped < skipped.count && skipped[next.skipped] == target
     }
 
-    /// The exception of a target. A skipped one counts as not probed yet.
+    /// The exception for `target`, if any. A skipped target counts as not probed yet.
     func exception(for target: TargetID, from next: inout Cursor) -> TargetException? {
         if skips(target, from: &next) { return TargetException(target: target, stage: .unprobed, silenceTenths: next.skippedTenths) }
         while next.exception < exceptions.count, exceptions[next.exception].target < target { next.exception += 1 }
@@ -67,34 +70,36 @@ public struct TargetReport: Equatable, Sendable {
     }
 }
 
-/// A target that did not answer its last probe from one place, or was not probed yet.
+/// A target whose last probe by one prober failed, or for which that prober has no result.
 public struct TargetException: Equatable, Sendable {
     public var target: TargetID
     public var stage: Stage
-    /// Of the last probe that failed. Without meaning for `.unprobed`.
+    /// Why the last failed probe failed. Meaningless for `.unprobed`.
     public var problem: TargetProblem
-    /// Tenths of a second since the last answer, or since the first probe when there was none. For `.unprobed`, for how long
+    /// The tenths of a second since the last success, or since the first probe if none has succeeded. For `.unprobed`, this is how long
     /// probes have ended without a result.
     public var silenceTenths: UInt32
-    /// The failed probe took longer than `TargetTiming.confirmation`. Targets that fail quickly do not wait for this one.
+    /// Whether the failed probe took longer than `TargetTiming.confirmation`. Verdicts about targets that fail quickly do not wait for such
+    /// a target.
     public var isSlow = false
-    /// Set while the prober only confirms the recovery of an unsteady target: for how many tenths of a second its outage has been over, if
-    /// the run of successes goes on. It is negative at first for a target whose outage began late, because it needed extra failures.
+    /// How long ago the outage ended, in tenths of a second, provided that the current run of successes continues. It is set only while the
+    /// prober is confirming the recovery of an unsteady target. It starts negative if the outage was declared late because it needed extra
+    /// failures.
     public var recoveryTenths: Int32?
-    /// The target is or was in maintenance, and no probe that began after its end has failed.
+    /// Whether the target is or was in maintenance, and no probe that began after the maintenance has failed.
     public var isFromMaintenance: Bool = false
-    /// The silence counts from the prober's first probe, and not from a success.
+    /// Whether no probe has succeeded yet, so that `silenceTenths` counts from the prober's first probe.
     public var hasNeverResponded: Bool = false
 
-    /// How sure the place is.
+    /// How sure the prober is that the target is down.
     public enum Stage: UInt8, Equatable, Sendable, CaseIterable {
-        /// Not probed yet, or the last probe had no result: no opinion.
+        /// The prober has no opinion, because it has not probed the target yet or the last probe had no result.
         case unprobed = 0
-        /// The last probe failed, and the next one decides.
+        /// The last probe failed, and the next probe decides whether the target is lost.
         case failing = 1
-        /// The last probe failed, as earlier ones did now and then. Others that die do not wait for this one.
+        /// The last probe failed, and the target has failed intermittently before. Verdicts about other targets do not wait for this one.
         case wavering = 2
-        /// Two probes in a row failed, or too many of the last ones.
+        /// Two probes in a row have failed, or too many of the recent probes have.
         case lost = 3
     }
 

@@ -1,32 +1,33 @@
-/// The state of one target. It holds little but numbers, because thousands of rows are copied at once.
+/// The state of one target. It consists almost entirely of numbers, because thousands of rows are copied at once.
 public struct TargetRow: Equatable, Sendable {
     public let id: TargetID
-    /// Nil until the places have agreed for the first time.
+    /// The last verdict. Nil until the probers have agreed for the first time.
     public internal(set) var isUp: Bool?
-    /// Set exactly while `isUp` is false.
+    /// Why the target is down. It is set exactly while `isUp` is false.
     public internal(set) var problem: TargetProblem?
     /// When `isUp` last changed, or when the target was added.
     public internal(set) var since: ClusterTime
     public internal(set) var sinceWall: WallTime
     /// The start of the `Incident` that the target went down in. Set exactly while `isUp` is false.
     public internal(set) var incident: WallTime?
-    /// Too few of its probers vote or get a result, so `isUp` is only the last known state.
+    /// Whether too few of the target's probers vote or get a result, so that `isUp` is only the last known state.
     public internal(set) var hasNoData = false
     public internal(set) var listing = TargetListing()
     public internal(set) var timesUp: UInt32
     public internal(set) var timesDown: UInt32
-    /// Changes between up and down that count for flapping, each as 1,000. They fade with time.
+    /// The flapping score as of `changedAt`. Each change between up and down adds 1,000, and the score decays with time.
     var changeWeight: UInt32
     var changedAt: ClusterTime
 
     /// More changes than this within a window make a target flapping.
     static let flapLimit: UInt32 = 5
-    /// In this time, as many changes fade.
+    /// The time in which the score of `flapLimit` changes decays to zero.
     static let flapWindowMilliseconds: UInt64 = 600_000
 
-    /// A target of which nothing is known yet.
+    /// Creates the row of a target whose state is not known yet.
     ///
-    /// - Parameter former: the row of a target with the same name and another address. Counters never fall.
+    /// - Parameter former: the row of a replaced target with the same name. The new row continues its counters, so that they never
+    ///   decrease.
     init(id: TargetID, at time: ClusterTime, wallTime: WallTime, former: TargetRow? = nil) {
         self.id = id
         since = time
@@ -37,7 +38,7 @@ public struct TargetRow: Equatable, Sendable {
         changedAt = former?.changedAt ?? time
     }
 
-    /// A row as it was stored.
+    /// Restores a stored row.
     public init(
         id: TargetID, isUp: Bool?, problem: TargetProblem?, since: ClusterTime, sinceWall: WallTime, timesUp: UInt32, timesDown: UInt32,
         changeWeight: UInt32, changedAt: ClusterTime, incident: WallTime? = nil, hasNoData: Bool = false,
@@ -57,32 +58,31 @@ public struct TargetRow: Equatable, Sendable {
         self.changedAt = changedAt
     }
 
-    /// Whether the target belongs to sources, and not to the files or `watch apply`.
+    /// Whether the target was imported from Prometheus, rather than listed in a file or by `watch apply`.
     public var isImported: Bool { listing.sources != 0 }
 
-    /// Whether no source lists it any more. It is probed until its removal, but does not go down.
+    /// Whether no source lists the target any more. Such a target is probed until its removal, but cannot go down.
     public var isMissing: Bool { listing.missingSince != nil }
 
-    /// The parts that only an encoder needs.
+    /// The flapping score and its time, exposed only for the encoder.
     public var storedChanges: (weight: UInt32, at: ClusterTime) { (changeWeight, changedAt) }
 
-    /// Whether the target goes up and down again and again.
     public func isFlapping(at time: ClusterTime) -> Bool { weight(at: time) > TargetRow.flapLimit * 1_000 }
 
     private func weight(at time: ClusterTime) -> UInt32 {
-        // Divided first: a stored time may be anything, and a product of it could overflow.
+        // Divide instead of multiplying, because a stored time can have any value and a product could overflow.
         let faded = time.millisecondsSince(changedAt) / (TargetRow.flapWindowMilliseconds / (UInt64(TargetRow.flapLimit) * 1_000))
         return changeWeight - UInt32(min(UInt64(changeWeight), faded))
     }
 
-    /// The first verdict after an edit has only confirmed an outage.
+    /// Restores the start of an outage that began before an edit of the list. The first verdict after the edit only confirmed that outage.
     mutating func resume(_ outage: Outage.Details) {
         (since, sinceWall, incident) = (outage.verdictAt, outage.verdictWall, outage.incident)
     }
 
-    /// The places have agreed on another state.
+    /// Applies a verdict of the probers.
     ///
-    /// - Parameter isInMaintenance: such a change does not count for flapping.
+    /// - Parameter isInMaintenance: whether the target is in maintenance. A change during maintenance does not count towards flapping.
     mutating func take(
         isUp newState: Bool, problem newProblem: TargetProblem?, isInMaintenance: Bool, at time: ClusterTime, wallTime: WallTime
     ) {

@@ -1,4 +1,4 @@
-/// The targets that have all of some labels. Commands, plans, windows, reports and the API all choose targets by it.
+/// Selects the targets that have all of the given labels. Commands, plans, windows, reports and the API all use this selector.
 ///
 ///     TargetSelector([Target.Label(name: "role", value: "db")]).matches(target)
 ///
@@ -6,14 +6,14 @@
 public struct TargetSelector: Sendable {
     private let labels: [Target.Label]
 
-    /// - Parameter labels: none for all targets.
+    /// - Parameter labels: the required labels. An empty array selects all targets.
     public init(_ labels: [Target.Label]) { self.labels = labels }
 
     public func matches(_ target: Target) -> Bool {
         labels.allSatisfy { target.label($0.name) == $0.value || ($0.name == "member" && target.name == $0.value) }
     }
 
-    /// Whether both have the same labels, however they are named.
+    /// Whether both selectors require the same labels, comparing the labels by their exported names.
     func isSame(as other: TargetSelector) -> Bool { exported == other.exported }
 
     private var exported: [String] {
@@ -28,7 +28,8 @@ extension Target {
         if let value = stored(wanted) { return value }
         var candidate: String = Label.exportedName(wanted)
         guard candidate != wanted else { return nil }
-        // A renamed label has given way to each one that was written with its new name, so it is the last of these.
+        // A label whose name was taken got one more `exported_` for each collision. So the wanted label is the stored one with the most
+        // prefixes.
         var found: String?
         while let value = stored(candidate) { (found, candidate) = (value, Label.prefix + candidate) }
         return found ?? (wanted == "member" ? name : nil)
@@ -36,12 +37,12 @@ extension Target {
 }
 
 extension Target.Label {
-    /// For a name that is reserved or taken, as in Prometheus.
+    /// The prefix for a label name that is reserved or already taken, as in Prometheus.
     public static let prefix: String = "exported_"
     /// The labels of the exporter's own metrics.
     public static let reservedNames: [String] = ["address", "cluster", "from", "le", "member", "quantile", "reason", "role", "state", "to"]
 
-    /// The name with `_` for each character that older versions of Prometheus do not allow.
+    /// The label name with `_` in place of each character that older versions of Prometheus do not allow.
     public static func plainName(_ name: String) -> String {
         let isPlain = name.utf8.allSatisfy(isNameByte) && !(0x30...0x39).contains(name.utf8.first ?? 0x30)
         guard !isPlain else { return name }
@@ -49,9 +50,9 @@ extension Target.Label {
         return (0x30...0x39).contains(plain.utf8.first ?? 0x30) ? "_" + plain : plain
     }
 
-    /// The name in the exporter's metrics, unless another label has it.
+    /// The name that a label has in the exporter's metrics, unless another label already has that name.
     fileprivate static func exportedName(_ name: String) -> String {
-        // Only Prometheus renames these two.
+        // The exporter keeps `job` and `instance` as they are. Only Prometheus adds the prefix to them.
         if name == "exported_job" || name == "exported_instance" { return String(name.dropFirst(prefix.count)) }
         return reservedNames.contains(name) ? prefix + name : plainName(name)
     }

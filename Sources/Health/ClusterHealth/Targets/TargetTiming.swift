@@ -1,17 +1,18 @@
 /// How often one target is probed, and how long a probe may take.
 public struct TargetTiming: Equatable, Sendable {
     public let interval: Duration
-    /// For a connection or an echo. At most `timeout`.
+    /// The timeout for a TCP connection or a ping reply. It is at most `timeout`.
     public let connectTimeout: Duration
-    /// For the whole probe.
+    /// The timeout for the whole probe.
     public let timeout: Duration
-    /// The interval, but at most five seconds. What follows a failure goes by this, so that it is as quick at any interval.
+    /// The interval, capped at five seconds. The probes after a failure are timed by this, so that a long interval does not delay the
+    /// verdict.
     public let pace: Duration
 
-    /// From the beginning of a probe that fails to the beginning of the one that decides.
+    /// The time from the start of a failed probe to the start of the probe that confirms the failure.
     public var confirmation: Duration { pace / 2 }
 
-    /// - Parameter moduleTimeout: the `timeout` that the module file gives. Of it and the target's own, the shorter one counts.
+    /// - Parameter moduleTimeout: the `timeout` in the module file. If the target has its own timeout too, the shorter one applies.
     public init(of target: Target, moduleTimeout: Duration? = nil, defaults: RosterTiming) {
         let usual: Duration = defaults.urlInterval.flatMap { target.isURL ? $0 : nil } ?? defaults.interval
         interval = target.intervalMilliseconds == 0 ? usual : .milliseconds(target.intervalMilliseconds)
@@ -32,7 +33,8 @@ public struct TargetTiming: Equatable, Sendable {
 extension Target {
     private static let urlSchemes: [String] = ["http://", "https://", "ws://", "wss://"]
 
-    /// Decided without the module file, because the leader must know each prober's interval, and may have another file.
+    /// Whether the target is a URL. This ignores the module file, because the leader must know each prober's interval and may have a
+    /// different file.
     var isURL: Bool {
         module.isEmpty ? probe == .http : Target.urlSchemes.contains { address.utf8.starts(with: $0.utf8) { $0 | 0x20 == $1 } }
     }

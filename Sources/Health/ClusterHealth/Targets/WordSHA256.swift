@@ -28,7 +28,7 @@ package struct WordSHA256 {
         if words & 7 == 0 { compress() }
     }
 
-    /// 32 bytes.
+    /// The 32-byte hash of the words added so far.
     package var value: [UInt8] {
         var padded: WordSHA256 = self
         padded.add(1 << 63)
