@@ -1,27 +1,28 @@
 import RaftCore
 
-/// Which probers of a group of targets are there, as people are told it. All names ascend.
+/// Which probers of a group of targets are available, for display. All lists of names are sorted.
 public struct ProberCoverage: Equatable, Sendable {
     public let group: ProberGroup
-    /// Voters that are not down.
+    /// The group's probers that are not down.
     public let present: [String]
-    /// Voters that are down.
+    /// The group's probers that are down.
     public let down: [String]
-    /// Names that no voter has.
+    /// The names in the group's label that belong to no voter.
     public let absent: [String]
-    /// Those of `present` that have a `ProberTrouble`. An isolated one may still vote on these targets, and abstain only on others.
+    /// The probers in `present` that have a `ProberTrouble`. An isolated prober may still vote on these targets, and abstain only on
+    /// others.
     public let troubled: [String]
-    /// As `ProberSet.fewest`.
+    /// The minimum number of probers that must agree on a verdict.
     public let fewest: Int
-    /// Too few probers are left for a verdict, so the targets are unknown, or will be after `RosterTiming.blindAfter`.
+    /// Whether too few probers are left for a verdict. The targets are then unknown, or will be after `RosterTiming.blindAfter`.
     public let isLacking: Bool
 
-    /// The probers that these targets have lost.
+    /// The names of the probers that are unavailable. Troubled probers count only while `isLacking` is true.
     public var lost: [String] { (down + absent + (isLacking ? troubled : [])).sorted() }
 }
 
 extension ClusterHealthView {
-    /// One for each of `Roster.proberGroups`; none while no target has named probers.
+    /// The coverage of each group in `Roster.proberGroups`. Empty if no target names its probers.
     ///
     /// - Complexity: O(groups × members), and O(targets) while a prober has trouble.
     public var proberCoverage: [ProberCoverage] { roster.hasNamedProbers ? roster.proberGroups.map(coverage) : [] }

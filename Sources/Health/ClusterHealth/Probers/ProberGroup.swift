@@ -1,23 +1,23 @@
 /// The targets whose label names the same probers, or those without the label.
 public struct ProberGroup: Equatable, Sendable {
-    /// Ascending; nil for all voters.
+    /// The names of the probers, sorted. Nil for the group that all voters probe.
     public let names: [String]?
-    /// Of its targets in the roster, ascending. At least one.
+    /// The positions of the group's targets in the roster, ascending. There is at least one.
     public let positions: [Int]
 }
 
-/// The targets of a roster, sorted into groups. It follows from their labels, so it is neither stored nor sent.
+/// The targets of a roster, grouped by their probers. The groups are derived from the labels, so they are neither stored nor sent.
 struct ProberGroups: Equatable, Sendable {
-    /// The one of all voters first, then ascending by names.
+    /// The groups. The one that all voters probe comes first, and the others are sorted by their probers' names.
     private(set) var all: [ProberGroup] = []
-    /// Some target has the label, whether or not that has an effect.
+    /// Whether any target has the label `quorum_probers`, even if the label has no effect yet.
     private(set) var hasLabel: Bool = false
-    /// The group of each target; empty while all belong to the first.
+    /// For each target, the index of its group in `all`. Empty if all voters probe all targets.
     private var ofRow: [Int] = []
 
     init() {}
 
-    /// - Parameter isSetting: false while the label is an ordinary one.
+    /// - Parameter isSetting: whether `quorum_probers` has an effect. Below `FeatureLevel.probers`, it is an ordinary label.
     /// - Complexity: O(targets × log targets), and O(targets) without the label.
     init(_ targets: [Target], isSetting: Bool) {
         var named: [(key: String, position: Int)] = []
@@ -49,7 +49,8 @@ extension Target {
     /// The label that names a target's probers.
     public static let probersLabel: String = "quorum_probers"
 
-    /// The names in a value of that label, ascending and each once; nil when it has none. Commas separate them, and blanks do not count.
+    /// Parses the comma-separated names in a value of `quorum_probers`, ignoring blanks around them. Returns them sorted and without
+    /// duplicates, or nil if there are none.
     public static func proberNames(in value: String) -> [String]? {
         let words: [String] = value.utf8.split(separator: UInt8(ascii: ",")).compactMap { word in
             guard let first = word.firstIndex(where: { $0 > 0x20 }), let last = word.lastIndex(where: { $0 > 0x20 }) else { return nil }
@@ -58,18 +59,20 @@ extension Target {
         return words.isEmpty ? nil : words.indices.filter { $0 == 0 || words[$0 - 1] != words[$0] }.map { words[$0] }
     }
 
-    /// What its label says; nil for all voters. Of a target in a roster, ask `Roster.proberNames(at:)`, because the label may still wait.
+    /// The probers that the target's label names, or nil for all voters. For a target in a roster, use `Roster.proberNames(at:)` instead,
+    /// because the label may not be in effect yet.
     public var proberNames: [String]? { labels.first { $0.name == Target.probersLabel }.flatMap { Target.proberNames(in: $0.value) } }
 }
 
 extension Roster {
-    /// Every target is in one of them.
+    /// The targets, grouped by their probers. Every target is in exactly one group.
     public var proberGroups: [ProberGroup] { groupsByProbers.all }
 
     /// Whether some target has named probers.
     public var hasNamedProbers: Bool { groupsByProbers.hasNames }
 
-    /// Whether a leader of version 0.2.0 has accepted the label as an ordinary one. It has no effect until all members are upgraded.
+    /// Whether targets have `quorum_probers` as an ordinary label, as a leader of version 0.2.0 accepts it. The label takes effect once all
+    /// members are upgraded.
     public var hasWaitingProbers: Bool { groupsByProbers.hasLabel && !hasNamedProbers }
 
     /// The names of a target's probers, ascending; nil for all voters.

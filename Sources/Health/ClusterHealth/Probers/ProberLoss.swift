@@ -1,30 +1,30 @@
 import RaftCore
 
-/// Targets that are unknown because too few of their named probers are left. Metrics, alerts and pages tell it in the same words.
+/// Targets that are unknown because too few of their named probers are left. Metrics, alerts and the status page all use these texts.
 public struct ProberLoss: Equatable, Sendable {
-    /// The names in their label, such as `a,b`.
+    /// The probers that the targets' label names, such as `a,b`.
     public let probers: String
-    /// Such as `prober a is down, x is no voter`.
+    /// Which probers are missing and why, such as `prober a is down, x is no voter`.
     public let missing: String
-    /// Of the targets, ascending. At least one, and none in maintenance.
+    /// The positions of the affected targets, ascending. There is at least one, and none is in maintenance.
     public let positions: [Int]
-    /// Whether enough probers would be left with those in maintenance.
+    /// Whether maintenance explains the loss: there would be enough probers if those in maintenance were back.
     public let isPlanned: Bool
 
-    /// Names that are no voters can make a set of probers for each target.
+    /// The most losses that are reported. A label can have any names, even of non-voters, so each target could have its own set of probers.
     fileprivate static let maximumCount: Int = 200
     private static let maximumTitles: Int = 5
     private static let maximumCharacters: Int = 80
 
-    /// Nil when none of its targets is included.
+    /// This loss with only the targets that `isIncluded` accepts, or nil if it accepts none.
     public func among(_ isIncluded: (Int) -> Bool) -> ProberLoss? {
         let kept: [Int] = positions.filter(isIncluded)
         return kept.isEmpty ? nil : ProberLoss(probers: probers, missing: missing, positions: kept, isPlanned: isPlanned)
     }
 
-    /// Such as `db1, db2 and 3 more`.
+    /// A short list of the targets' titles, such as `db1, db2 and 3 more`.
     ///
-    /// - Parameter title: of the target at a position.
+    /// - Parameter title: returns the title of the target at a position.
     public func titles(_ title: (Int) -> String) -> String {
         let shown: [String] = positions.prefix(Self.maximumTitles).map(title).sorted().map {
             $0.count > Self.maximumCharacters ? $0.prefix(Self.maximumCharacters - 1) + "…" : $0
@@ -34,7 +34,7 @@ public struct ProberLoss: Equatable, Sendable {
 }
 
 extension ClusterHealthView {
-    /// Ascending by the names of the probers.
+    /// The groups of targets that have too few probers left, sorted by the names of the probers.
     ///
     /// - Complexity: O(targets) while probers are missing, otherwise that of `proberCoverage`.
     public var proberLosses: [ProberLoss] { Array(proberCoverage.compactMap(loss).prefix(ProberLoss.maximumCount)) }

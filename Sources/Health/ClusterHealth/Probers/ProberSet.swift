@@ -2,19 +2,20 @@ public import RaftCore
 
 /// The voters that probe some targets. Every rule about verdicts, warnings and isolation applies within one set.
 ///
-/// A set with one or two targets cannot show that a prober is isolated, so the targets of all voters decide that, if there are at least
-/// three. A report lists the targets that it skips, because its prober may not have applied an edit yet.
+/// One or two targets cannot show that a prober is isolated. For such a small set, the targets that all voters probe decide that, if there
+/// are at least three of them. A report lists the targets that its prober skips, because the prober may not have applied an edit yet.
 public struct ProberSet: Equatable, Sendable {
-    /// Ascending. A name that is no voter has none here.
+    /// The IDs of the probers, sorted. A name in the label that belongs to no voter is left out.
     public let voters: [NodeID]
-    /// How many must agree at least: one if there is only one name, otherwise two.
+    /// The minimum number of probers that must agree. It is one if the set has only one name, and otherwise two.
     public let fewest: Int
-    /// Whether it is the set of targets without the label. A label that names every voter gives the same one.
+    /// Whether this is the set of all voters, which probes the targets without `quorum_probers`. A label that names every voter gives the
+    /// same set.
     public let isAll: Bool
-    /// As in `RosterRound.fit`.
+    /// The set's voters, as a bit mask like `RosterRound.fit`.
     let bits: UInt8
 
-    /// - Parameter names: nil for all voters.
+    /// - Parameter names: the names of the probers, or nil for all voters.
     public init(names: [String]?, in members: Membership?) {
         var (voters, bits, count): ([NodeID], UInt8, Int) = ([], 0, 0)
         for member in members?.members ?? [] where member.role == .voter {
@@ -29,20 +30,22 @@ public struct ProberSet: Equatable, Sendable {
         isAll = voters.count == count && (fewest == 1) == (count == 1)
     }
 
-    /// How many must agree on a verdict. Probers that do not vote are left out, so that they do not keep a dead target up.
+    /// How many probers must agree on a verdict if `voting` of them vote. The others do not count, so that they cannot keep a dead target
+    /// up.
     func needed(voting: Int) -> Int { max(fewest, voting / 2 + 1) }
 
-    /// How many must agree on a warning.
+    /// How many probers must agree on a warning. Unlike for a verdict, probers that do not vote count towards the total.
     var majority: Int { needed(voting: voters.count) }
 
-    /// Whether what was learnt about one holds for the other, also across a change of the members.
+    /// Whether both are the same set, so that state kept for one applies to the other. The set of all voters stays the same when the
+    /// membership changes.
     public func isSame(as other: ProberSet) -> Bool {
         isAll == other.isAll && (isAll || (voters == other.voters && fewest == other.fewest))
     }
 }
 
 extension Roster {
-    /// Each set that has targets, with their positions in ascending order. That of all voters comes first.
+    /// Each prober set that has targets, with the positions of those targets in ascending order. The set of all voters comes first.
     func proberSets(in members: Membership?) -> [(set: ProberSet, positions: [Int])] {
         var sets: [(set: ProberSet, positions: [Int])] = []
         var merged: [Bool] = []

@@ -1,17 +1,17 @@
 public import RaftCore
 
-/// How named probers change what one voter probes. Empty while no target has any.
+/// Which of the targets with named probers one voter probes, and which it skips. Empty if no target names its probers.
 public struct ProberShare: Equatable, Sendable {
-    /// The sets that it belongs to, apart from that of all voters.
+    /// The prober sets that the voter belongs to, except for the set of all voters.
     public private(set) var parts: [Part] = []
-    /// The targets that only others probe, ascending.
+    /// The targets that only other voters probe, sorted by ID.
     public private(set) var skipped: [TargetID] = []
 
     public struct Part: Equatable, Sendable {
         public let set: ProberSet
         /// The position of the voter in the set.
         public let turn: Int
-        /// Ascending.
+        /// The set's targets, sorted by ID.
         public let targets: [TargetID]
     }
 
@@ -30,7 +30,7 @@ public struct ProberShare: Equatable, Sendable {
         skipped.sort()
     }
 
-    /// The targets of a roster that the voter probes, ascending, without checks that still wait.
+    /// The targets that the voter probes, sorted by ID. Their check labels are removed while `Roster.hasWaitingChecks` is true.
     public func targets(of roster: Roster) -> [(TargetID, Target)] {
         zip(roster.rows, roster.targets).compactMap { row, target in
             skipped.position(of: row.id) == nil ? (row.id, roster.hasWaitingChecks ? target.withoutChecks : target) : nil

@@ -2,19 +2,20 @@ import RaftCore
 
 /// What the voters' reports of one round say of one member.
 ///
-/// Only voters' reports count, one about oneself never does, and a majority is always of all voters: a voter that is silent has not
-/// lost anybody. How contact is counted here is part of the round's meaning, not of the verdict rule: `ClusterHealthView.apply` uses
-/// it whatever the rule's version, so it may change only together with the round's content.
+/// Only voters' reports count, and a member's report about itself never does. A majority is always a majority of all voters, so a voter
+/// without a report counts as having lost nobody. `ClusterHealthView.apply` uses this counting regardless of the verdict rule's version. So
+/// the counting may change only together with the content of rounds.
 struct Evidence: Equatable, Sendable {
     /// How many observers other than the member itself are in contact with it.
     private(set) var reaching = 0
-    /// How many have lost it, in the order of `Evidence.reasons`.
+    /// How many observers have lost the member for each reason, in the order of `Evidence.reasons`.
     private var losses = [0, 0, 0]
-    /// The member is a voter nobody else could observe, and its own report is in the round: the reporter lives.
+    /// Whether the member is the only voter and has a report in the round. Nobody else can observe it, but its report shows that it is
+    /// alive.
     private let speaksForItself: Bool
     private let majority: Int
 
-    /// From the reason that tells most to the one that tells least; decides ties.
+    /// The reasons, from the most to the least informative. This order breaks ties.
     private static let reasons: [DownReason] = [.refused, .closed, .silent]
 
     init(of member: NodeID, voters: [NodeID], reports: NodeMap<ObserverReport>) {
@@ -32,20 +33,20 @@ struct Evidence: Equatable, Sendable {
         voters.count { reports.contains($0) } >= Quorum.majority(of: voters.count)
     }
 
-    /// Whether another observer is in contact with the member, or nobody else could be.
+    /// Whether another observer is in contact with the member, or the member is the only voter and has reported.
     var someoneVouches: Bool { reaching > 0 || speaksForItself }
 
     var someoneHasLost: Bool { losses.contains { $0 > 0 } }
 
     var majorityHasLost: Bool { losses.reduce(0, +) >= majority }
 
-    /// Whether the member counts as lost. One that has announced its stop needs no majority: a single observer confirms it.
+    /// Whether the member counts as lost. That needs a majority, or just one observer if the member has announced its shutdown.
     func hasLost(stopping: Bool) -> Bool { majorityHasLost || (stopping && someoneHasLost) }
 
     /// Whether the member counts as reachable: not lost, and another observer is in contact.
     func isReachable(stopping: Bool) -> Bool { !hasLost(stopping: stopping) && someoneVouches }
 
-    /// The reason most observers give; among equals the one already given, then refused before closed before silent.
+    /// The reason that most observers give. In a tie, the reason `given` so far wins, and then refused, closed and silent in that order.
     func reason(given: DownReason?) -> DownReason {
         var best = DownReason.silent
         var most = 0

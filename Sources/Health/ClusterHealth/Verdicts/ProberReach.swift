@@ -1,15 +1,15 @@
 /// How many targets of one `ProberSet` a prober reaches.
 ///
-/// Any response of the target itself counts, also a refused connection, because it shows that the prober's network works.
+/// Any response from the target counts, even a refused connection, because it shows that the prober's network works.
 public struct ProberReach: Equatable, Sendable {
     private(set) var reached = 0
     private(set) var missed = 0
-    /// The shortest silence among the missed targets. If the prober has lost its uplink, that is when.
+    /// The shortest silence among the missed targets. If the prober has lost its uplink, this is how long ago that happened.
     private(set) var silenceTenths = UInt32.max
-    /// The prober has not heard yet that it is named for some of them.
+    /// Whether the prober skips some of the set's targets, because it has not learnt yet that they name it.
     private(set) var skipsSome: Bool = false
 
-    /// One or two targets say nothing about a prober's network.
+    /// How many targets a prober must miss to count as isolated. One or two targets say nothing about its network.
     static let fewestTargets = 3
 
     /// - Complexity: O(targets)
@@ -28,17 +28,18 @@ public struct ProberReach: Equatable, Sendable {
         }
     }
 
-    /// The reach of a prober that agrees with the view.
+    /// The reach that a prober would have if it agreed with the view. It is assumed for a prober that has not reported results yet.
     init(presumedFrom rows: [TargetRow], at positions: [Int]) {
         missed = positions.count { rows[$0].problem?.isAnswer == false }
         reached = positions.count - missed
     }
 
-    /// Whether the prober reaches almost nothing: less than a tenth.
+    /// Whether the prober reaches less than a tenth of its targets.
     var isIsolated: Bool { ProberReach.isIsolated(reached: reached, missed: missed) }
 
     public static func isIsolated(reached: Int, missed: Int) -> Bool { missed >= fewestTargets && reached * 10 < reached + missed }
 
-    /// The margin keeps probers that are just on either side of a tenth from overruling each other.
+    /// Whether this prober reaches clearly more targets than `other`. The margin keeps probers just above and just below a tenth from
+    /// overruling each other.
     func isClearlyMore(than other: ProberReach) -> Bool { !isIsolated && reached >= 2 * other.reached + 2 }
 }

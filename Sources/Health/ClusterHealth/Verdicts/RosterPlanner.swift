@@ -1,9 +1,9 @@
 public import RaftCore
 
-/// A leader's helper: keeps the newest report of each place, and says what a round must hold about targets.
+/// Runs on the leader. It keeps each prober's latest report, and decides what the next round says about targets.
 ///
-/// One is made at each start of leadership. It looks at the targets only when a report has come or a wait is over, so that it costs
-/// nothing at other inputs.
+/// Each new leader creates its own planner. The planner examines the targets only when a report has arrived or a wait has ended, so other
+/// inputs cost nothing.
 public struct RosterPlanner: Equatable, Sendable {
     public let timing: RosterTiming
     private let leadingSince: MonotonicInstant
@@ -12,19 +12,20 @@ public struct RosterPlanner: Equatable, Sendable {
     /// When this leader or the one before it last judged the targets.
     private var lastView: MonotonicInstant?
     private var warner: WarningPlanner
-    /// When a round last had only targets that came back. A thousand that return within seconds need no round each.
+    /// When the last round without a "down" verdict was planned. Such rounds are spaced out, so that a thousand targets that recover within
+    /// seconds do not get a round each.
     private var lastRecovery: MonotonicInstant?
-    /// Something may have to be decided from then on.
+    /// The earliest instant at which `plan` must examine the targets again.
     private var lookAgain: MonotonicInstant
 
-    /// By the latest reports.
+    /// The targets' failure tolerance, according to the latest reports.
     public private(set) var tolerance: TargetTolerance?
 
-    /// What is remembered of one set of probers.
+    /// The state that the planner keeps for one `ProberSet` between rounds.
     private struct Bench: Equatable, Sendable {
         let set: ProberSet
         var panel: ProberPanel
-        /// Since when too few places can judge; nil while enough can.
+        /// Since when too few probers of the set can vote. Nil while enough can.
         var blindSince: MonotonicInstant?
     }
 
@@ -37,27 +38,27 @@ public struct RosterPlanner: Equatable, Sendable {
         lookAgain = leadingSince
     }
 
-    /// A place's report, the leader's own included. Replaces the one before.
+    /// Stores a prober's report in place of its previous one. The leader passes its own reports here too.
     ///
-    /// While thousands of targets fail, reports come faster than a busy leader can judge them, and would leave it no time for heartbeats.
-    /// So a report waits 50 ms for each 2,000 exceptions, and one look serves all that have come meanwhile.
+    /// While thousands of targets fail, reports arrive faster than a busy leader can judge them, and would leave it no time for heartbeats.
+    /// So judging is delayed by 50 ms for each 2,000 exceptions, and one pass handles all reports that have arrived meanwhile.
     public mutating func received(_ report: TargetReport, at instant: MonotonicInstant) {
         reports[report.observer] = ProberPanel.Arrival(report: report, at: instant)
         lookAgain = min(lookAgain, instant + timing.second / 20 * (report.exceptions.count / 2_000))
     }
 
-    /// The roster has changed, so that reports may mean something else.
+    /// Schedules a new pass over the reports, because they may lead to other verdicts now that the roster has changed.
     public mutating func rosterChanged(at instant: MonotonicInstant) { lookAgain = min(lookAgain, instant) }
 
-    /// When `plan` may have something to say without a new report.
+    /// When `plan` may next return a round even if no new report arrives.
     var nextDue: MonotonicInstant { lookAgain }
 
-    /// The fresh reports.
+    /// The reports that are younger than `RosterTiming.reportFreshness`.
     public func reports(at now: MonotonicInstant) -> [TargetReport] {
         reports.filter { now < $0.value.at + timing.reportFreshness }.map(\.value.report)
     }
 
-    /// The fresh reports, with their times of recovery as of now.
+    /// The fresh reports, with each `recoveryTenths` advanced by the time since its report arrived.
     public func agedReports(at now: MonotonicInstant) -> [TargetReport] {
         reports.values.filter { now < $0.at + timing.reportFreshness }.map { arrival in
             var report: TargetReport = arrival.report
@@ -68,18 +69,18 @@ public struct RosterPlanner: Equatable, Sendable {
         }
     }
 
-    /// The verdicts and warnings that a round must hold now; nil when there are none.
+    /// The verdicts and warnings for the next round, or nil if there are none.
     ///
     /// - Parameters:
-    ///   - view: with everything applied that is in the log.
-    ///   - time: of the round.
+    ///   - view: the view, with every entry of the log applied.
+    ///   - time: the cluster time of the round.
     public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, at now: MonotonicInstant) -> RosterRound? {
         let (roster, voters): (Roster, [NodeID]) = (view.roster, view.membership?.voters ?? [])
         guard now >= lookAgain else { return nil }
         (lookAgain, tolerance) = (.never, nil)
         guard !roster.rows.isEmpty else { return nil }
         let fresh = reports.filter { now < $0.value.at + timing.reportFreshness }
-        // A report that ends its freshness may change what the others mean.
+        // Look again when the oldest report goes stale, because the remaining reports may then lead to other verdicts.
         if let oldest = fresh.map(\.value.at).min() { lookAgain = oldest + timing.reportFreshness }
         let heard: [ProberPanel.Heard] = heard(fresh.map(\.value), of: voters, roster)
         let hasMajority: Bool = heard.count >= Quorum.majority(of: voters.count)
@@ -117,8 +118,8 @@ public struct RosterPlanner: Equatable, Sendable {
         return heard
     }
 
-    /// - Parameter juries: at the positions of their benches.
-    /// - Returns: an empty round when nothing changes.
+    /// - Parameter juries: the voting probers of each set, in the same order as `benches`.
+    /// - Returns: an empty round if nothing changes.
     private mutating func verdicts(_ roster: Roster, _ juries: [RosterRule.Jury], heard: [NodeID], at now: MonotonicInstant) -> RosterRound
     {
         var (able, blind): ([RosterRule.Jury], [RosterRule.Jury]) = ([], [])
@@ -126,7 +127,7 @@ public struct RosterPlanner: Equatable, Sendable {
         for (number, jury) in juries.enumerated() {
             let deadline: MonotonicInstant
             if now < allHeard, jury.set.voters.count(where: heard.contains) < Quorum.majority(of: jury.set.voters.count) {
-                // A new leader has not heard all places yet.
+                // A new leader has not received the reports of all probers yet.
                 deadline = allHeard
             } else if jury.places.count < jury.needed {
                 let since: MonotonicInstant = benches[number].blindSince ?? now

@@ -1,56 +1,59 @@
 import RaftCore
 
-/// Decides which targets are up, from the reports of the places that probe them.
+/// Decides which targets are up, from the reports of their probers.
 ///
-/// Let F be the voters of a target's `ProberSet` whose reports are fresh and that vote, by `ProberPanel`.
+/// A `ProberSet` is the voters that probe a target. The set's `Jury` is those of them that have a fresh report and that `ProberPanel` lets
+/// vote. A `Place` is one prober in a jury, and `fit` is the bit mask of these probers. A `Cohort` is a group of targets whose verdicts
+/// wait for each other.
 ///
-/// - Nothing is decided before a majority of the voters has reported: a new leader has not heard enough.
-/// - A target is down once a strict majority of F has lost it, and at least two places have. The only one in a cluster or a label decides alone.
-/// - It is up, at first and again, once as many reach it.
-/// - While one prober reaches a target, others that get no response may have lost their own uplink. Their votes count once the target has
-///   been silent for so long that they have probed their other targets too, and only if they are not isolated.
+/// - Nothing is decided before a majority of the voters has reported, because a new leader has not heard enough until then.
+/// - A target is down once a strict majority of the jury, and at least two probers, have lost it. If the cluster or the target's label has
+///   only one prober, that prober decides alone.
+/// - A target is up, at first and after an outage, once the same number of probers reach it.
+/// - While one prober reaches a target, others that get no response may have lost their own uplink. Their votes count only once the target
+///   has been silent for so long that they have probed their other targets too, and only if they are not isolated.
 /// - A target has no data when so many probers have had no result for `RosterTiming.blindAfter` that the others are too few.
-/// - Targets that die together go down together. Let D be those that are newly lost, and W the others that did not answer their last probe
-///   from as many places. D is decided as a whole when W is empty. It waits no longer than until one target in D has been silent for
-///   `TimingClasses.Limits.together`, at as many places. A target that fails now and then does not belong to W. Targets wait only for those
-///   with the same interval, and those whose probes fail quickly never for those whose probes hang.
-/// - At an interval longer than its pace, the others may not have been probed yet. Waiting would double the detection time, so their
-///   verdicts follow, and `Incident` joins them to the first.
+/// - Targets that die together go down together. Newly lost targets wait while another target has failed its last probe at enough probers
+///   to be lost next. The wait ends at the latest when one of the lost targets has been silent for `TimingClasses.Limits.together` at
+///   enough probers. No target waits for one that fails intermittently, or for one with another interval. Targets whose probes fail quickly
+///   never wait for those whose probes hang.
+/// - If the interval is longer than `TargetTiming.pace`, the other targets may not have been probed yet. Waiting for them would double the
+///   detection time, so their verdicts come later, and `Incident` groups them with the first.
 ///
-/// A change of leader does not extend the wait, because the silences travel in the reports.
+/// A change of leader does not extend the wait, because the reports say how long each target has been silent.
 enum RosterRule {
-    /// Whether a verdict follows from its evidence, and from that of its target's probers alone.
+    /// Whether enough of the target's own voting probers support a verdict, and no other prober is counted for it.
     static func isJustified(_ verdict: TargetVerdict, fit: UInt8, set: ProberSet) -> Bool {
         let voting: UInt8 = fit & set.bits & ~verdict.abstaining
         return verdict.places & ~voting == 0 && verdict.places.nonzeroBitCount >= set.needed(voting: voting.nonzeroBitCount)
     }
 
-    /// A set of probers at one moment.
+    /// One `ProberSet` with its targets, and with those of its probers that vote right now.
     struct Jury {
         let set: ProberSet
-        /// Of its targets, ascending.
+        /// The positions of the set's targets in the roster, ascending.
         let positions: [Int]
-        /// The reports of F.
+        /// The probers that vote, each with its report.
         let places: [Place]
 
         var needed: Int { self.set.needed(voting: places.count) }
         var fit: UInt8 { places.reduce(0) { $0 | $1.bit } }
     }
 
-    /// What the reports of one moment show.
+    /// The result of judging the current reports.
     struct Finding: Equatable, Sendable {
-        /// The verdicts to commit now, ascending.
+        /// The verdicts to commit now, sorted by target.
         var verdicts: [TargetVerdict] = []
-        /// As in `RosterRound`.
+        /// The probers that vote in any jury, as a bit mask like `RosterRound.fit`.
         var fit: UInt8 = 0
-        /// In no order.
+        /// The targets for which too few probers get a result from now on, in no particular order.
         var dataLost: [TargetID] = []
         var dataRegained: [TargetID] = []
-        /// How long those that are lost may wait for others, in tenths of a second; nil when none waits.
+        /// How much longer lost targets may wait for other failing targets, in tenths of a second. Nil if no target waits.
         var waitTenths: UInt32?
         var tolerance: TargetTolerance?
 
-        /// Counts a target for which these probers have had no result for long.
+        /// Updates `tolerance` for one target, for which the probers in the mask `withoutResult` have long had no result.
         fileprivate mutating func count(withoutResult: UInt8, in jury: Jury) {
             let (voting, lacking): (Int, Int) = (jury.places.count, withoutResult.nonzeroBitCount)
             let survived: Int = (0...voting).count { failed in voting - failed - lacking >= jury.set.needed(voting: voting - failed) }
@@ -67,9 +70,9 @@ enum RosterRule {
         }
     }
 
-    /// Judges the targets of some sets. Those of different sets may die together too.
+    /// Judges the targets of all `juries` in one pass, because targets of different prober sets may die together too.
     ///
-    /// - Parameter juries: each with as many places as it needs.
+    /// - Parameter juries: only juries that have enough probers for a verdict.
     /// - Complexity: O(targets × places)
     static func judge(_ roster: Roster, juries: [Jury], timing: RosterTiming) -> Finding {
         var finding = Finding()
@@ -98,7 +101,7 @@ enum RosterRule {
             let row = roster.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, noResult: noResult)
             if evidence.withoutResult != 0 { finding.count(withoutResult: evidence.withoutResult, in: jury) }
-            // Its source no longer lists it, so it was probably switched off on purpose.
+            // A target that its source no longer lists was probably switched off on purpose, so it does not go down.
             if row.isMissing, row.isUp != false, evidence.reaching.nonzeroBitCount < needed { continue }
             if row.hasNoData {
                 let confirming = row.isUp == true ? evidence.reaching : evidence.lost
@@ -122,7 +125,7 @@ enum RosterRule {
         }
     }
 
-    /// Targets that may wait for each other.
+    /// Targets with the same interval and the same speed of failing. The lost ones wait for those that are about to be lost.
     private struct Cohort {
         let interval: UInt32
         let isSlow: Bool
@@ -130,7 +133,7 @@ enum RosterRule {
         var waitTenths = UInt32.max
         var someoneFollows = false
 
-        /// Adds the cohort if it is not there.
+        /// The index of the matching cohort, which is appended if it does not exist yet.
         static func position(in cohorts: inout [Cohort], interval: UInt32, isSlow: Bool) -> Int {
             if let position = cohorts.firstIndex(where: { $0.interval == interval && $0.isSlow == isSlow }) { return position }
             cohorts.append(Cohort(interval: interval, isSlow: isSlow))
@@ -138,42 +141,42 @@ enum RosterRule {
         }
     }
 
-    /// A fit place's report.
+    /// A prober that votes, with its report and what `ProberPanel` knows about it.
     struct Place {
         let bit: UInt8
         let report: TargetReport
         let ageTenths: UInt32
-        /// Nil for a prober that reaches all targets.
+        /// The targets' timing for this prober. Nil if the prober reaches all targets.
         let classes: TimingClasses?
         let witnessCycle: UInt32
         /// How long ago the prober last reached almost nothing, or almost none of its quickest targets.
         let sinceIsolationTenths: UInt32
-        /// For how long its list has lacked targets that name it.
+        /// For how long the prober has skipped targets that name it, because its target list is out of date.
         let skippingTenths: UInt32
-        /// A prober that reached more is expected back.
+        /// Whether the panel is waiting for an absent prober that reached more targets than this one.
         let awaitsAnother: Bool
     }
 }
 
-/// What the fit places of its set say of one target.
+/// What the voting probers say about one target. Each `UInt8` is a bit mask of probers.
 private struct TargetEvidence {
     private(set) var reaching: UInt8 = 0
     private(set) var lost: UInt8 = 0
     private(set) var failing: UInt8 = 0
-    /// The probers that have had no result for long.
+    /// The probers that have had no result for this target for `RosterTiming.blindAfter`.
     private(set) var withoutResult: UInt8 = 0
-    /// Of the places that have lost it, in tenths of a second.
+    /// For each prober that has lost the target, how long the target has been silent, in tenths of a second.
     private var silences: [UInt32] = []
     private(set) var problem = TargetProblem.silent
     private(set) var isSlow = false
-    /// The longest of the probers that have an exception, as in `TimingClasses.Limits`.
+    /// The greatest `TimingClasses.Limits` values among the probers that have an exception for the target.
     private(set) var (interval, together, togetherWhenSlow): (UInt32, UInt32, UInt32) = (0, 0, 0)
 
-    /// - Parameter cursors: the place in each report up to which targets were judged already.
+    /// - Parameter cursors: for each report, the position up to which its targets have been judged.
     init(
         of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [TargetReport.Cursor], noResult: UInt32
     ) {
-        // A copy of a place retains each array of its report, which would cost more than all the rest.
+        // Use indices, because copying a `Place` retains each array of its report, which would cost more than the rest of this loop.
         for number in places.indices where target <= places[number].report.knownThrough {
             if places[number].report.exception(for: target, from: &cursors[number]) == nil { reaching |= places[number].bit }
         }
@@ -192,12 +195,14 @@ private struct TargetEvidence {
             case .unprobed, .wavering: break
             case .failing: failing |= bit
             case .lost where isDisputed && exception.silenceTenths < limits.disputed(witnessCycle: places[number].witnessCycle):
-                // With a shorter silence it has responded since it was lost. "No route" comes long before a module's timeout.
+                // This prober may have lost its own uplink, so its vote does not count yet. Other targets may still wait for this one,
+                // unless it has responded since it was lost, which a silence below `missed` shows. `missed` is at most 1.25 intervals,
+                // because "no route" arrives long before a module's timeout.
                 let missed: UInt32 = min(limits.cycle, limits.interval + limits.interval / 4)
                 if exception.silenceTenths >= missed, exception.silenceTenths < limits.together { failing |= bit }
             case .lost where isDisputed && places[number].sinceIsolationTenths < limits.recovery: break
             case .lost:
-                // An answer tells more than silence does.
+                // Prefer a reason that comes from a response, such as a refusal, because it says more than a timeout.
                 if lost == 0 || (exception.problem.isAnswer && !problem.isAnswer) { problem = exception.problem }
                 lost |= bit
                 silences.append(exception.silenceTenths &+ places[number].ageTenths)
@@ -205,8 +210,9 @@ private struct TargetEvidence {
         }
     }
 
-    /// For how long as many places have missed it. One that has had no way to it for an hour does not end the wait for others.
+    /// For how long at least `places` probers have missed the target. So a single prober that has had no route to the target for an hour
+    /// does not end the wait for other targets.
     ///
-    /// - Precondition: as many have lost it.
+    /// - Precondition: at least `places` probers have lost the target.
     func silence(sharedBy places: Int) -> UInt32 { silences.sorted(by: >)[places - 1] }
 }

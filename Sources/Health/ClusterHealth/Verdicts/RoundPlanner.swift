@@ -1,12 +1,12 @@
 public import RaftCore
 
-/// A leader's helper: keeps the latest sample and report of each member, and says when a round is due and what it holds.
+/// Runs on the leader. It keeps each member's latest sample and report, and decides when a round is due and what it contains.
 ///
-/// One is made at each start of leadership and dropped at its end: only reports that arrive since then count, so that a new leader
-/// changes no state before a majority has reported to *it*.
+/// Each new leader creates its own planner, and drops it when it steps down. Only reports that arrive in between count, so a new leader
+/// changes no state before a majority has reported to it.
 ///
-/// **Duty of the caller**: plan only while the own view has applied every entry of the own log. Decisions are derived from the view
-/// before the round, and every replica derives them from the view it has there. This also means one round in flight at a time.
+/// **Duty of the caller**: plan only when the leader's view has applied every entry of its log. The leader and every replica must derive
+/// the decisions from the same view, the one just before the round. So only one round is in flight at a time.
 public struct RoundPlanner: Equatable, Sendable {
     public let configuration: Configuration
     public let settings: VerdictSettings
@@ -17,7 +17,8 @@ public struct RoundPlanner: Equatable, Sendable {
     /// The member whose sample was the last to go into a round.
     private var lastSampled: NodeID?
 
-    /// Samples beyond so many bytes, by `HealthSample.size`, wait for the next round: one entry of the log must hold a round.
+    /// The limit for the samples in one round, measured by `HealthSample.size`. Further samples wait for the next round, because a round
+    /// must fit into one log entry.
     public static let maximumSampleBytes = 2 << 20
 
     private struct Arrival: Equatable, Sendable {
@@ -27,14 +28,14 @@ public struct RoundPlanner: Equatable, Sendable {
 
     /// How often rounds are proposed, and how long a report counts.
     public struct Configuration: Equatable, Sendable {
-        /// From one round to the next while nothing presses.
+        /// The time between two rounds while nothing is urgent.
         public let interval: Duration
-        /// The least time between two rounds, whatever presses.
+        /// The minimum time between two rounds, even if something is urgent.
         public let minimumSpacing: Duration
         /// How long after its arrival a report is fresh.
         public let reportFreshness: Duration
 
-        /// One second, ten rounds a second at most, and 1.5 seconds.
+        /// The defaults: one round per second, at most ten per second, and reports that stay fresh for 1.5 seconds.
         public static let standard = Configuration()
 
         /// - Throws: `HealthConfigurationError.outOfRange` for a spacing not in 1 ms to 10 s, an interval not between the spacing and
@@ -66,22 +67,22 @@ public struct RoundPlanner: Equatable, Sendable {
 
     // MARK: - Inputs
 
-    /// A member's latest sample, the leader's own included. Replaces the one before.
+    /// Stores a member's sample in place of its previous one. The leader passes its own samples here too.
     public mutating func note(_ sample: HealthSample, of member: NodeID) { samples[member] = sample }
 
-    /// An observer's report, the leader's own included. Replaces the one before.
+    /// Stores an observer's report in place of its previous one. The leader passes its own reports here too.
     public mutating func note(_ report: ObserverReport, at instant: MonotonicInstant) {
         guard instant >= leadingSince else { return }
         reports[report.observer] = Arrival(report: report, at: instant)
     }
 
-    /// Forgets everyone outside a membership: what is kept is bounded by the members.
+    /// Forgets the samples and reports of nodes outside `membership`, which bounds the planner's memory.
     public mutating func keep(_ membership: Membership) {
         samples.keep { member, _ in membership.member(member) != nil }
         reports.keep { observer, _ in membership.member(observer) != nil }
     }
 
-    /// The planned round was proposed, and taken or refused: the next one is due after the least time between two at the earliest.
+    /// Records that a round was proposed, whether Raft accepted it or not. The next round waits at least `minimumSpacing`.
     public mutating func proposed(_ round: HealthRound, at instant: MonotonicInstant) {
         lastProposal = instant
         let sampled = round.samples.nodes
@@ -90,19 +91,19 @@ public struct RoundPlanner: Equatable, Sendable {
 
     // MARK: - Answers
 
-    /// When the next round is due though nothing presses.
+    /// When the next round is due if nothing urgent happens.
     public var nextDue: MonotonicInstant { lastProposal.map { $0 + configuration.interval } ?? leadingSince }
 
     /// The round to propose now; nil while none is due.
     ///
-    /// Due is the first round of a leadership at once, then one an interval. With the spacing kept one is due early when it presses:
-    /// a decision would change, a down member came into contact or fell out of it, or a member announced its stop.
+    /// A new leader's first round is due at once, and then one per interval. An urgent round is due as soon as `minimumSpacing` allows. A
+    /// round is urgent if a decision would change, if a down member has gained or lost contact, or if a member has announced its shutdown.
     ///
     /// - Parameters:
-    ///   - view: with everything applied that is in the log.
-    ///   - clusterTime: by the node's `ClusterClock`.
-    ///   - wall: for display only.
-    ///   - isPressed: something beside the members must go into a round.
+    ///   - view: the view, with every entry of the log applied.
+    ///   - clusterTime: the time by this node's `ClusterClock`.
+    ///   - wall: the wall-clock time, for display only.
+    ///   - isPressed: whether the caller has something urgent for the round that is not about members.
     public func plan(
         view: ClusterHealthView, clusterTime: ClusterTime, at now: MonotonicInstant, wall: WallTime, isPressed: Bool = false
     ) -> HealthRound? {
@@ -111,10 +112,10 @@ public struct RoundPlanner: Equatable, Sendable {
         return isPressed || now >= nextDue || presses(round, view: view) ? round : nil
     }
 
-    /// Whether the least time between two rounds has passed; before that none is due.
+    /// Whether `minimumSpacing` has passed since the last round. No round is due before that.
     public func isSpaced(at now: MonotonicInstant) -> Bool { lastProposal.map { now >= $0 + configuration.minimumSpacing } ?? true }
 
-    /// The reports that count at an instant, by observer.
+    /// The reports that are still fresh at `now`, by observer.
     public func freshReports(at now: MonotonicInstant) -> NodeMap<ObserverReport> {
         var fresh = NodeMap<ObserverReport>()
         for (observer, arrival) in reports where now < arrival.at + configuration.reportFreshness { fresh[observer] = arrival.report }
@@ -132,7 +133,7 @@ public struct RoundPlanner: Equatable, Sendable {
         return round
     }
 
-    /// The samples that say something new, as many as a round holds: those after the last one that went into a round come first.
+    /// The samples that differ from the view, as many as fit into a round. Members take turns, starting after `lastSampled`.
     private func samples(differingFrom view: ClusterHealthView) -> NodeMap<HealthSample> {
         var chosen = NodeMap<HealthSample>()
         var room = RoundPlanner.maximumSampleBytes

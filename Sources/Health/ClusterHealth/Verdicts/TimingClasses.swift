@@ -1,20 +1,22 @@
 import RaftCore
 
-/// The targets of a roster, sorted into classes with the same timing, and how long the leader waits in each, for one prober.
+/// Groups a roster's targets into classes with the same timing at one prober. Each class has its own limits for the leader's waits.
 struct TimingClasses {
-    /// Ascending by `Limits.cycle`.
+    /// The limits of each class, sorted by `Limits.cycle`.
     let limits: [Limits]
     /// The class of each target, at the position of its row.
     let ofRow: [Int]
 
-    /// In tenths of a second. Silences count from a target's last response, which is an interval before its first failure.
+    /// The waits for one class, in tenths of a second. A silence counts from the target's last response, which is one interval before its
+    /// first failure.
     struct Limits: Comparable {
-        /// A prober that has lost its uplink has missed each target of the class after this time.
+        /// The time within which a prober that has lost its uplink misses every target of the class.
         let cycle: UInt32
         let interval: UInt32
-        /// In nanoseconds, because rounding errors would add up over many intervals.
+        /// The timing in nanoseconds, because rounding errors would add up over many intervals.
         private let exact: (interval: Int64, connectTimeout: Int64, timeout: Int64)
-        /// After this silence a lost target no longer waits for others: when its probes fail quickly, and when they take long.
+        /// The silence after which a lost target no longer waits for other targets. `together` applies if its probes fail quickly, and
+        /// `togetherWhenSlow` if they take long.
         let together: UInt32
         let togetherWhenSlow: UInt32
         /// How long a prober may need to reach the target again after its uplink has returned.
@@ -35,14 +37,15 @@ struct TimingClasses {
 
         /// The longest silence that a lost uplink can cause without the prober noticing its isolation.
         ///
-        /// Such an outage lasts up to a cycle. It breaks a slow probe that has almost ended. A probe that begins at its end times out, and
-        /// the next one waits for its slot.
+        /// Such an outage of the uplink lasts up to one cycle. In the worst case, it begins by breaking a slow probe that had almost
+        /// finished. Then a probe that starts just before the uplink returns times out, and the next probe waits for its slot.
         ///
-        /// - Parameter witnessCycle: of the prober, if its other targets are slower to show an isolation.
+        /// - Parameter witnessCycle: the prober's result of `witnessCycle(of:_:at:)`. It replaces this class's cycle if it is longer.
         func disputed(witnessCycle: UInt32) -> UInt32 {
             let outage: Int64 = witnessCycle > cycle ? (Int64(witnessCycle) + 1) * 100_000_000 : exact.interval + exact.connectTimeout
             let slots: Int64 = (exact.timeout + outage + exact.connectTimeout) / exact.interval + 1
-            // The last response was an interval before the first failure, or the next one takes longer than that.
+            // The silence is measured from the last response, which came one interval before the first failure, so add that interval. Add
+            // the timeout instead if it is longer, because the next response can take that long.
             return (Duration.nanoseconds(slots * exact.interval + max(exact.interval, exact.timeout)) + Limits.margin).tenths
         }
 
@@ -72,9 +75,10 @@ struct TimingClasses {
         ofRow = runs.flatMap { repeatElement(distinct.position(of: $0.limits) ?? 0, count: $0.count) }
     }
 
-    /// The shortest cycle among whose targets a prober reaches a tenth. If it has lost its uplink, it takes that long to notice.
+    /// How long a prober would need to notice the loss of its uplink. This is the shortest cycle for which the prober reaches a tenth of
+    /// the targets with that cycle or a shorter one.
     ///
-    /// - Returns: 0 when that is the shortest cycle of all that it has probed, or when it is isolated.
+    /// - Returns: 0 if that is the shortest cycle among all targets that the prober has probed, or if the prober is isolated.
     /// - Complexity: O(targets)
     func witnessCycle(of report: TargetReport, _ rows: [TargetRow], at positions: [Int]) -> UInt32 {
         guard limits.count > 1, !report.exceptions.isEmpty else { return 0 }

@@ -1,41 +1,41 @@
 public import RaftCore
 
-/// Which state each member is in, from the view before a round and the round's evidence.
+/// Decides the state of each member, from the view before a round and the round's evidence.
 ///
-/// Pure, and the same on every node: the leader decides by it, the decisions are committed with their evidence, and replicas of the
-/// same version derive them again and compare. Let V be the voters of `view.membership`.
+/// The rule is pure, and the same on every node. The leader commits its decisions with their evidence, and replicas of the same version
+/// derive them again and compare. A majority always means a majority of the voters in `view.membership`.
 ///
-/// - With reports from fewer than a majority of V nothing changes at all: a new leader has not heard enough.
-/// - `down`: a majority of V has lost the member; or its latest sample says it is stopping and any observer has lost it.
-/// - The reason is the one most observers give (see `Evidence.reason`), and `stopped` whenever the latest sample says so.
-/// - A member leaves `down` when for `up-after` it has not been lost so and at least one other observer has had contact.
-/// - `unknown`: not down, and without any sample yet.
-/// - `suspect`: someone has lost it, but no majority; or nobody is in contact for the second round in a row, as after a start of all nodes,
-///   when the observers have not watched long enough to call it lost. `degraded`: none of this, and it calls itself degraded. `up`: none of
-///   these.
-/// - `maintenance` from when an operator puts the member aside until that ends; the truth underneath is decided as ever.
-/// - More than `flapLimit` changes between up and down within the window make it `flapping`; each change beyond doubles `up-after`,
-///   up to `VerdictSettings.maximumStretch` times.
+/// - Nothing changes until a majority has reported, because a new leader has not heard enough until then.
+/// - A member is `down` if a majority has lost it. If its latest sample says that it is stopping, one observer is enough.
+/// - The reason is `stopped` if the latest sample says so, and otherwise the one that most observers give (see `Evidence.reason`).
+/// - A member leaves `down` once it has not counted as lost for `up-after`, while at least one other observer was in contact.
+/// - A member is `unknown` if it is not down and has not sent a sample yet.
+/// - A member is `suspect` if a minority has lost it, or if nobody is in contact for the second round in a row. The latter happens after
+///   all nodes have started, before the observers have waited long enough to call the member lost.
+/// - Any other member is `degraded` if it reports itself so, and otherwise `up`.
+/// - A member is in `maintenance` while an operator's maintenance runs. Whether it is really up is still decided as usual.
+/// - A member is `flapping` after more than `flapLimit` changes between up and down within the window. Each further change doubles
+///   `up-after`, up to a factor of `VerdictSettings.maximumStretch`.
 ///
-/// A member that never sent a sample but is lost by a majority is `down`, not `unknown`: those observers have watched it for
-/// `down-after`, and a machine that answered the bootstrap and then died, or was added and never started, is one to be called for.
-/// When it is in contact again without a sample it is `unknown` again. A voter nobody else could observe, alone in its cluster, is
-/// `up` from its first sample on.
+/// A member that has never sent a sample but is lost by a majority is `down`, not `unknown`. The observers have waited `down-after` for it,
+/// and somebody should be paged for a machine that died after the bootstrap, or was added and never started. If it regains contact without
+/// a sample, it is `unknown` again. The only voter of a cluster is `up` from its first sample on.
 ///
-/// Legal transitions, beside those into and out of `maintenance`:
-/// `unknown` to any; `up`, `suspect` and `degraded` to each other and to `down`; `down` to `up`, `suspect`, `degraded`, and to
-/// `unknown` for a member without a sample.
+/// Apart from entering and leaving `maintenance`, these transitions are legal:
+/// - from `unknown` to any state;
+/// - from `up`, `suspect` and `degraded` to each other, and to `down`;
+/// - from `down` to `up`, `suspect` or `degraded`, or to `unknown` for a member without a sample.
 public enum VerdictRule {
-    /// Raised with every change of what `decide` returns.
+    /// The rule's version. Increase it with every change to what `decide` returns.
     public static let version: UInt32 = 2
 
     /// The decisions that differ from the view.
     ///
     /// - Parameters:
-    ///   - view: with everything applied that precedes the round in the log.
-    ///   - clusterTime: the round's; one below the view's counts as the view's.
-    ///   - reports: the round's, by observer.
-    ///   - samples: the round's; of a member without one here the view's counts.
+    ///   - view: the view, with every log entry before the round applied.
+    ///   - clusterTime: the round's time. If it is earlier than the view's time, the view's time is used.
+    ///   - reports: the round's reports, by observer.
+    ///   - samples: the round's samples. For a member without one, the view's sample is used.
     /// - Returns: one decision for each member whose state, reason or flapping changes.
     /// - Complexity: O(members × voters × log members).
     public static func decide(

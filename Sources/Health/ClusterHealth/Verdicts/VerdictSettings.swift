@@ -1,12 +1,12 @@
-/// What the verdict rule is run with; carried in each round, since a replica's own flags may differ.
+/// The settings of the verdict rule. Each round carries them, because a replica's own flags may differ from the leader's.
 public struct VerdictSettings: Equatable, Sendable {
-    /// How long no majority may have lost a down member before it is up again.
+    /// How long a down member must stay reachable before it is up again.
     public var upAfterMilliseconds: UInt32
-    /// More than this many up/down changes within the window make a member flapping; above `maximumFlapLimit` it counts as that.
+    /// A member is flapping after more than this many up/down changes within the window. The limit is capped at `maximumFlapLimit`.
     public var flapLimit: UInt32
     public var flapWindowMilliseconds: UInt32
 
-    /// The greatest flap limit there is: the changes beyond it must fit in `MemberRow.maximumRecentChanges`.
+    /// The greatest allowed flap limit. It leaves room in `MemberRow.maximumRecentChanges` for the further changes that stretch `up-after`.
     public static let maximumFlapLimit: UInt32 = 50
 
     /// How many times longer than `up-after` a flapping member may have to wait.
@@ -20,7 +20,7 @@ public struct VerdictSettings: Equatable, Sendable {
 
     var effectiveFlapLimit: Int { Int(min(flapLimit, VerdictSettings.maximumFlapLimit)) }
 
-    /// The wait in milliseconds after so many changes within the window: doubled by each beyond the limit.
+    /// The `up-after` wait in milliseconds for a member with `changes` in the flap window. Each change beyond the limit doubles the wait.
     func upAfter(changes: Int) -> UInt64 {
         var stretch: UInt64 = 1
         var beyond = changes - effectiveFlapLimit

@@ -2,17 +2,18 @@ public import RaftCore
 
 /// All committed warnings.
 ///
-/// A round that changes any has all of them. Version 0.1.0 drops them, so a node that was upgraded could not apply a difference.
+/// A round that changes any warning carries all warnings. Version 0.1.0 drops them, so a node that was just upgraded could not apply a
+/// difference.
 public struct ClusterWarnings: Equatable, Sendable {
-    /// Ascending by target.
+    /// The targets that have warnings, sorted by ID.
     public var targets: [Item] = []
     public var probers: NodeMap<ProberTrouble> = NodeMap()
 
     public struct Item: Equatable, Sendable {
         public let target: TargetID
-        /// At least one.
+        /// The target's warnings. There is at least one.
         public let kinds: TargetWarnings
-        /// When the last of them was raised.
+        /// When the newest of these warnings was raised.
         public let raisedAt: ClusterTime
 
         public init(target: TargetID, kinds: TargetWarnings, raisedAt: ClusterTime) {
@@ -36,14 +37,15 @@ public struct ClusterWarnings: Equatable, Sendable {
 }
 
 extension ClusterHealthView {
-    /// The kinds that every member knows. No other is raised, and a downgrade ends them, because that member would drop them.
+    /// The kinds of warning that every member knows. No other kind is raised. Downgrading a member ends the warnings that it does not know,
+    /// because it would drop them.
     public var knownWarnings: TargetWarnings {
         member(below: FeatureLevel.fallbacks) == nil ? .all : TargetWarnings.all.subtracting(.fallback)
     }
 }
 
 extension Roster {
-    /// The warnings that people see, which are none in maintenance.
+    /// The visible warnings of a target. A target in maintenance has none.
     public func warnings(of target: TargetID, at time: ClusterTime) -> TargetWarnings {
         guard let item = warnings.item(of: target), maintenance(of: target, at: time) == nil else { return [] }
         return item.kinds

@@ -1,12 +1,13 @@
 import RaftCore
 
-/// One prober's last regular probes of a target. They stay in its memory.
+/// The results of one prober's latest regular probes of a target. They are kept in that prober's memory.
 public struct RecentProbes: Equatable, Sendable {
-    /// Oldest first: the microseconds of a success, the same negated for a failure, and 0 for a probe without a result.
+    /// One code per probe, oldest first. A success is its duration in microseconds, a failure is its negated duration, and a probe without
+    /// a result is 0.
     public private(set) var codes: [Int32]
 
     public static let maximumCount: Int = 60
-    /// The latency is the median of so many successes.
+    /// The number of recent successes whose median is the latency.
     public static let latencyCount: Int = 15
 
     public init(codes: [Int32] = []) { self.codes = Array(codes.suffix(RecentProbes.maximumCount)) }
@@ -29,7 +30,7 @@ public struct RecentProbes: Equatable, Sendable {
         return (slower, others)
     }
 
-    /// Nil without a success.
+    /// The median duration of the last `latencyCount` successes. Nil if no probe has succeeded.
     public var latency: Duration? {
         let sorted: [Int32] = codes.filter { $0 > 0 }.suffix(RecentProbes.latencyCount).sorted()
         return sorted.isEmpty ? nil : .microseconds(sorted[sorted.count / 2])

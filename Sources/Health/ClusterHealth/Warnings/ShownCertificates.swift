@@ -1,17 +1,18 @@
-/// What matters for the warning `certificate` among the certificates that probes were shown. Times are seconds since 1970.
+/// The certificates that a target presented, reduced to what the warning `certificate` needs. Times are seconds since 1970.
 ///
-/// It is a class, so that all targets with one chain share it.
+/// This is a class, so that all targets with the same chain can share one instance.
 public final class ShownCertificates: Sendable {
-    /// The one that expires first.
+    /// The certificate that expires first.
     public let earliest: One
-    /// The one that warns first by its lifetime. A CA with ten days left is more urgent than a fresh certificate that lasts six.
+    /// The certificate that is first to need a warning, relative to its lifetime. A CA with ten days left is more urgent than a fresh
+    /// certificate that is valid for six days.
     private let mostUrgent: One
     private let warningTime: Int64
 
     public struct One: Equatable, Sendable {
         public let expiry: Int64
         public let isCA: Bool
-        /// The server to which a redirect has led; nil for the target's own.
+        /// The host that presented the certificate after a redirect. Nil for the target's own certificate.
         public fileprivate(set) var host: String?
 
         public init(expiry: Int64, isCA: Bool = false) { (self.expiry, self.isCA) = (expiry, isCA) }

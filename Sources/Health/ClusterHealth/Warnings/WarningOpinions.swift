@@ -1,6 +1,6 @@
-/// What one prober thinks of one target's warnings. A kind that it neither raises nor clears may stay as it is.
+/// One prober's vote on one target's warnings. For a kind that it neither raises nor clears, the prober votes for no change.
 ///
-/// So the hysteresis is in the committed state, and a prober that has restarted changes nothing before it has evidence.
+/// This puts the hysteresis into the committed state, so a restarted prober changes nothing until it has evidence.
 public struct WarningOpinion: Equatable, Sendable {
     public private(set) var raises: TargetWarnings = []
     public private(set) var clears: TargetWarnings = []
@@ -10,7 +10,7 @@ public struct WarningOpinion: Equatable, Sendable {
         self.clears = clears.intersection(.all).subtracting(raises)
     }
 
-    /// Replaces what it says of one kind.
+    /// Replaces the vote on one kind of warning.
     public mutating func set(_ kind: TargetWarnings, raises isRaised: Bool, clears isClear: Bool) {
         self = WarningOpinion(
             raises: isRaised ? raises.union(kind) : raises.subtracting(kind),
@@ -18,9 +18,9 @@ public struct WarningOpinion: Equatable, Sendable {
     }
 }
 
-/// A prober's opinions of all its targets. Neighbours with the same one are one run, so a report stays short when all are well or all slow.
+/// A prober's opinions of all its targets, run-length encoded. So a report stays short when all targets are healthy, or all are slow.
 public struct WarningOpinions: Equatable, Sendable {
-    /// Ascending. Each lasts until the next.
+    /// The runs, sorted by their first target. Each run extends to the start of the next.
     public private(set) var runs: [Run] = []
 
     public struct Run: Equatable, Sendable {
@@ -30,14 +30,14 @@ public struct WarningOpinions: Equatable, Sendable {
 
     public init() {}
 
-    /// - Precondition: the target follows all earlier ones.
+    /// - Precondition: `target` is greater than all targets appended before.
     public mutating func append(_ opinion: WarningOpinion, of target: TargetID) {
         if runs.last?.opinion != opinion { runs.append(Run(first: target, opinion: opinion)) }
     }
 
-    /// For a caller that asks in ascending order.
+    /// The opinion of `target`. The caller must look up targets in ascending order.
     ///
-    /// - Parameter next: where the search goes on; 0 at first.
+    /// - Parameter next: the index at which the search continues. Pass 0 for the first call.
     public func opinion(of target: TargetID, from next: inout Int) -> WarningOpinion {
         while next < runs.count, runs[next].first <= target { next += 1 }
         return next > 0 ? runs[next - 1].opinion : WarningOpinion()

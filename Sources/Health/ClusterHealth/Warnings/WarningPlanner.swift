@@ -1,23 +1,24 @@
 import RaftCore
 
-/// A leader's helper: decides the warnings from the probers' reports.
+/// Runs on the leader, and decides the warnings from the probers' reports.
 ///
-/// - A majority of a target's `ProberSet` raises a warning, and a majority clears it. Absent ones count, so that a restart cannot turn the vote.
-/// - One prober raises `partial` while another reaches the target, and all clear it.
+/// - A majority of a target's `ProberSet` raises a warning, and a majority clears it. Absent probers count towards the total, so that a
+///   restart cannot flip the vote.
+/// - One prober is enough to raise `partial`, if another reaches the target. Clearing it takes all probers.
 /// - A warning lasts at least a minute. While its target is down or in maintenance, only `certificate` changes.
 /// - While its target is unknown, `partial` changes too: probers that disagree may be why there is no verdict.
 /// - After ten minutes down, only `certificate` stays.
-/// - A prober's trouble must last before it is committed, and so must its end.
+/// - A `ProberTrouble` is committed only after it has lasted some time, and the same holds for its end.
 struct WarningPlanner: Equatable, Sendable {
     private let timing: RosterTiming
     private var nextLook: MonotonicInstant?
-    /// A round has all warnings, so changes of many wait for each other.
+    /// When the targets' warnings may change next. Changes are batched, because each round with a change carries all warnings.
     private var nextChange: MonotonicInstant?
-    /// Each voter's trouble at the last look, and since when it has been so.
+    /// Each voter's trouble at the last check, and when that trouble began or ended.
     private var seen: NodeMap<Finding> = NodeMap()
     /// The sets in which some voter does not vote.
     private var incomplete: [Gap] = []
-    /// Probers of a version that drops warnings. Once one is upgraded, it needs all of them again.
+    /// The probers whose version drops warnings. When one of them is upgraded, the leader sends all warnings again.
     private var outdated: NodeMap<Bool> = NodeMap()
 
     private struct Finding: Equatable, Sendable {
@@ -32,11 +33,11 @@ struct WarningPlanner: Equatable, Sendable {
 
     init(timing: RosterTiming) { self.timing = timing }
 
-    /// The warnings that a round must hold now; nil when the committed ones stay.
+    /// The warnings for the next round, or nil if the committed warnings stay as they are.
     ///
     /// - Parameters:
-    ///   - reports: all fresh ones.
-    ///   - juries: every set, with the reports that `ProberPanel` lets vote.
+    ///   - reports: all fresh reports.
+    ///   - juries: every prober set, with the reports that `ProberPanel` lets vote.
     ///   - down: the voters whose nodes are down.
     /// - Complexity: O(targets × probers), at most once a second.
     mutating func plan(
@@ -78,7 +79,8 @@ struct WarningPlanner: Equatable, Sendable {
     {
         let finding: Finding = seen[voter].flatMap { $0.trouble == found ? $0 : nil } ?? Finding(trouble: found, since: now)
         seen[voter] = finding
-        // A start takes some seconds, and so do all probers to notice the same change. An overload has lasted before it is reported.
+        // Wait, because a node needs some seconds to start, and the probers need some seconds to notice the same change. An overload needs
+        // no wait, because a prober reports it only after it has lasted.
         let wait: Duration = found == .overloaded ? .zero : timing.second * (found == .notReady ? 20 : 8)
         return now >= finding.since + wait ? found : committed
     }
@@ -116,7 +118,8 @@ struct WarningPlanner: Equatable, Sendable {
                     if isClear, mayClear { kinds.remove(kind) }
                     continue
                 }
-                // After an outage, the probers find the target one after another. An unreliable one is lost now here, now there.
+                // Do not raise `partial` right after an outage, when the probers find the target again one by one. Nor for an unreliable
+                // target, which different probers lose at different times.
                 let isPartial: Bool = raising > 0 && clearing > 0 && age >= minute && !kinds.contains(.unreliable)
                 guard kind == .partial ? isPartial : raising >= majority else { continue }
                 kinds.insert(kind)
@@ -141,7 +144,8 @@ struct WarningPlanner: Equatable, Sendable {
 }
 
 extension TargetReport {
-    /// For a caller that asks in ascending order. Of a prober of version 0.1.0 it is only known whether it reaches the target.
+    /// The prober's opinion of `target`. The caller must look up targets in ascending order. A prober of version 0.1.0 reports only whether
+    /// it reaches the target.
     fileprivate func opinion(of target: TargetID, from next: inout Cursor) -> WarningOpinion {
         guard target <= knownThrough, !skips(target, from: &next) else { return WarningOpinion() }
         return opinions?.opinion(of: target, from: &next.opinion)

@@ -1,11 +1,11 @@
-/// When a prober finds a target unwell. Nil turns a kind of warning off.
+/// The thresholds at which a prober votes for a warning. A nil threshold turns that kind of warning off.
 public struct WarningThresholds: Equatable, Sendable {
-    /// Of the last 60 regular probes; at least 3.
+    /// How many of the last 60 regular probes must fail for the warning `unreliable`. The minimum is 3.
     public var unreliableFailures: Int? = 6
     public var slowAbove: Duration? = .seconds(2)
     public var partialAfter: Duration? = .seconds(300)
     public var certificateWithin: Duration? = .seconds(14 * 86_400)
-    /// Whether short-lived certificates warn later than that. A threshold that the user has set holds for all.
+    /// Whether short-lived certificates warn later than `certificateWithin`. A threshold that the user has set applies to all certificates.
     public var followsLifetime: Bool = true
     public var warnsOfFallback: Bool = true
 
