@@ -1,9 +1,10 @@
 import RaftCore
 
-// The fallback for outages without details, which is needed beside a member below `FeatureLevel.outages`. An assumed incident is wrong
-// for a target that has joined another one's incident, and whose row has been replaced since.
+// Reconstructs the details of outages from the rows. This fallback is needed while a member is below `FeatureLevel.outages`, because the
+// history then keeps no details. The reconstructed incident is wrong for a target that joined another target's incident, and whose row has
+// been replaced since.
 extension ClusterHealthView {
-    /// - Parameter holds: this node's. They count only while the history keeps no details.
+    /// - Parameter holds: this node's holds. They are used only while the history keeps no details.
     public func closedPagesOfTargets(holds: PageHolds) -> [ClosedPage] {
         guard let ledger = uptime?.targets, !keepsOutageDetails else { return uptime?.targets.closedPages ?? [] }
         return zip(roster.rows, roster.targets).compactMap {
@@ -18,7 +19,7 @@ extension ClusterHealthView {
         }
     }
 
-    /// The details of an open outage: those of its row, with the history's start if an edit has replaced the row.
+    /// Reconstructs the details of an open outage from its row. If an edit has replaced the row, the start comes from the history.
     func assumed(_ id: UInt64, in ledger: UptimeLedger?, isDown: Bool, _ ofRow: Outage.Details) -> Outage.Details? {
         guard let time = clusterTime, let wall = wallTime else { return nil }
         func ago(_ milliseconds: Int64) -> ClusterTime {
@@ -43,7 +44,7 @@ extension ClusterHealthView {
         return details
     }
 
-    /// The page of the latest outage, if that has outlasted the hold and has ended lately.
+    /// Reconstructs the closed page of the latest outage, if that outage lasted longer than the hold and ended recently.
     private func assumedPage(_ id: UInt64, in ledger: UptimeLedger, _ subject: Target, closedAt: ClusterTime, _ holds: PageHolds)
         -> ClosedPage?
     {

@@ -13,7 +13,7 @@ extension ClusterHealthView {
         return assumed(id, in: uptime?.targets, isDown: row.isUp == false, Outage.Details(row, since: row.sinceWall, heldSince: row.since))
     }
 
-    /// The same of a member.
+    /// The outage of a member that is down, or that was down before its current maintenance.
     public func outage(ofMember id: NodeID) -> Outage.Details? {
         guard let row = rows[id], row.isUp != true else { return nil }
         guard !keepsOutageDetails else { return uptime?.nodes.track(of: id.rawValue)?.details }
@@ -25,14 +25,15 @@ extension ClusterHealthView {
         uptime?.targets.outages(of: UInt64(roster.rows[position].id.rawValue)) ?? []
     }
 
-    /// Whether an outage of the target has ended after a time. Without a history, one may have.
+    /// Whether an outage of the target has ended after `time`. Without a history this cannot be ruled out, so the result is true.
     func hasRecovered(targetAt position: Int, after time: WallTime) -> Bool {
         uptime == nil || outages(ofTargetAt: position).contains { $0.end ?? time > time }
     }
 
     // MARK: Applying
 
-    /// Begins or ends the keeping of details, before a round is applied. All replicas do so at the same round, from the same rows.
+    /// Starts or stops keeping outage details before a round is applied. `holds` is nil if the round has no `OutageRound`. All replicas
+    /// switch at the same round, and start from the same rows.
     mutating func keepOutageDetails(_ holds: PageHolds?) {
         if holds == nil, keepsOutageDetails { uptime?.dropDetails() }
         guard let holds, !keepsOutageDetails else { return }
@@ -42,9 +43,9 @@ extension ClusterHealthView {
         store(OpenOutages(undecided: self))
     }
 
-    /// Decides about the pages, after the history has taken the states of a round.
+    /// Decides which pages are due. Call this after the history has recorded the round's states.
     ///
-    /// - Parameter haveTargetsChanged: whether the state of any target may have.
+    /// - Parameter haveTargetsChanged: whether the state of any target may have changed in this round.
     mutating func decidePages(after round: HealthRound, haveTargetsChanged: Bool) {
         guard let outages = round.outages, let time = clusterTime else { return }
         uptime?.forgetClosedPages(at: time)

@@ -1,21 +1,23 @@
-/// The probes that the page of a target waits for, because its last results may be older than what has happened to its parent.
+/// A request for new probes that a target's page waits for. The last results may be older than a failure or recovery of the target's
+/// parent.
 ///
-/// Each prober reads the `WantedProbe`s from its own view, and reports which ones it has answered. The leader's `OutageRound` ends an
-/// inquiry once most probers have.
+/// Each prober reads the `WantedProbe`s from its own view, and reports which ones it has completed. The leader's `OutageRound` ends the
+/// inquiry once most probers have completed them.
 struct Inquiry: Equatable, Sendable {
     let subject: Subject
-    /// The time of the round that began it.
+    /// The time of the round that began the inquiry.
     let askedAt: ClusterTime
 
     enum Subject: Sendable {
-        /// They may have died with the target, and still count as up.
+        /// Probe the target's ancestors. They may have died together with the target, and still count as up.
         case ancestors
-        /// Its parent is up, but may have been away while the target's last probes failed.
+        /// Probe the target itself. Its parent is up, but may have been down when the target's last probes failed.
         case target
     }
 }
 
-/// The wish for a probe of a target that begins after a round. As a prober's answer, it says that such a probe has had a clear result.
+/// A request for a probe of a target that begins after the round at `askedAt`. In a prober's report, it confirms that such a probe has had
+/// a clear result.
 public struct WantedProbe: Equatable, Sendable {
     public let target: TargetID
     public let askedAt: ClusterTime
@@ -31,8 +33,8 @@ extension ClusterHealthView {
 
     /// The probes that pages wait for, ascending by target. Each target has only its latest request.
     ///
-    /// A parent is asked for again and again while targets wait behind it. Otherwise an extra probe that meets a short outage would leave
-    /// an hourly gateway down for an hour.
+    /// A parent is probed repeatedly while targets wait behind it. Otherwise one extra probe that hits a short outage would leave a gateway
+    /// with an hourly interval down for an hour.
     ///
     /// - Complexity: O(open outages), and O(targets) while a page waits for a probe or a parent.
     public var wantedProbes: [WantedProbe] {
@@ -51,7 +53,7 @@ extension ClusterHealthView {
                 for asked in roster.subjects(of: inquiry, at: position) { want(asked, at: inquiry.askedAt) }
             }
             guard details.isBehind, let parent = roster.dependencies.parent(of: position) else { continue }
-            // A host behind a dead gateway cannot respond.
+            // Skip a parent whose own parent is down, because a host behind a dead gateway cannot respond.
             if roster.dependencies.parent(of: parent).map(roster.isDown(at:)) != true { want(parent, at: repeated) }
         }
         return zip(roster.rows, latest).compactMap { row, time in time.map { WantedProbe(target: row.id, askedAt: $0) } }

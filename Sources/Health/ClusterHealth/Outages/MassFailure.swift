@@ -1,24 +1,24 @@
-/// The time in which most targets alert.
+/// A period in which the alerts of most targets fire.
 public struct MassFailure: Equatable, Sendable {
-    /// The incident in which most targets were lost, or later the last of them.
+    /// The start of the incident in which most targets went down. If the remaining targets go down later, their incident replaces it.
     public let incident: WallTime
     public let down: Int
-    /// Without those in maintenance.
+    /// The number of all targets, except for those in maintenance.
     public let all: Int
     public let isCritical: Bool
-    /// Nil while it lasts.
+    /// When the mass failure ended. Nil while it lasts.
     public internal(set) var closedAt: ClusterTime?
 
-    /// How many the history keeps, each for as long as a `ClosedPage`.
+    /// How many mass failures the history keeps. An ended one is kept for as long as a `ClosedPage`.
     static let maximumKept: Int = 16
 }
 
 extension MassFailure {
-    /// Nil unless most targets are down.
+    /// Returns nil unless most targets are down.
     ///
     /// - Parameters:
     ///   - alerting: the outages whose alerts fire.
-    ///   - former: the incident of the mass failure so far.
+    ///   - former: the incident of the current mass failure, or nil if there is none.
     /// - Complexity: O(targets)
     public init?(_ overview: RosterOverview, alerting: [OpenOutages.Item], after former: WallTime?) {
         let rows: [TargetRow] = overview.roster.rows
@@ -32,9 +32,10 @@ extension MassFailure {
             let areAllLost: Bool = !overview.roster.isBlind && overview.count(.up) + overview.count(.flapping) == 0
             incident = areAllLost ? max(former, latest) : former
         } else {
-            // After an edit, all targets may await a verdict. That must not make the few that alert a majority.
+            // After an edit of the list, all targets may be waiting for a verdict. Count them in the total, so that the few targets that
+            // alert do not become a majority.
             let edited: Int = rows.count { $0.isUp == nil && $0.timesUp > 0 }
-            // It waits for a target of the latest incident, so that the two share a notification.
+            // The mass failure begins only when a target of the latest incident alerts, so that both alerts share a notification.
             guard overview.count(.down) > 0, overview.isMost(alerting.count, unknownAsDown: max(unknown, edited)), latest <= latestAlert
             else { return nil }
             incident = latest
@@ -45,7 +46,7 @@ extension MassFailure {
 }
 
 extension RosterOverview {
-    /// A target without data counts as down while its alert fires.
+    /// Whether most targets are down. A target without data counts as down while its alert fires.
     func isMostDown(alerting: [OpenOutages.Item]) -> Bool {
         let unknown: Int = unknown(among: alerting)
         return isMost(count(.down) + unknown, unknownAsDown: unknown)

@@ -1,13 +1,13 @@
-/// The ancestor because of which a target does not page.
+/// The ancestor whose outage holds back a target's page.
 public struct AwaitedParent: Equatable, Sendable {
-    /// In the target set.
+    /// The ancestor's position in the roster.
     public let position: Int
     public let isInMaintenance: Bool
 }
 
 // How the outages of targets depend on each other.
 extension OpenOutages {
-    /// For each item of `targets`, the positions of the targets that wait behind its alert, directly or in a chain.
+    /// For each item of `targets`, the positions of the direct and indirect dependants whose pages wait behind that item.
     public func waiting(in roster: Roster) -> [[Int]] {
         var (waiting, roots): ([[Int]], [Int]) = (targets.map { _ in [] }, Array(targets.indices))
         for index in parentsFirst(in: roster) where targets[index].details.isCovered && targets[index].details.wait == .dependency {
@@ -18,7 +18,7 @@ extension OpenOutages {
         return waiting
     }
 
-    /// The topmost ancestor that is down, and for which a target waits. Nil when its parent has just recovered, or is being probed.
+    /// The topmost ancestor that is down and holds back the target's page. Nil if the parent has just recovered, or is still being probed.
     public func awaitedParent(of position: Int, in view: ClusterHealthView) -> AwaitedParent? {
         var top: Int = position
         while let outage = details(at: top), outage.wait == .dependency, outage.isBehind || outage.isCovered,
@@ -36,7 +36,7 @@ extension OpenOutages {
         return targets.indices.sorted { (depths[$0], $0) < (depths[$1], $1) }
     }
 
-    /// What its parent means for the page of a target. The parent's page must be decided already.
+    /// The state of a target's parent, as it affects the target's page. The parent's own page must already be decided.
     func parent(of item: Item, in roster: Roster, _ rule: PageRule) -> PageRule.Parent {
         guard let position = roster.dependencies.parent(of: item.position), roster.targets[position].isCritical else { return .none }
         guard roster.isDown(at: position) else { return .notDown }

@@ -1,27 +1,28 @@
 public import RaftCore
 
-/// The outages that last, each with the decision about its page.
+/// The ongoing outages, each with the decision about its page.
 ///
 ///     for item in OpenOutages(view, holds: holds).targets where item.details.page != nil { … }
 public struct OpenOutages: Equatable, Sendable {
-    /// Ascending by position.
+    /// The outages of targets, sorted by position in the roster.
     public private(set) var targets: [Item] = []
     public private(set) var members: NodeMap<Outage.Details> = NodeMap()
 
     public struct Item: Equatable, Sendable {
-        /// In the target set.
+        /// The target's position in the roster.
         public let position: Int
         public var details: Outage.Details
     }
 
-    /// - Parameter holds: this node's. They count only while the history keeps no details, and so no decisions.
+    /// - Parameter holds: this node's holds. They are used only while the history keeps no details, because it then has no decisions
+    ///   either.
     /// - Complexity: O(open outages × log targets), and O(targets) without details.
     public init(_ view: ClusterHealthView, holds: PageHolds) {
         self.init(undecided: view)
         if !view.keepsOutageDetails { decide(view, holds, restsOnProbes: false) }
     }
 
-    /// With only those decisions that the history has.
+    /// Collects the outages with the decisions that the history has stored, without running `PageRule`.
     public init(undecided view: ClusterHealthView) {
         self.init(membersOf: view)
         guard view.keepsOutageDetails, let ledger = view.uptime?.targets else {
@@ -72,7 +73,8 @@ public struct OpenOutages: Equatable, Sendable {
             var outage: Outage.Details = item.details
             decide(&outage, situation(of: item, in: view, rule), of: view.roster.targets[item.position]) {
                 isMost = isMost ?? RosterOverview(view.roster, at: time).isMostDown(alerting: targets.filter { $0.details.page != nil })
-                // A second outage in one incident must not get the labels of the first.
+                // In a mass failure, the label `since` is the incident's start. But a target's second outage in one incident uses its own
+                // start, so that its alert differs from the first.
                 let sharesStart: Bool = isMost == true && !view.hasRecovered(targetAt: item.position, after: item.details.incident)
                 return sharesStart ? item.details.incident : item.details.since
             }
@@ -80,7 +82,8 @@ public struct OpenOutages: Equatable, Sendable {
         }
     }
 
-    /// Gives the pages the present labels of their targets. A page gives up a former name that another target has taken.
+    /// Updates the pages with the current labels of their targets. A renamed target's page keeps the former name, unless another target has
+    /// taken that name.
     ///
     /// - Complexity: O(targets × log renamed)
     mutating func followEdit(of roster: Roster, wall: WallTime) {

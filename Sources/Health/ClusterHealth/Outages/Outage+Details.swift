@@ -1,60 +1,66 @@
 extension Outage {
-    /// What the status and an alert need to know of an outage. Every outlet reads it, and none works it out from the rows.
+    /// What the status and the alerts need to know about an outage. All outputs read these details, and none derives them from the rows.
     ///
     ///     if let outage = view.outage(ofTargetAt: position), outage.page == nil { show(outage.wait) }
     ///
-    /// The history keeps details while all members have `FeatureLevel.outages`. They end with the outage, unless it leaves a `ClosedPage`.
+    /// The history keeps details while all members have `FeatureLevel.outages`. They are dropped when the outage ends, unless a
+    /// `ClosedPage` keeps them.
     public struct Details: Equatable, Sendable {
-        /// The outage's start and first cause. They are new, like all details, for a name that returns after a long absence.
+        /// The outage's start and first cause. A target whose name returns to the list after a long absence gets new details, and so a new
+        /// start.
         public let since: WallTime
         public let reason: String
         public let incident: WallTime
         /// The time of the first verdict "down". It is before `since` for a target that failed in maintenance.
         public let verdictAt: ClusterTime
         public let verdictWall: WallTime
-        /// When the hold last began.
+        /// When the page's hold last started. The hold is the wait before a page, like `for` in a Prometheus rule.
         var heldSince: ClusterTime
-        /// What most probers have reported last. Nil while the history keeps no details.
+        /// The latest cause that most probers have reported. Nil while the history keeps no details.
         public internal(set) var lastReason: String?
-        /// Why its page is not due. Nil once it is, and while nothing has been decided.
+        /// Why the outage's page is not due. Nil once the page is due, and before the first decision.
         public internal(set) var wait: PageWait?
-        /// Set from when its page is due until recovery, maintenance or removal.
+        /// The outage's page. It is set from when the page becomes due until the target recovers, enters maintenance or is removed.
         public internal(set) var page: Page?
-        /// It began before the history kept details, so these come from its row. An alert with other labels may fire already.
+        /// Whether the details were reconstructed from the row, because the outage began before the history kept details. An alert with
+        /// other labels may already be firing.
         public internal(set) var isAssumed: Bool = false
-        /// A maintenance has ended since the first verdict.
+        /// Whether a maintenance has ended since the first verdict.
         var followsMaintenance: Bool = false
-        /// No probe has failed since that end. Until one does, the time is no downtime.
+        /// Whether no probe has failed since the maintenance ended. Until one fails, the time does not count as downtime.
         public internal(set) var isUnconfirmed: Bool = false
-        /// Another target's alert speaks for it, so its hold begins again when that alert ends.
+        /// Whether a parent's alert or maintenance, or a twin's alert, covers this outage. The hold restarts when the cover ends.
         var isCovered: Bool = false
-        /// Its parent is down, and may be the cause. Its hold begins again when that is over.
+        /// Whether the target's parent is down, and so may be the cause. The hold restarts when the parent is no longer down.
         var isBehind: Bool = false
-        /// Its hold has begun again for one of these two reasons.
+        /// Whether the hold has restarted because `isCovered` or `isBehind` has ended.
         var isReleased: Bool = false
-        /// It has worked while its parent was down, so the parent withholds nothing.
+        /// Whether the target has responded while its parent was down. The parent then does not hold back the target's page.
         var isIndependent: Bool = false
         var inquiry: Inquiry?
-        /// It has waited for a parent for five minutes, so its owner is warned. That lasts until recovery, maintenance or its page.
+        /// Whether the page has waited five minutes for a parent, so that the target's owner gets a warning. The warning lasts until the
+        /// target recovers, enters maintenance or pages.
         public internal(set) var hasWaitedLong: Bool = false
-        /// The position on the `UptimeTimeline` at which it ends, if the present run of successes brings the target back.
+        /// The position on the `UptimeTimeline` at which the outage will have ended, if the current run of successes brings the target back
+        /// up.
         var recoveredAt: Int64?
-        /// The ID of the twin from which it has inherited the outage, while both were listed.
+        /// The ID of the twin from which the target inherited this outage, while both were in the list.
         var twin: UInt64?
 
-        /// Whether most probers only confirm its recovery.
+        /// Whether the target responds to most probers again, and they are only confirming its recovery.
         public var respondsAgain: Bool { recoveredAt != nil }
 
-        /// Whether its page waits for newer probes of itself or of its ancestors.
+        /// Whether the page waits for newer probes of the target or of its ancestors.
         public var awaitsProbes: Bool { inquiry != nil }
 
-        /// A name that returns later may stand for another machine.
+        /// How long a removed target keeps the details of its outage. A name that returns later may stand for another machine.
         static let longestAbsenceMilliseconds: Int64 = 300_000
     }
 
-    /// What the labels of an outage's alert are made from.
+    /// A page that is due, with the values from which the labels of its alert are made.
     public struct Page: Equatable, Sendable {
-        /// The name, the address and the settings that the target had when the page became due, with its present other labels.
+        /// The target as its alert shows it. The name, the address and the `quorum_` labels are from when the page became due, and the
+        /// other labels are current.
         public internal(set) var subject: Target
         /// The label `since`. In a mass failure it is the incident's start, for routes that group by it.
         public let since: WallTime
@@ -67,23 +73,23 @@ extension Outage {
     }
 }
 
-/// A page that is no longer due. A new leader makes its resolve from this, if the Alertmanagers have lost the alert.
+/// A page that is no longer due. A new leader builds the resolved notification from it, if the Alertmanagers have lost the alert.
 public struct ClosedPage: Equatable, Sendable {
-    /// The ID of the target or member. It follows moves and renames.
+    /// The ID of the target or member. It is updated when the target is moved or renamed.
     public internal(set) var owner: UInt64
-    /// As they were last, with the page.
+    /// The outage's last details, including the page.
     public let details: Outage.Details
     public let closedAt: ClusterTime
 
-    /// How long a resolve may be owed. Cluster time stops while all nodes are down.
+    /// How long a closed page is kept for its resolved notification. This is cluster time, which stops while all nodes are down.
     public static let keptMilliseconds: UInt64 = 3_600_000
     static let maximumCount: Int = 2 * TargetList.maximumTargets
 }
 
 extension Target {
-    /// The labels by which Alertmanager finds the owner of its alert.
+    /// The labels by which Alertmanager routes the target's alert to its owner.
     var routingLabels: [Label] { labels.filter { !$0.isSetting } }
 
-    /// Whether the bundled routes page for it.
+    /// Whether the bundled Alertmanager routes page for this target. They do unless its label `severity` is `warning`, `info` or `none`.
     public var isCritical: Bool { !labels.contains { $0.name == "severity" && ["warning", "info", "none"].contains($0.value) } }
 }

@@ -1,10 +1,11 @@
-// The details of outages as bytes. They are stored apart from the tracks, because version 0.5.0 refuses a track with more in it.
+// Encodes the details of outages. They are stored apart from the tracks, because version 0.5.0 rejects a track with additional fields.
 
 extension Outage.Details {
-    /// Version 0.6.0 ignores all bits after the ninth, and refuses further bytes. So the bits above the flags have the time of the inquiry.
+    /// The number of flag bits. The bits above them hold the time of the inquiry, because version 0.6.0 ignores all bits after the ninth
+    /// but rejects additional bytes.
     private static let flagCount: Int64 = 14
 
-    /// In the order of their bits.
+    /// The flags in the order of their bits, lowest first.
     private var flags: [Bool] {
         [
             isAssumed, followsMaintenance, isUnconfirmed, isCovered, isReleased, lastReason != nil, recoveredAt != nil, twin != nil,
@@ -12,7 +13,7 @@ extension Outage.Details {
         ]
     }
 
-    /// - Parameter former: as it was given to `pack`.
+    /// - Parameter former: the same preceding details that were passed to `pack`.
     init(from reader: inout PackedReader, after former: Outage.Details?) {
         let bits: Int64 = reader.number()
         func has(_ flag: Int64) -> Bool { (bits >> flag) & 1 == 1 }
@@ -42,7 +43,7 @@ extension Outage.Details {
         page = Outage.Page(of: subject, since: reader.wall(near: since), dueAt: reader.wall(near: since))
     }
 
-    /// Targets that fail together have much in common, so only the differences from the former details take room.
+    /// Appends the details as differences from `former`. That saves space, because targets that fail together have much in common.
     func pack(into bytes: inout [UInt8], after former: Outage.Details?) {
         let asked: Int64 = min(Int64(clamping: inquiry?.askedAt.millisecondsSince(verdictAt) ?? 0), PackedReader.maximum >> Self.flagCount)
         bytes.pack(flags.reversed().reduce(asked) { $0 << 1 | ($1 ? 1 : 0) })
@@ -122,19 +123,19 @@ extension [UInt8] {
         pack(difference: Int64(bitPattern: time.milliseconds &- (other?.milliseconds ?? 0)))
     }
 
-    /// The length of the start that the two texts share, and the rest.
+    /// Appends the length of the prefix that `text` shares with `other`, and then the rest of `text`.
     fileprivate mutating func pack(_ text: String, like other: String?) {
         let shared: Int = zip(text.utf8, (other ?? "").utf8).prefix(PackedReader.longestSharedText).prefix { $0 == $1 }.count
         pack(Int64(shared))
         pack(block: Array(text.utf8.dropFirst(shared)))
     }
 
-    /// With the sign in the lowest bit.
+    /// Appends a signed number in zigzag encoding, which has the sign in the lowest bit.
     private mutating func pack(difference: Int64) { pack(word: UInt64(bitPattern: (difference &<< 1) ^ (difference >> 63))) }
 }
 
 extension PackedReader {
-    /// Bounds the memory that a few bytes can ask for.
+    /// The longest prefix that a text can share with another. It bounds the memory that a few bytes of input can allocate.
     fileprivate static let longestSharedText: Int = 127
 
     fileprivate mutating func wall(near other: WallTime?) -> WallTime { WallTime(milliseconds: difference() &+ (other?.milliseconds ?? 0)) }

@@ -5,9 +5,9 @@ extension OutageRound {
     /// A probe that succeeds this long after the parent's verdict cannot have been in flight while the parent died.
     private static let independenceMilliseconds: UInt64 = 60_000
 
-    /// Fills `answered` and `independent`.
+    /// Works out `answered` and `independent` from the probers' reports.
     ///
-    /// - Parameter ready: the reports of the voters that have results.
+    /// - Parameter ready: the reports of the voters that have probe results.
     mutating func weigh(_ ready: [TargetReport], after view: ClusterHealthView, all: ProberSet, at time: ClusterTime) {
         let roster: Roster = view.roster
         func isMost(at position: Int, _ agrees: (TargetReport, TargetException?) -> Bool) -> Bool {
@@ -16,7 +16,8 @@ extension OutageRound {
             let voting: [TargetReport] = ready.filter { $0.covers(id) }
             return voting.count { agrees($0, $0.exception(for: id)) } >= set.needed(voting: voting.count)
         }
-        /// Whether newer probes have confirmed the state that the view has. Otherwise a verdict is about to follow.
+        /// Whether probes since `askedAt` have confirmed the target's state in the view. If they contradict it, a new verdict is about to
+        /// follow.
         func isConfirmed(at position: Int, since askedAt: ClusterTime) -> Bool {
             let row: TargetRow = roster.rows[position]
             return isMost(at: position) { report, exception in
@@ -30,7 +31,8 @@ extension OutageRound {
             isMost(at: position) { _, exception in
                 guard let exception, exception.stage == .lost, !exception.hasNeverResponded else { return false }
                 let success: UInt64 = time.milliseconds - min(time.milliseconds, 100 * UInt64(exception.silenceTenths))
-                // A success after its own verdict may be the site's return, ahead of the parent's verdict.
+                // Only a success before the target's own "down" verdict counts. A later one may mean that the whole site is back, and that
+                // the parent's "up" verdict is still to come.
                 return success > from && success < until.milliseconds
             }
         }

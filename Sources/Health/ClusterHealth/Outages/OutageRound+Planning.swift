@@ -1,10 +1,10 @@
 import RaftCore
 
 extension HealthRound {
-    /// Adds the leader's `OutageRound`, once `roster` is set.
+    /// Adds the leader's `OutageRound` to this round. Call this after `roster` is set.
     ///
-    /// After a downgrade, the rule of version 0.6.0 may owe a page to a target that has only warned so far. Under that rule, replicas look
-    /// at covered targets only in a round about the roster, so this round becomes one.
+    /// After a downgrade, the rule of version 0.6.0 may have to page for a target that has only raised a warning so far. Under that rule,
+    /// replicas examine covered targets only in a round that has a `RosterRound`, so this adds an empty one.
     public mutating func planOutages(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport]) {
         outages = OutageRound(after: view, holds: holds, reports: reports, at: clusterTime)
         guard roster == nil, outages?.restsOnProbes == false, let ledger = view.uptime?.targets else { return }
@@ -16,11 +16,12 @@ extension OutageRound {
     /// Reports are about a second old, so smaller differences in the time of a recovery mean nothing.
     private static let recoveryPrecisionMilliseconds: Int64 = 2_000
 
-    /// What the leader's next round says. Nil while a member would ignore it, because that member's history would then differ.
+    /// Plans the outage part of the leader's next round. Returns nil while any member would ignore that part, because the member's history
+    /// would then differ.
     ///
     /// - Parameters:
-    ///   - reports: the fresh ones.
-    ///   - time: of the round.
+    ///   - reports: the probers' fresh reports.
+    ///   - time: the cluster time of the round.
     /// - Complexity: O(open outages × reports × log targets)
     public init?(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport], at time: ClusterTime) {
         guard view.member(below: FeatureLevel.outages) == nil, view.rows.values.contains(where: { $0.sample != nil }) else { return nil }
@@ -48,7 +49,7 @@ extension OutageRound {
 }
 
 extension OutageRound.Sight {
-    /// Nil when too few probers can tell, or when the verdict "up" is about to follow.
+    /// What most probers see of a target that is down. Nil if too few probers can tell, or if the verdict "up" is about to follow.
     fileprivate init?(of target: TargetID, _ details: Outage.Details, in reports: [TargetReport], _ set: ProberSet) {
         var (reaching, outdated): (Int, Int) = (0, 0)
         var (recoveries, problems): ([Int32], [TargetProblem]) = ([], [])
@@ -74,7 +75,7 @@ extension OutageRound.Sight {
             return
         }
         guard voting - problems.count < needed else { return nil }
-        // One prober's trouble is no change of the cause.
+        // The cause changes only if most probers report the same new one.
         let common: TargetProblem? = problems.first { one in problems.count { $0 == one } >= needed }
         self = .fails(reason: common?.label ?? details.lastReason ?? details.reason)
     }

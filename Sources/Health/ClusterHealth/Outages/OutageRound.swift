@@ -1,18 +1,20 @@
-/// The part of a round about outages: what only the leader knows. Each replica derives the rest, such as when a page is due.
+/// The part of a round about outages. It has only what the leader alone knows, and each replica derives the rest, such as when a page is
+/// due.
 ///
-/// Every round has one while all members have `FeatureLevel.outages`. No digest includes what follows from it.
+/// Every round has this part while all members have `FeatureLevel.outages`. No digest includes the state that is derived from it.
 ///
-/// A round without one drops all details, and the first round with one assumes them from the rows. So all replicas have the same details,
-/// whenever they were upgraded.
+/// A round without this part drops all outage details, and the next round with it reconstructs them from the rows. So all replicas have the
+/// same details, no matter when they were upgraded.
 public struct OutageRound: Equatable, Sendable {
     public var holds: PageHolds
-    /// Ascending by target, and only where something has changed.
+    /// One note for each down target about which the probers see something new, sorted by target.
     public var notes: [Note]
-    /// Whether all members have `FeatureLevel.waits`. Otherwise each replica decides as version 0.6.0 does, and the next two are empty.
+    /// Whether all members have `FeatureLevel.waits`. Otherwise each replica decides as version 0.6.0 does, and `answered` and
+    /// `independent` are empty.
     public var restsOnProbes: Bool = true
     /// The targets whose `Inquiry` most probers have answered, ascending.
     public var answered: [TargetID] = []
-    /// The targets that most probers have reached while their parent was down, ascending.
+    /// The targets that most probers have reached while their parent was down, sorted by ID.
     public var independent: [TargetID] = []
 
     /// What most probers see of a target that is down.
@@ -24,13 +26,13 @@ public struct OutageRound: Equatable, Sendable {
     }
 
     public enum Sight: Equatable, Sendable {
-        /// Its probes fail, also those that began after its last maintenance.
+        /// The target's probes fail, including those that began after its last maintenance.
         case fails(reason: String)
-        /// They only confirm its recovery. The time is as in `TargetException.recoveryTenths`.
+        /// The target responds again, and the probers are only confirming its recovery. See `TargetException.recoveryTenths` for the value.
         case responds(recoveryTenths: Int32)
     }
 
-    /// Further notes wait for the next round.
+    /// The most notes in one round. Further notes wait for the next round.
     public static let maximumNotes: Int = 2_000
 
     public init(holds: PageHolds, notes: [Note] = []) { (self.holds, self.notes) = (holds, notes) }

@@ -1,11 +1,11 @@
 import RaftCore
 
-/// How long something is down before its page is due: the leader's `--alert.for` and `--alert.stopped-for`.
+/// How long a target or member must be down before its page is due. These are the leader's `--alert.for` and `--alert.stopped-for`.
 public struct PageHolds: Equatable, Sendable {
     public let usualMilliseconds: UInt32
-    /// Of a member that was shut down cleanly. It has no effect unless it is the longer one.
+    /// The hold for a member that was shut down cleanly. It has an effect only if it is longer than the usual hold.
     public let stoppedMilliseconds: UInt32
-    /// The longest interval of the targets that have none of their own. Only the rule of version 0.6.0 reads it.
+    /// The longest default interval, for targets without an interval of their own. Only the rule of version 0.6.0 reads it.
     public let intervalMilliseconds: UInt32
 
     public init(usual: Duration = .seconds(30), stopped: Duration = .zero, interval: Duration = .seconds(5)) {
@@ -18,15 +18,15 @@ public struct PageHolds: Equatable, Sendable {
 /// Why the page of an outage is not due. The raw values are in the API and in metrics, and the order of the cases is stored.
 public enum PageWait: String, CaseIterable, Sendable {
     case hold
-    /// The longer hold of a flapping target.
+    /// The target is flapping, so it has a longer hold.
     case flapping
     case maintenance
     case noData = "no_data"
-    /// Most probers only confirm the target's recovery.
+    /// The target responds to most probers again, and they are only confirming its recovery.
     case recovering
     /// The target's parent is down, has just come back, or is being probed.
     case dependency
-    /// The longer hold of a member that was shut down cleanly.
+    /// The member was shut down cleanly, so it has a longer hold.
     case stopped
     /// The target is also listed under its former name, whose alert fires.
     case duplicate
@@ -34,11 +34,11 @@ public enum PageWait: String, CaseIterable, Sendable {
 
 /// Decides whether the page of an outage is due, and if not, why.
 ///
-/// A needless page is better than a lost one. So each wait of something that is down has a bound, or an alert that tells its owner:
-/// a twin's page, or the warning of `hasWaitedLong`. A parent's page is no such alert, because it may be silenced.
+/// A needless page is better than a lost one. So every wait either has a time limit, or comes with an alert that reaches the target's
+/// owner: a twin's page, or the warning of `hasWaitedLong`. A parent's page does not count as such an alert, because it may be silenced.
 struct PageRule {
     let holds: PageHolds
-    /// As in `OutageRound`.
+    /// Whether pages wait for new probes. If false, the timers of version 0.6.0 apply instead.
     let restsOnProbes: Bool
     let time: ClusterTime
 
@@ -47,38 +47,39 @@ struct PageRule {
         var isInMaintenance: Bool
         var hasData: Bool
         var isFlapping: Bool = false
-        /// 0 for the default.
+        /// The target's own probe interval, or 0 for the default.
         var intervalMilliseconds: UInt32 = 0
-        /// How much of the hold of a clean shutdown applies to this outage.
+        /// How much of `--alert.stopped-for` is left for this outage of a member that was shut down cleanly.
         var excusedMilliseconds: UInt64 = 0
         var doesTwinAlert: Bool = false
         var parent: Parent = .none
-        /// Its own maintenance has ended within `PageRule.warningMilliseconds`.
+        /// Whether the target itself was in maintenance within the last `PageRule.warningMilliseconds`.
         var wasLatelyInMaintenance: Bool = false
     }
 
     enum Parent {
-        /// There is none that could withhold a page.
+        /// The target has no parent that could hold back its page.
         case none
-        /// It is up or unknown, as far as the view knows.
+        /// The parent is up or unknown in the view.
         case notDown
-        /// It is down, and does not alert yet.
+        /// The parent is down, and its alert does not fire yet.
         case down
-        /// It is down, and waits for probes or for a parent of its own.
+        /// The parent is down, and its page waits for probes or for a parent of its own.
         case waits
-        /// It is down, and its alert fires, it is in maintenance, or it waits behind such a parent.
+        /// The parent is down and covers the target: its alert fires, it is in maintenance, or it is covered itself.
         case covers
 
         var isDown: Bool { self != .none && self != .notDown }
     }
 
     static let flappingMilliseconds: UInt64 = 300_000
-    /// These two are the most that a reason adds to the hold.
+    /// The most that a recovery in progress adds to the hold. `parentMilliseconds` is the same limit for a wait for a parent.
     static let recoveringMilliseconds: UInt64 = 120_000
     static let parentMilliseconds: UInt64 = 60_000
-    /// The least hold after a maintenance or a parent's outage, because the probers need a moment to find a repaired target up.
+    /// The minimum hold after a maintenance or a parent's outage, because the probers need a moment to see that a repaired target is up.
     static let afterMaintenanceMilliseconds: UInt64 = 10_000
-    /// The least hold while no probe has failed since the end of a maintenance, and since the end of a parent's outage.
+    /// The minimum hold while no probe has failed since the end of a maintenance. `releasedMilliseconds` is the same minimum after a
+    /// parent's outage.
     static let unconfirmedMilliseconds: UInt64 = 60_000
     static let releasedMilliseconds: UInt64 = 120_000
     /// How long after its verdict a target may wait for a parent before its owner is warned.
@@ -111,7 +112,8 @@ struct PageRule {
             outage.isUnconfirmed ? Self.unconfirmedMilliseconds : 0)
     }
 
-    /// Whether the waits of an outage that nothing covers have run out. A wait for ancestors that ends sooner asks for a probe by itself.
+    /// Whether the outage has waited so long that it would page without any further probe. This ignores covering alerts. A wait for
+    /// ancestors counts up to its timeout, because one that ends earlier requests a new probe of the target anyway.
     func mayPageWithoutNewProbe(_ outage: Outage.Details, _ situation: Situation) -> Bool {
         let hold: UInt64 = hold(of: outage, situation)
         let forParent: UInt64 = outage.isBehind ? hold + Self.parentMilliseconds : hold
@@ -123,7 +125,8 @@ struct PageRule {
         outage.isReleased ? max(hold, Self.releasedMilliseconds) : hold + Self.parentMilliseconds
     }
 
-    /// When another target no longer explains the outage, the hold begins again, and the page needs a newer probe.
+    /// Tracks whether a parent or twin explains the outage. When that ends, the hold restarts, and the page needs a newer probe of the
+    /// target.
     private func followOthers(_ outage: inout Outage.Details, _ situation: Situation, mayWait: Bool) {
         let hasCover: Bool = situation.parent == .covers || situation.doesTwinAlert
         if outage.isCovered && !hasCover || outage.isBehind && !situation.parent.isDown {
@@ -133,7 +136,7 @@ struct PageRule {
         }
         outage.isCovered = mayWait && hasCover
         outage.isBehind = mayWait && situation.parent.isDown
-        // Its probes would only fail again. It is asked when that is over.
+        // Probing the target now would only fail again. The target is probed once its parent or twin no longer explains the outage.
         if outage.isCovered || outage.isBehind, outage.inquiry?.subject == .target { outage.inquiry = nil }
     }
 
@@ -142,8 +145,8 @@ struct PageRule {
         guard outage.page == nil else { return nil }
         guard situation.hasData else { return .noData }
         let (elapsed, hold): (UInt64, UInt64) = (time.millisecondsSince(outage.heldSince), hold(of: outage, situation))
-        // These go before the hold, because Prometheus's rules have a hold of their own, and must learn of them before that ends.
-        // An assumed outage may have paged under a version that did not know them.
+        // These reasons take precedence over `.hold`, because Prometheus's rules have their own `for`, and must see the reason before that
+        // ends. An assumed outage skips them, because it may already have paged under a version that did not know them.
         if !outage.isAssumed {
             let awaitsProbes: Bool = outage.inquiry != nil && elapsed < inquiryTimeout(of: outage, hold: hold)
             let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds
@@ -159,7 +162,7 @@ struct PageRule {
 }
 
 extension Outage.Details {
-    /// Its page is due, or nothing can withhold it for now.
+    /// Clears the state of a wait for a parent, because the page is due or no parent can hold it back for now.
     fileprivate mutating func stopWaiting() {
         inquiry = nil
         isBehind = false

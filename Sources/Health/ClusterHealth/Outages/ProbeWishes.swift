@@ -1,12 +1,12 @@
-/// The extra probes that a view wants of each prober.
+/// The extra probes that the view requests from each prober.
 public struct ProbeWishes: Equatable, Sendable {
-    /// Those that pages wait for, ascending by target.
+    /// The probes that pages wait for, sorted by target.
     public let awaited: [WantedProbe]
     /// The targets that are about to page, ascending. Each is probed once more when it enters this list, because it may have been repaired
     /// since its last probe. No page waits for that.
     public let rechecks: [TargetID]
 
-    /// Enough for a probe's slot, its confirmation, the report and a round.
+    /// How long before its page a target is rechecked. This leaves time for the probe's slot, a confirming probe, the report and a round.
     private static let leadMilliseconds: UInt64 = 12_000
 
     public init(awaited: [WantedProbe] = [], rechecks: [TargetID] = []) {
@@ -14,7 +14,7 @@ public struct ProbeWishes: Equatable, Sendable {
         self.rechecks = rechecks
     }
 
-    /// - Parameter holds: those of the last round, which the view does not keep.
+    /// - Parameter holds: the holds of the last round, which the view does not keep.
     /// - Complexity: as `wantedProbes`.
     public init(of view: ClusterHealthView, holds: PageHolds) {
         self.init(awaited: view.wantedProbes, rechecks: view.targetsThatPage(within: Self.leadMilliseconds, holds: holds))

@@ -5,7 +5,8 @@ extension UptimeLedger {
         open.contains { index in
             guard tracks[index].isDown, let details = tracks[index].details, details.page == nil else { return false }
             guard restsOnProbes else { return !details.isCovered }
-            // A parent is decided before its targets, so they follow it in the same round. A twin may be decided later.
+            // Skip a target that has already raised its warning and waits only for its parent, because its page can change only in a round
+            // in which the parent's does. Do not skip a target with a twin, because the twin may be decided after it.
             let hangsOnParent: Bool = details.isCovered && details.isBehind && details.twin == nil
             return !(hangsOnParent && details.hasWaitedLong)
         }
@@ -13,7 +14,7 @@ extension UptimeLedger {
 
     func track(of id: UInt64) -> UptimeTrack? { tracks.position(of: id, by: \.id).map { tracks[$0] } }
 
-    /// A page that has ended, or has other labels now, is closed.
+    /// Stores an outage's details. If its former page has ended or has changed, that page is added to `closedPages`.
     mutating func set(_ details: Outage.Details, of id: UInt64, at time: ClusterTime) {
         guard let index = tracks.position(of: id, by: \.id), tracks[index].details != details else { return }
         if tracks[index].details?.page != details.page { closePage(of: tracks[index], at: time) }
@@ -31,7 +32,7 @@ extension UptimeLedger {
         tracks[index].details = details
     }
 
-    /// Takes what the probes have proved about dependencies.
+    /// Applies what the round's probes have shown about dependencies.
     mutating func takeEvidence(of round: OutageRound, at time: ClusterTime) {
         for target in round.answered {
             update(target) { $0.inquiry = $0.inquiry?.subject == .ancestors ? Inquiry(subject: .target, askedAt: time) : nil }
@@ -52,7 +53,7 @@ extension UptimeLedger {
         tracks[index].details = details
     }
 
-    /// Nobody has seen whether the runs of successes went on.
+    /// Cancels the recoveries in progress after a gap in the data, because nobody saw whether the successes continued.
     mutating func breakRuns() {
         for index in open where tracks[index].details?.respondsAgain == true { tracks[index].details?.recoveredAt = nil }
     }
@@ -68,9 +69,9 @@ extension UptimeLedger {
         if count > 0 { closedPages = Array(closedPages.dropFirst(count)) }
     }
 
-    /// Gives the page of each track that has left to one successor, or closes it.
+    /// Passes the page of each removed track to one successor. A page without a successor is closed.
     ///
-    /// - Parameter successors: the new IDs of those whose tracks went on in this change, ascending by the former ID.
+    /// - Parameter successors: the former and the new ID of each track that this change continues, sorted by the former ID.
     mutating func handOnPages(of gone: inout [UptimeTrack], successors: [(former: UInt64, new: UInt64)], at time: ClusterTime) {
         let twins: [(former: UInt64, new: UInt64)] = tracks.compactMap { track in
             track.details.flatMap { $0.page == nil ? $0.twin : nil }.map { ($0, track.id) }
@@ -89,7 +90,7 @@ extension UptimeLedger {
                 continue
             }
             if details.page != nil {
-                // Two names with a page each may have one heir.
+                // Two removed targets that each have a page may have the same successor. Close the page that is replaced.
                 if tracks[heir].details?.page != details.page { closePage(of: tracks[heir], at: time) }
                 tracks[heir].details?.page = details.page
             }

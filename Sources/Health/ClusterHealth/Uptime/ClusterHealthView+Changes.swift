@@ -1,8 +1,8 @@
 extension ClusterHealthView {
-    /// For each target that one entry has added, the twin whose past it inherits.
+    /// For each target that the last entry has added, the twin whose history the target inherits.
     ///
     /// - Parameter old: the view before that entry.
-    /// - Returns: positions in this view's roster and in the old one.
+    /// - Returns: each new target's position in this view's roster, and its twin's position in the old roster.
     public func twins(since old: ClusterHealthView) -> [(new: Int, old: Int)] {
         guard roster.lastID > old.roster.lastID, !old.roster.rows.isEmpty, let clusterTime else { return [] }
         let added: [Int] = roster.rows.indices.filter { roster.rows[$0].id > old.roster.lastID }
@@ -18,7 +18,7 @@ extension ClusterHealthView {
 }
 
 extension UptimeLedger {
-    /// The outages that one entry has opened or closed, ascending by ID. An outage that a new ID has inherited is neither.
+    /// The outages that the last entry has opened or closed, sorted by ID. An outage that a new ID has inherited is not included.
     ///
     /// - Parameter old: the ledger before that entry.
     /// - Complexity: O(1) if no track has changed, because the arrays then share their storage.

@@ -1,9 +1,9 @@
 import RaftCore
 
 extension ClusterHealthView {
-    /// Takes a copy of the history as of the last round, if it covers more than this view's own.
+    /// Adopts another replica's history, which must be as of the last round, if it covers more than this view's own history.
     ///
-    /// - Returns: whether it has.
+    /// - Returns: whether the history was adopted.
     @discardableResult
     public mutating func offer(_ history: UptimeHistory) -> Bool {
         if let uptime, uptime.coverage >= history.coverage { return false }
@@ -11,12 +11,13 @@ extension ClusterHealthView {
         return true
     }
 
-    /// Keeps the history of an earlier view of this cluster, if this one has a younger history or none. The time between has no data.
+    /// Adopts the history of an earlier view of this cluster, if this view has a shorter history or none. The time between the two views
+    /// counts as no data.
     ///
-    /// - Returns: whether it did.
+    /// - Returns: whether the earlier history was adopted.
     @discardableResult
     public mutating func keepOlderHistory(of earlier: ClusterHealthView) -> Bool {
-        // A leader of an earlier version leaves these counts out of its snapshots.
+        // Keep the earlier counts, because a leader of an earlier version leaves them out of its snapshots.
         handovers = max(handovers, earlier.handovers)
         unplannedElections = max(unplannedElections, earlier.unplannedElections)
         guard var history = earlier.uptime, history.nodes.timeline.now > uptime?.nodes.timeline.now ?? -1, let clusterTime, let wallTime
@@ -29,9 +30,9 @@ extension ClusterHealthView {
         return true
     }
 
-    /// Books the time up to a round that is not applied yet.
+    /// Advances the history to the time of `round`, before the round is applied.
     ///
-    /// - Returns: whether the history is a new one.
+    /// - Returns: whether a new history was installed.
     mutating func advanceUptime(to round: HealthRound) -> Bool {
         let isNew = (round.uptime ?? (uptime == nil ? UptimeHistory() : nil)).map { offer($0) } ?? false
         if isNew { uptime?.installedAt = round.clusterTime }
@@ -43,13 +44,13 @@ extension ClusterHealthView {
         return isNew
     }
 
-    /// Takes the states that a round has left.
+    /// Records the states after `round` in the history, and decides the pages.
     ///
-    /// - Parameter previous: the time of the round before it.
+    /// - Parameter previous: the cluster time of the previous round.
     mutating func recordUptime(after round: HealthRound, _ succession: Succession, isNew: Bool, previous: ClusterTime?) {
         guard let time = clusterTime else { return }
         uptime?.record(rows, at: time, wall: round.wallTime)
-        // No round tells of a maintenance that expires.
+        // A maintenance expires without any entry in the round, so check for that here.
         let hasExpiry = roster.maintained.contains { $0.maintenance?.holds(at: previous ?? time) != $0.maintenance?.holds(at: time) }
         let haveTargetsChanged: Bool = round.roster != nil || isNew || hasExpiry
         if haveTargetsChanged { uptime?.record(roster, succession, at: time, wall: round.wallTime) }

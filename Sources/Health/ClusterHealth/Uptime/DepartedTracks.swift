@@ -1,11 +1,11 @@
 import RaftCore
 
-/// The histories of targets or nodes that were removed, so that a name which returns goes on with its own.
+/// The histories of removed targets or nodes. A name that returns continues its own history.
 struct DepartedTracks: Equatable, Sendable {
-    /// Ascending by the checksum of the name, none twice.
+    /// The entries, sorted by the checksum of the name. Each checksum occurs once.
     private(set) var entries: [Entry] = []
 
-    /// The track has had no data since its departure, which is the end of its spans.
+    /// One removed target or node. Its track's spans end at the removal, and the time since then counts as no data.
     struct Entry: Equatable, Sendable {
         var track: UptimeTrack
         var maintenance: Membership.Maintenance?
@@ -15,7 +15,8 @@ struct DepartedTracks: Equatable, Sendable {
         fileprivate func isKept(at now: Int64) -> Bool { now - track.spans.end <= UptimeWindow.month.milliseconds }
     }
 
-    /// Beyond it the shortest-lived go first, so that the churn of service discovery does not push out a server's history.
+    /// The most entries that are kept. Beyond this limit, the shortest-lived are dropped first, so that the churn of service discovery does
+    /// not push out a server's history.
     static let maximumCount = 20_000
     private static let maximumReasonBytes = 4_096
 
@@ -48,14 +49,14 @@ struct DepartedTracks: Equatable, Sendable {
 
     var coverage: UInt64 { entries.reduce(0) { $0 &+ UInt64($1.lifetime) } }
 
-    /// - Parameter now: the position on the timeline.
+    /// - Parameter now: the current position on the `UptimeTimeline`.
     func entry(named keys: [UInt64], now: Int64) -> Entry? {
         keys.compactMap { entries.position(of: $0, by: \.track.nameChecksum) }.map { entries[$0] }.first { $0.isKept(at: now) }
     }
 
     mutating func updateTracks(_ change: (inout UptimeTrack) -> Void) { for index in entries.indices { change(&entries[index].track) } }
 
-    /// Adds those that leave, and forgets those that have expired or whose names are present again.
+    /// Adds the tracks in `leaving`. Drops the entries that have expired, and those whose names are in `arrived`.
     ///
     /// - Complexity: O(n log n)
     mutating func update(adding leaving: [Entry], arrived: [UInt64], now: Int64) {

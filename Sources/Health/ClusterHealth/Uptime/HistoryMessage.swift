@@ -9,7 +9,7 @@ public struct HistoryMessage: Equatable, Sendable {
     /// How much history the sender had when it had applied an index.
     public struct Mark: Equatable, Sendable {
         public var index: LogIndex
-        /// `UptimeHistory.coverage`.
+        /// The sender's `UptimeHistory.coverage` at that index.
         public var coverage: UInt64
 
         public init(index: LogIndex, coverage: UInt64) {
@@ -18,7 +18,7 @@ public struct HistoryMessage: Equatable, Sendable {
         }
     }
 
-    /// Asks for a part of a history that is as of this index or a later one.
+    /// Requests the bytes from `offset` on of a history as of the index `earliest` or later.
     public struct Request: Equatable, Sendable {
         public var earliest: LogIndex
         public var offset: Int

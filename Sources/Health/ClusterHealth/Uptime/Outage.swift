@@ -1,19 +1,19 @@
-/// The time from being down outside maintenance to being up again.
+/// One outage of a target or member. It begins when the subject is down outside maintenance, and ends when it is up again.
 public struct Outage: Equatable, Sendable {
     public let start: WallTime
-    /// Nil while it lasts.
+    /// When the outage ended. Nil while it lasts.
     public internal(set) var end: WallTime?
-    /// Without maintenance and time without data.
+    /// The downtime, not counting maintenance and time without data.
     public internal(set) var downMilliseconds: Int64 = 0
-    /// The reason at its start.
+    /// The cause at the start of the outage.
     public let reason: String
-    /// Only while it lasts.
+    /// The outage's details, which are kept only while it lasts.
     var details: Details?
 
-    /// Its length, as every outlet tells it.
+    /// The outage's length, rounded to seconds. All outputs show this value.
     public var seconds: Int64 { (downMilliseconds + 500) / 1_000 }
 
-    /// How many are listed for each target. Older ones still count.
+    /// How many outages are listed for each target. Older ones still count in the totals.
     public static let maximumListed = 10
     static let maximumBytes = 300
     private static let maximumReasonScalars = 64

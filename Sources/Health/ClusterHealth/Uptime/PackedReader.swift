@@ -1,4 +1,4 @@
-/// Reads what `pack` has appended. It accepts any bytes: beyond the end it reads zeros, and sets `isDamaged`.
+/// Reads what `pack` has appended. Any input is safe: past the end of the bytes, the reader returns zeros and sets `isDamaged`.
 ///
 /// The history is packed in memory as well, so that a snapshot copies a target's past without parsing it.
 struct PackedReader {
@@ -6,7 +6,7 @@ struct PackedReader {
     private(set) var position = 0
     private(set) var isDamaged = false
 
-    /// The greatest number: 7 bytes of 7 bits, or 17,000 years in milliseconds.
+    /// The greatest number that can be packed. It takes 7 bytes of 7 bits, and is 17,000 years in milliseconds.
     static let maximum: Int64 = (1 << 49) - 1
 
     init(_ bytes: [UInt8]) { self.bytes = bytes }
@@ -27,7 +27,7 @@ struct PackedReader {
         return 0
     }
 
-    /// How many items follow, each of at least one byte.
+    /// Reads the number of items that follow. Each item takes at least one byte, so the count cannot exceed the remaining bytes.
     mutating func count(atMost limit: Int = .max) -> Int { Int(number(atMost: Int64(min(limit, bytes.count - position)))) }
 
     mutating func word() -> UInt64 { UInt64(number(atMost: 0xFFFF_FFFF)) << 32 | UInt64(number(atMost: 0xFFFF_FFFF)) }
@@ -44,7 +44,7 @@ struct PackedReader {
 }
 
 extension Int64 {
-    /// The nearest number that can be packed.
+    /// This number, clamped to the range that can be packed.
     var packable: Int64 { Swift.min(Swift.max(0, self), PackedReader.maximum) }
 }
 

@@ -1,30 +1,32 @@
 import RaftCore
 
-/// 90 days of up and down, derived from the committed rounds.
+/// The uptime of all targets and nodes over the last 90 days, derived from the committed rounds.
 ///
 ///     view.uptime?.targets.totals(of: UInt64(row.id.rawValue), last: UptimeWindow.month.milliseconds).ratio
 ///
-/// Each round extends it, whichever version proposed that one. Earlier versions drop all or parts of it, so replicas may differ. The one
-/// with less `coverage` then fetches another's. No verdict and no digest depends on it.
+/// Every round extends the history, whichever version proposed the round. Earlier versions drop all or part of the history, so replicas may
+/// differ. The replica with less `coverage` then fetches another's copy. No verdict and no digest depends on the history.
 ///
-/// A jump of a wall clock by more than 5 s changes dates, and no duration. A suspension of all machines is no data, if the kernel reports
-/// it. A machine that boots with a time in the past does not record how long all nodes were down. Beyond 512 separate times without data,
-/// the closest ones are joined, and their sum stays exact.
+/// A wall clock that jumps by more than 5 s changes dates, but not durations. A suspension of all machines counts as no data, if the kernel
+/// reports it. A machine that boots with its clock in the past does not record how long all nodes were down. Beyond 512 separate gaps in
+/// the data, the closest gaps are merged, and their sum stays exact.
 public struct UptimeHistory: Equatable, Sendable {
     public internal(set) var targets = UptimeLedger()
     public internal(set) var nodes = UptimeLedger()
-    /// The time of the round that installed it.
+    /// The cluster time of the round that installed this history.
     public internal(set) var installedAt = ClusterTime(milliseconds: 0)
     private var restart: Restart?
     /// Whether open outages have their `Outage.Details`.
     var keepsDetails: Bool = false
-    /// How many rounds with an `OutageRound` it has taken. A node that has been downgraded for a while has missed some.
-    /// A round that rests on probes counts twice. Version 0.6.0 decides it otherwise and counts it once, so it fetches another's copy.
+    /// How many rounds with an `OutageRound` the history has applied. A node that was downgraded for a while has missed some. A round with
+    /// `restsOnProbes` counts twice. Version 0.6.0 decides such a round differently and counts it once, so it falls behind and fetches
+    /// another replica's copy.
     private var detailedRounds: Int64 = 0
-    /// Oldest first. Only the last one may still last.
+    /// The recent mass failures, oldest first. Only the last one can still be ongoing.
     public private(set) var massFailures: [MassFailure] = []
 
-    /// The last gap that only wall clocks have measured. A clock is often wrong after a boot, so the gap follows its steps for an hour.
+    /// The last gap that was measured only by wall clocks, as after a restart of all nodes. A clock is often wrong after a boot, so for an
+    /// hour any step of the clock corrects the gap's length.
     private struct Restart: Equatable, Sendable {
         let nodesPosition: Int64
         let targetsPosition: Int64
@@ -33,16 +35,16 @@ public struct UptimeHistory: Equatable, Sendable {
         var length: Int64
     }
 
-    /// A wall clock that gains up to so many milliseconds on cluster time between two rounds has not jumped.
+    /// How many milliseconds the wall clock may gain on cluster time between two rounds without counting as a jump.
     public static let longestLeaderChange: Int64 = 5_000
-    /// The version of `encoded`.
+    /// The format version of `encoded`.
     private static let format: Int64 = 1
-    /// Smaller differences between the clocks are delays of messages.
+    /// The shortest gap that counts as a restart. Smaller differences between wall time and cluster time come from message delays.
     private static let shortestRestart: Int64 = 1_000
 
     public init() {}
 
-    /// - Returns: nil for bytes that are not `encoded`, `encodedDeparted` and `encodedDetails`.
+    /// - Returns: nil unless the arguments are valid results of `encoded`, `encodedDeparted` and `encodedDetails`.
     public init?(encoded: [UInt8], departed: [UInt8] = [], details: [UInt8] = []) {
         var reader = PackedReader(encoded)
         guard reader.number() == UptimeHistory.format else { return nil }
@@ -79,7 +81,7 @@ public struct UptimeHistory: Equatable, Sendable {
         self.init(encoded: Array(present), departed: Array(archive[reader.position...]), details: Array(details))
     }
 
-    /// All but the departed targets and nodes, which version 0.1.0 could not read.
+    /// The encoded history in the form that version 0.1.0 can read, without departed targets and nodes, and without outage details.
     public var encoded: [UInt8] {
         var bytes: [UInt8] = []
         bytes.pack(UptimeHistory.format)
@@ -90,7 +92,7 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// Empty when nothing has departed.
+    /// The encoded histories of departed targets and nodes. Empty if there are none.
     public var encodedDeparted: [UInt8] {
         var bytes: [UInt8] = []
         guard !nodes.departed.isEmpty || !targets.departed.isEmpty else { return bytes }
@@ -99,7 +101,7 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// What version 0.5.0 could not read. Empty when it has never kept details.
+    /// The encoded outage details, which version 0.5.0 cannot read. Empty if the history has never kept details.
     public var encodedDetails: [UInt8] {
         var bytes: [UInt8] = []
         if detailedRounds > 0 || keepsDetails { bytes.pack(detailedRounds) }
@@ -111,7 +113,8 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// All of it. An empty block announces details, which it has only while every member can read them.
+    /// The whole history as one byte array. An empty first block signals that details follow, which happens only while every member can
+    /// read them.
     public var archive: [UInt8] {
         var bytes: [UInt8] = []
         if keepsDetails { for block in [[], encodedDetails] { bytes.pack(block: block) } }
@@ -119,29 +122,30 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes + encodedDeparted
     }
 
-    /// The milliseconds that it reaches back, summed over all targets and nodes. Of two copies at one index, the greater is the richer.
-    /// Rounds with details count too, but not beside an earlier version, which could never catch up with them.
+    /// How many milliseconds the history reaches back, summed over all targets and nodes. Of two copies at the same index, the one with
+    /// more coverage is the more complete. Rounds with details count too, except while a member of an earlier version could never catch up
+    /// with them.
     ///
     /// - Complexity: O(targets)
     public var coverage: UInt64 { nodes.coverage &+ targets.coverage &+ (keepsDetails ? UInt64(detailedRounds) : 0) }
 
-    /// The one that lasts.
+    /// The ongoing mass failure, if any.
     public var massFailure: MassFailure? { massFailures.last { $0.closedAt == nil } }
 
-    /// Books a time of which nothing is known.
+    /// Records a gap without data.
     mutating func skip(_ milliseconds: Int64) {
         nodes.timeline.addGap(milliseconds.packable)
         targets.timeline.addGap(milliseconds.packable)
         restart = nil
     }
 
-    /// Books the time from the last round to this one.
+    /// Advances the timelines from the last round to `round`.
     mutating func advance(to round: HealthRound, from time: ClusterTime, wall lastWall: WallTime, isBlind: Bool) {
         let wall = round.wallTime.milliseconds.packable
         let byWall = wall - lastWall.milliseconds.packable
         let byCluster = Int64(clamping: round.clusterTime.millisecondsSince(time)).packable
-        // Cluster time loses a fraction of a millisecond in each round, and often the whole of a leader change. So the wall clock
-        // counts, unless it has jumped.
+        // Use the wall clock unless it has jumped. Cluster time loses a fraction of a millisecond in each round, and often the whole
+        // duration of a leader change.
         let drift = 2 + byCluster / 100
         let lag = round.unwatched == nil ? UptimeHistory.longestLeaderChange : 0
         let elapsed = (max(0, byCluster - drift)...(byCluster + drift + lag)).contains(byWall) ? byWall : byCluster
@@ -186,7 +190,8 @@ public struct UptimeHistory: Equatable, Sendable {
             })
     }
 
-    /// One with other labels closes the former one.
+    /// Records the current mass failure, or its end if `mass` is nil. A change of the incident or the severity changes the alert's labels,
+    /// so it closes the former mass failure.
     mutating func record(_ mass: MassFailure?, at time: ClusterTime) {
         if var former = massFailure {
             massFailures.removeLast()

@@ -1,14 +1,14 @@
 import RaftCore
 
-/// The histories of all targets, or of all nodes, by the raw value of their IDs. An unknown ID has an empty one.
+/// The histories of all targets, or of all nodes, keyed by the raw value of their IDs. An unknown ID has an empty history.
 public struct UptimeLedger: Equatable, Sendable {
     var timeline = UptimeTimeline()
-    /// Ascending by ID.
+    /// One track per target or node, sorted by ID.
     var tracks: [UptimeTrack] = []
     var departed = DepartedTracks()
     /// The indexes of the tracks with an open outage, ascending.
     private(set) var open: [Int] = []
-    /// Oldest first.
+    /// The pages that have recently ended, oldest first.
     public internal(set) var closedPages: [ClosedPage] = []
 
     /// What the view says of a target or node.
@@ -32,7 +32,7 @@ public struct UptimeLedger: Equatable, Sendable {
         for track in tracks { track.pack(into: &bytes) }
     }
 
-    /// The totals of the milliseconds before the last round. The time before the history began is in none of them.
+    /// The totals for the period of `milliseconds` that ends at the last round. Time before the history began is not counted.
     public func totals(of id: UInt64, last milliseconds: Int64) -> UptimeTotals {
         guard let index = tracks.position(of: id, by: \.id) else { return UptimeTotals() }
         var sum = tracks[index].totals(since: timeline.position(ago: milliseconds), now: timeline.now)
@@ -40,9 +40,9 @@ public struct UptimeLedger: Equatable, Sendable {
         return sum
     }
 
-    /// The last 90 UTC days, oldest first.
+    /// The totals for each of the last 90 UTC days, oldest first.
     ///
-    /// - Parameter wall: of the last round.
+    /// - Parameter wall: the wall-clock time of the last round.
     public func days(of id: UInt64, wall: WallTime) -> [(start: WallTime, totals: UptimeTotals)] {
         let (day, now) = (UptimeWindow.day.milliseconds, wall.milliseconds.packable)
         var later = UptimeTotals()
@@ -65,20 +65,20 @@ public struct UptimeLedger: Equatable, Sendable {
         departed.entry(named: UptimeLedger.keys(of: name), now: timeline.now)?.maintenance
     }
 
-    /// Takes the states after a round.
+    /// Records the states after a round.
     ///
     /// - Parameters:
-    ///   - readings: of all, ascending by ID.
-    ///   - name: of the one at an index of `readings`.
-    ///   - reason: why that one is down.
-    ///   - details: gives that one's outage its details when it goes down, also straight from a maintenance.
+    ///   - readings: the states of all targets or nodes, sorted by ID.
+    ///   - name: returns the name for an index of `readings`.
+    ///   - reason: returns why the target or node at an index is down.
+    ///   - details: fills in the outage's details when a target or node goes down, or is still down when its maintenance ends.
     mutating func record(
         _ readings: [Reading], _ succession: Succession, at time: ClusterTime, wall: Int64, name: (Int) -> String,
         reason: (Int) -> String?, details: (Int, inout Outage.Details?, _ wasInMaintenance: Bool) -> Void
     ) {
         var boundaries: [Int64] = []
         func compact(_ track: inout UptimeTrack, on timeline: UptimeTimeline) {
-            // Staggered, so that targets that flap together do not all merge in one round.
+            // The threshold varies by ID, so that targets that flap together do not all merge their spans in the same round.
             guard track.spans.count > UptimeSpans.maximumCount - Int(track.id % 64) else { return }
             if boundaries.isEmpty { boundaries = timeline.boundaries(wall: wall) }
             track.spans.merge(within: boundaries)
@@ -107,7 +107,7 @@ public struct UptimeLedger: Equatable, Sendable {
         open = tracks.indices.filter { tracks[$0].hasOutage }
     }
 
-    /// Gives each reading its track: its own, that of a predecessor, or a new one.
+    /// Assigns a track to each reading: the existing track with its ID, the track of a predecessor, or a new track.
     ///
     /// - Returns: the tracks whose IDs are gone, and the keys of the names with new IDs.
     private mutating func match(
@@ -136,22 +136,24 @@ public struct UptimeLedger: Equatable, Sendable {
             (track.id, track.nameChecksum) = (reading.id, checksum)
             return track
         }
-        // The sort is stable, so a target that has kept the name goes before a twin.
+        // The sort is stable, so a successor with the same name takes precedence over a twin.
         handOnPages(of: &gone, successors: (moves + renames).sorted { $0.former < $1.former }, at: time)
         return (gone, arrived)
     }
 
-    /// After a rename and back, the twin has the namesake's past and the time between too.
+    /// Chooses whose history a new target continues: that of a departed target with the same name, or that of its twin. The twin wins if
+    /// its history reaches back as far, as after a rename and a rename back. It then also covers the time in between.
     private func predecessor(named keys: [UInt64], or twin: UptimeTrack?) -> UptimeTrack? {
         guard let namesake = departed.entry(named: keys, now: timeline.now)?.track else { return twin }
         guard let twin, twin.spans.start <= max(namesake.spans.start, timeline.now - UptimeTimeline.retention) else { return namesake }
         return twin
     }
 
-    /// A track that leaves gets its `NameKey`. It keeps its checksum where the name is not at hand, as for a node.
+    /// The two keys under which a departed track may be stored. A track gets its `NameKey` when it departs, but keeps its checksum if the
+    /// name is not available then, as for a node.
     private static func keys(of name: String) -> [UInt64] { [NameKey.of(name), checksum(of: name)] }
 
-    /// What present tracks store, because version 0.1.0 goes by it. Similar names can share it.
+    /// The checksum of the name that current tracks store, because version 0.1.0 relies on it. Similar names can collide.
     private static func checksum(of name: String) -> UInt64 {
         var checksum = WordChecksum(purpose: 0x7570_7469_6d65)
         checksum.add(Array(name.utf8))

@@ -3,10 +3,11 @@ struct UptimeSpans: Equatable, Sendable {
     private(set) var start: Int64
     private(set) var end: Int64
     private(set) var count = 0
-    /// For each span a mask of its totals that are not 0, then those.
+    /// The packed spans. Each is a bit mask that says which of its totals are not 0, followed by those totals.
     private var bytes: [UInt8] = []
 
-    /// What `merge` leaves. It can always get there, because 115 boundaries allow 116 spans between them and 115 across them.
+    /// How many spans `merge` leaves. This is always reachable, because 115 boundaries force at most 116 spans between them and 115 across
+    /// them.
     static let mergedCount = 240
     static let maximumCount = 336
     private static let maximumSpanBytes = 36
@@ -56,7 +57,7 @@ struct UptimeSpans: Equatable, Sendable {
         if expiredBytes > 0 { bytes = Array(bytes[expiredBytes...]) }
     }
 
-    /// Adds up the oldest neighbours that no boundary separates. The totals between any two boundaries stay exact.
+    /// Merges neighbouring spans that no boundary separates, oldest first. The totals between any two boundaries stay exact.
     mutating func merge(within boundaries: [Int64]) {
         var reader = PackedReader(bytes)
         var merged = UptimeSpans(at: start)

@@ -1,9 +1,9 @@
 /// A clock that runs only while there is data, with the gaps in which it stood still. Positions are milliseconds on this clock.
 ///
-/// A gap is stored once for all targets. Nothing expires during one, so a wrong wall clock cannot erase the history.
+/// A gap is stored once for all targets. Nothing expires during a gap, so a wrong wall clock cannot erase the history.
 struct UptimeTimeline: Equatable, Sendable {
     private(set) var now: Int64 = 0
-    /// Ascending by position.
+    /// The periods without data, sorted by position.
     private(set) var gaps: [Gap] = []
 
     struct Gap: Equatable, Sendable {
@@ -41,19 +41,19 @@ struct UptimeTimeline: Equatable, Sendable {
         gaps.removeAll { [now] in $0.position < now - UptimeTimeline.retention }
         gaps.append(Gap(position: now, length: milliseconds))
         guard gaps.count > UptimeTimeline.maximumGaps else { return }
-        // The two that are closest for their age become one, which keeps the sum.
+        // Merge the two gaps that are closest together relative to their age. The total length of all gaps stays the same.
         let closeness = zip(gaps, gaps.dropFirst()).map { (now - $1.position) / ($1.position - $0.position + 1) }
         let merged = gaps.remove(at: closeness.indices.max { closeness[$0] < closeness[$1] } ?? 0)
         resizeGap(at: merged.position, by: merged.length)
     }
 
-    /// Changes the first gap at or after a position.
+    /// Changes the length of the first gap at or after `position`.
     mutating func resizeGap(at position: Int64, by milliseconds: Int64) {
         guard let index = gaps.firstIndex(where: { $0.position >= position }) else { return }
         gaps[index].length = (gaps[index].length + milliseconds).packable
     }
 
-    /// Where the clock stood so many real milliseconds ago; negative before it started.
+    /// The clock's position `ago` real milliseconds ago. It is negative for a time before the clock started.
     func position(ago: Int64) -> Int64 {
         var (position, left) = (now, ago)
         for gap in gaps.reversed() {
@@ -64,7 +64,7 @@ struct UptimeTimeline: Equatable, Sendable {
         return position - left
     }
 
-    /// The real milliseconds since the clock left a position.
+    /// The real milliseconds since the clock was at `position`, including the gaps after it.
     func age(of position: Int64) -> Int64 { gaps.reduce(now - position) { $0 + ($1.position > position ? $1.length : 0) } }
 
     /// The positions that a merged span must not cross, ascending: the last 25 full hours, and each UTC midnight before them.

@@ -17,20 +17,20 @@ public struct UptimeTotals: Equatable, Sendable {
 
     public var length: Int64 { up + down + maintenance + noData }
 
-    /// The share of up in up and down; nil when there was neither.
+    /// The uptime as a share of uptime plus downtime. Nil if both are zero.
     public var ratio: Double? { up + down > 0 ? Double(up) / Double(up + down) : nil }
 
     public static func += (sum: inout UptimeTotals, more: UptimeTotals) { sum.add(more, times: 1) }
 
     public static func -= (sum: inout UptimeTotals, less: UptimeTotals) { sum.add(less, times: -1) }
 
-    /// The first milliseconds of the period. Exact for a period in one state, and in proportion for a mixed one.
+    /// The totals of the period's first `milliseconds`. They are exact for a period in one state, and proportional for a mixed period.
     ///
-    /// - Parameter milliseconds: above 0.
+    /// - Parameter milliseconds: the length of the prefix, which must be above 0.
     func prefix(_ milliseconds: Int64) -> UptimeTotals {
         guard milliseconds < length else { return self }
         let share = Double(milliseconds) / Double(length)
-        // Rounding running sums keeps the parts' sum exact.
+        // Round the running sums instead of each part, so that the parts add up exactly.
         func scaled(_ value: Int64) -> Int64 { Int64((Double(value) * share).rounded()) }
         let (first, second, third) = (scaled(up), scaled(up + down), scaled(up + down + maintenance))
         return UptimeTotals(

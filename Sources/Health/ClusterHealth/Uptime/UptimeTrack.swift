@@ -1,8 +1,8 @@
-/// The history of one target or node. It changes only when the state does.
+/// The history of one target or node. It changes only when the state of that target or node changes.
 struct UptimeTrack: Equatable, Sendable {
     /// The `TargetID` or `NodeID`.
     var id: UInt64
-    /// By this a successor of the same name finds the track.
+    /// A checksum of the name, by which a successor with the same name finds this track.
     var nameChecksum: UInt64
     var spans: UptimeSpans
     /// The state since the end of `spans`.
@@ -12,7 +12,7 @@ struct UptimeTrack: Equatable, Sendable {
     /// The latest outages that have ended, as packed blocks, oldest first.
     private var ended: [UInt8] = []
 
-    /// What the time counts as. The raw values are stored.
+    /// The state that a span of time is counted as. The raw values are stored.
     enum State: Int64, Sendable {
         case noData = 0
         case up = 1
@@ -22,7 +22,7 @@ struct UptimeTrack: Equatable, Sendable {
         init(isUp: Bool?, isInMaintenance: Bool) { self = isInMaintenance ? .maintenance : isUp.map { $0 ? .up : .down } ?? .noData }
     }
 
-    /// Most tracks have none, so it takes no room in them.
+    /// An optional outage that is stored on the heap. Most tracks have no open outage, and so need no space for one.
     private enum OpenOutage: Equatable, Sendable {
         case none
         indirect case some(Outage)
@@ -59,17 +59,17 @@ struct UptimeTrack: Equatable, Sendable {
     var isInMaintenance: Bool { state == .maintenance }
     var hasOutage: Bool { if case .some = open { true } else { false } }
 
-    /// Of the open outage. Without one, setting them does nothing.
+    /// The details of the open outage. Setting them has no effect if no outage is open.
     var details: Outage.Details? {
         get { outage?.details }
         set { outage?.details = newValue }
     }
 
-    /// - Parameter isUp: also ends an outage during maintenance.
+    /// - Parameter isUp: the real state. If it is true, an open outage ends even during maintenance.
     func isChanged(by newState: State, isUp: Bool?) -> Bool { newState != state || (isUp == true && hasOutage) }
 
     mutating func enter(_ newState: State, isUp: Bool?, reason: String, on timeline: UptimeTimeline, wall: Int64) {
-        // The time in which the probers only made sure of a recovery counts as up.
+        // The time in which the probers were only confirming a recovery counts as up.
         let recoveredAt: Int64? = newState != .up ? nil : isUnconfirmed ? spans.end : details?.recoveredAt
         let position: Int64 = min(max(spans.end, recoveredAt ?? .max), timeline.now)
         let span = currentSpan(at: position)
@@ -83,7 +83,7 @@ struct UptimeTrack: Equatable, Sendable {
         beganOutage = newState == .down && outage == nil
         if beganOutage { outage = Outage(start: wall, reason: reason) }
         guard isUp == true, var last = outage else { return }
-        // The wall clock may have been set back meanwhile.
+        // The end is at least the start plus the downtime, because the wall clock may have been set back meanwhile.
         last.end = WallTime(milliseconds: max(wall - timeline.age(of: position), last.start.milliseconds + last.downMilliseconds))
         outage = nil
         if let oldest = endedBlocks.dropLast(Outage.maximumListed - 1).last { ended = Array(ended[oldest.endIndex...]) }
@@ -96,14 +96,15 @@ struct UptimeTrack: Equatable, Sendable {
         return sum
     }
 
-    /// Newest first.
+    /// The latest outages, including an open one, newest first.
     func outages(now: Int64) -> [Outage] {
         var all = endedBlocks.map(Outage.init(packed:))
         if let outage = openOutage(now: now) { all.append(outage) }
         return all.suffix(Outage.maximumListed).reversed()
     }
 
-    /// With its length so far. One that began at the end of a maintenance is none until a probe has failed since.
+    /// The open outage, with its downtime so far. An outage that began at the end of a maintenance counts only once a probe has failed
+    /// since then.
     func openOutage(now: Int64) -> Outage? {
         guard var outage, !(isUnconfirmed && beganOutage) else { return nil }
         outage.downMilliseconds += currentSpan(at: now).down
