@@ -1,22 +1,24 @@
 import RaftCore
 
-/// Time during which this process could have heard somebody, and how well it has kept its own deadlines lately.
+/// Measures the time during which this process was running and could have heard its peers. It also tracks how late the process's own timers
+/// have been recently.
 ///
-/// It is ticked once an interval. A gap between two ticks beyond one interval is time in which the process was frozen, starved or
-/// suspended: only one interval of it counts, so that a frozen observer does not wake up to call everyone else dead.
+/// The clock is ticked once per interval. A longer gap between two ticks means that the process was frozen, starved or suspended. Only one
+/// interval of such a gap counts, so that a frozen observer does not wake up and declare all other members dead.
 ///
-/// The deadlines it missed also stretch its patience, since the observer that finds everybody late may be the late one itself.
-/// Ten missed deadlines stretch it to its double, never further; kept deadlines let that fade by a factor of e in each decay window.
+/// Missed deadlines also stretch the observer's timeout, because an observer that finds all members late may be the late one itself. Ten
+/// missed deadlines double the timeout, which is the maximum. While deadlines are met, the stretch decays by a factor of e in each decay
+/// window.
 ///
-/// Source: Lifeguard (arXiv 1707.00788), local health. Deviation: the score counts only this process's own late timers, not missing
-/// answers, which one sick link would cause too; and the majority of observers does what Lifeguard's further rules are for.
+/// Source: Lifeguard (arXiv 1707.00788), local health. Deviation: the score counts only this process's own late timers. It ignores missing
+/// responses, because one bad link would cause those too. Voting among the observers replaces Lifeguard's other rules.
 struct AwakeClock: Equatable, Sendable {
     private let interval: Int64
     private let decayWindow: Int64
     private var lastTick: MonotonicInstant
     /// Awake nanoseconds at the last tick.
     private var awakeAtTick: Int64 = 0
-    /// 0 with every deadline kept, `fullLateness` with patience at its double.
+    /// A score for missed deadlines. It is 0 while all deadlines are met, and `fullLateness` when the timeout is doubled.
     private var lateness: Int64 = 0
 
     private static let fullLateness: Int64 = 1_000_000
@@ -28,19 +30,20 @@ struct AwakeClock: Equatable, Sendable {
         lastTick = startedAt
     }
 
-    /// 1000 when deadlines are kept, at most 2000.
+    /// The factor that stretches the timeout, in thousandths: 1000 while deadlines are met, and at most 2000.
     var patienceThousandths: UInt32 { 1_000 + UInt32(lateness * 1_000 / AwakeClock.fullLateness) }
 
     /// When the next tick is due.
     var nextTick: MonotonicInstant { lastTick.moved(byNanoseconds: interval) }
 
-    /// The awake nanoseconds at an instant not before the last tick; beyond one interval after it they stand still.
+    /// The awake time in nanoseconds at `instant`, which must not precede the last tick. The awake time stops advancing one interval after
+    /// the last tick.
     func awake(at instant: MonotonicInstant) -> Int64 { awakeAtTick + counted(gap(to: instant)) }
 
-    /// The earliest instant at which the awake time can reach a value: when every tick until then is kept.
+    /// The earliest instant at which the awake time can reach `awake`, assuming that no tick is late.
     func earliest(awake: Int64) -> MonotonicInstant { lastTick.moved(byNanoseconds: awake - awakeAtTick) }
 
-    /// One turn of the timer. Ticking early is allowed and counts what has passed.
+    /// Handles one tick of the timer. An early tick is allowed, and counts only the time that has passed.
     mutating func tick(at instant: MonotonicInstant) {
         let gap = gap(to: instant)
         fade(over: counted(gap))

@@ -1,9 +1,10 @@
 public import RaftCore
 
-/// Tells the cluster time on one node: the previous round's plus monotonic time since it was proposed here or applied here.
+/// Computes the cluster time on one node. That is the time of the previous round, plus the monotonic time since this node proposed or
+/// applied that round.
 ///
-/// Every node carries it on from each round it applies, so that whoever leads next continues where the last one stood: a change of
-/// leader neither stops it nor makes it jump. Only the very first round of a cluster starts it at the wall clock.
+/// Every node continues the clock from each round that it applies, so a change of leader neither stops the clock nor makes it jump. Only a
+/// cluster's very first round sets the clock from the wall clock.
 public struct ClusterClock: Equatable, Sendable {
     private var anchor: Anchor?
 
@@ -14,7 +15,7 @@ public struct ClusterClock: Equatable, Sendable {
 
     public init() {}
 
-    /// The cluster time at an instant; the wall clock (not below 1970) before any round is known.
+    /// The cluster time at `now`. Before any round is known, this is the wall-clock time, but not earlier than 1970.
     public func time(at now: MonotonicInstant, wall: WallTime) -> ClusterTime {
         guard let anchor else { return ClusterTime(milliseconds: UInt64(max(0, wall.milliseconds))) }
         let elapsed = UInt64(max(0, (now - anchor.instant).wholeNanoseconds)) / 1_000_000
@@ -22,14 +23,15 @@ public struct ClusterClock: Equatable, Sendable {
         return ClusterTime(milliseconds: overflow ? .max : sum)
     }
 
-    /// This node has proposed a round of that time.
+    /// Records that this node has proposed a round with the cluster time `time`.
     public mutating func proposed(_ time: ClusterTime, at now: MonotonicInstant) {
         guard time >= anchor?.time ?? time else { return }
-        // A new anchor would drop the fraction of a millisecond, at each round.
+        // Keep an anchor that already gives this time. Replacing it would lose a fraction of a millisecond in every round.
         guard anchor == nil || time != self.time(at: now, wall: WallTime(milliseconds: 0)) else { return }
         anchor = Anchor(time: time, instant: now)
     }
 
-    /// This node has applied another's round, after which the view's cluster time is that. Its own counts from when it was proposed.
+    /// Records that this node has applied another node's round, which left the view at `time`. For this node's own rounds, the clock counts
+    /// from the proposal instead.
     public mutating func applied(_ time: ClusterTime, at now: MonotonicInstant) { anchor = Anchor(time: time, instant: now) }
 }

@@ -3,13 +3,14 @@ public import RaftCore
 extension ClusterHealthView {
     /// What applying a round did.
     public struct ApplyOutcome: Equatable, Sendable {
-        /// The changes of state it made, ascending by member.
+        /// The state changes that the round made, sorted by member.
         public var transitions: [Transition]
-        /// How the rule of this process differs from the round's decisions; nil when it agrees, or is of another version.
+        /// Describes how the decisions that this process derives differ from those in the round. Nil if they agree, or if the round has
+        /// another rule version.
         ///
-        /// The view has taken the round's decisions all the same. A process that diverges has a bug or broken memory and must stop.
+        /// The view adopts the round's decisions in any case. A process that diverges has a bug or corrupt memory, and must stop.
         public var divergence: String?
-        /// What happened to watched servers.
+        /// What the round did to targets.
         public var events: [RosterEvent] = []
 
         public init(transitions: [Transition] = [], divergence: String? = nil) {
@@ -18,7 +19,7 @@ extension ClusterHealthView {
         }
     }
 
-    /// Takes a membership: rows of those who stay keep everything, those who left vanish, new ones start unknown.
+    /// Applies a new membership. Remaining members keep their rows, removed members lose them, and new members start as unknown.
     public mutating func apply(_ membership: Membership) {
         var kept = NodeMap<MemberRow>()
         for member in membership.members {
@@ -33,11 +34,11 @@ extension ClusterHealthView {
         roster.keepNodes(of: membership)
     }
 
-    /// Takes a round: its samples, what its reports say of who is in contact, and its decisions.
+    /// Applies a round: its samples, its reports of who reaches whom, and its decisions.
     ///
-    /// Deterministic: it reads no clock and no flag, and decides nothing. A round of the same rule version is also derived again from
-    /// its evidence and compared. A cluster time below the view's counts as the view's; decisions and samples of nodes without a row
-    /// change nothing.
+    /// This is deterministic, because it reads no clock and no flag. If the round has this process's rule version, the decisions are also
+    /// derived again from the evidence and compared. The view's cluster time never goes back. Decisions and samples of nodes without a row
+    /// are ignored.
     public mutating func apply(_ round: HealthRound) -> ApplyOutcome {
         let divergence = divergence(from: round)
         let time = max(round.clusterTime, clusterTime ?? round.clusterTime)
@@ -73,7 +74,7 @@ extension ClusterHealthView {
         var outcome = ApplyOutcome(transitions: changes, divergence: divergence)
         if let part = round.roster {
             let news = roster.apply(part, members: membership, history: uptime?.targets, at: time, wallTime: round.wallTime)
-            // The round may tell of the file of a node that was removed meanwhile.
+            // The round may mention the target file of a node that has been removed since the round was planned.
             if let membership { roster.keepNodes(of: membership) }
             outcome.events = news.events
             outcome.divergence = outcome.divergence ?? news.divergence
@@ -126,7 +127,7 @@ extension ClusterHealthView {
 }
 
 extension ClusterHealthView {
-    /// Whether applying a round would start or end the wait of a down member for being up again.
+    /// Whether applying `round` would start or cancel the `up-after` wait of a member that is down.
     func wouldStartOrEndAWait(_ round: HealthRound) -> Bool {
         let voters = membership?.voters ?? []
         guard Evidence.isConclusive(round.reports, voters: voters) else { return false }

@@ -1,5 +1,6 @@
-// Since when a state is shown. Nobody knows what was up while no view existed, so "up for" starts again afterwards. "Down since" stays,
-// because alerts identify an incident by it. The rows themselves do not change: replicas of all versions must derive the same ones.
+// Computes the "since" time that is shown with a state. Nobody knows what was up while no view existed, so "up for" restarts after such a
+// gap. "Down since" does not, because alerts identify an incident by that time. The rows themselves stay unchanged, because replicas of all
+// versions must derive the same rows.
 
 extension ClusterHealthView {
     /// Since when a member is known to be in its state.
@@ -10,7 +11,8 @@ extension ClusterHealthView {
         }
     }
 
-    /// When the last time without data about targets ended: no view existed, or too few probers were ready. Nil when none is recorded.
+    /// When the last gap in the targets' data ended. In such a gap, no view existed or too few probers were ready. Nil if no gap is
+    /// recorded.
     ///
     /// - Complexity: O(`Roster.maximumEvents`)
     public var targetsResumedAt: WallTime? {
@@ -19,7 +21,7 @@ extension ClusterHealthView {
 
     private var resumedAt: WallTime? { unwatched.last { isPast($0.to) }?.to }
 
-    /// A wall clock that was ahead may have left times in the future.
+    /// Whether `time` is not after the last round. A wall clock that was ahead may have recorded times in the future.
     private func isPast(_ time: WallTime) -> Bool { time <= wallTime ?? time }
 }
 

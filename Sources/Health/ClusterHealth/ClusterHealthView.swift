@@ -1,46 +1,46 @@
 public import RaftCore
 
-/// The replicated view: a row for each member, changed only by applying what was committed.
+/// The replicated view of the cluster, with one row per member. Only applying committed entries changes it.
 public struct ClusterHealthView: Equatable, Sendable {
-    /// The membership it was last told of; nil before the first.
+    /// The last membership that was applied. Nil before the first one.
     public internal(set) var membership: Membership?
     /// A row for each member of the membership.
     public internal(set) var rows: NodeMap<MemberRow>
-    /// Of the last round applied; nil before the first. Never falls.
+    /// The cluster time of the last applied round, which never decreases. Nil before the first round.
     public internal(set) var clusterTime: ClusterTime?
-    /// The leader's wall clock at the last round's proposal; nil before the first.
+    /// The leader's wall-clock time when it proposed the last round. Nil before the first round.
     public internal(set) var wallTime: WallTime?
     /// The most recent transitions, oldest first, at most `maximumTransitions`.
     public internal(set) var transitions: [Transition]
-    /// Who reaches whom: the last round's reports, of members about other members only.
+    /// Who reaches whom, according to the last round's reports. It includes only what members say about other members.
     public internal(set) var links: NodeMap<ObserverReport>
-    /// When no view existed, oldest first, at most `maximumUnwatched`.
+    /// The periods in which no view existed, oldest first. At most `maximumUnwatched` are kept.
     public internal(set) var unwatched: [Unwatched]
-    /// How long no view existed, all times since the founding together.
+    /// The total time without a view since the cluster was bootstrapped.
     public internal(set) var unwatchedMilliseconds: UInt64
-    /// The floors of the members' stores. They never fall.
+    /// How much each member is known to have stored. A floor never decreases.
     public internal(set) var floors: NodeMap<StoreFloor> = NodeMap()
-    /// As `HealthRound.handovers`.
+    /// How many terms have begun with a leadership transfer.
     public internal(set) var handovers: UInt64 = 0
-    /// As `HealthRound.unplannedElections`.
+    /// How many leaders were elected without a leadership transfer, not counting the cluster's first leader.
     public internal(set) var unplannedElections: UInt64 = 0
-    /// The servers that the members watch.
+    /// The targets and their states.
     public internal(set) var roster = Roster()
-    /// Nil before the first round.
+    /// The uptime history of members and targets. Nil before the first round.
     public internal(set) var uptime: UptimeHistory?
 
     /// How many transitions are kept.
     public static let maximumTransitions = 256
-    /// How many times without a view are kept.
+    /// How many periods without a view are kept.
     public static let maximumUnwatched = 64
 
-    /// Why the leader of a term was elected. Nil until its first round is applied, and for a leader before 0.5.0.
+    /// Why the leader of `term` was elected. Nil until that leader's first round is applied, or if the leader is older than 0.5.0.
     public func electionCause(in term: Term) -> ElectionCause? {
         rows.values.compactMap(\.sample?.raft).filter { $0.term == term.rawValue }.compactMap { ElectionCause(rawValue: $0.leadingCause) }
             .first
     }
 
-    /// A view of nothing.
+    /// Creates an empty view.
     public init() {
         rows = NodeMap()
         transitions = []
@@ -49,10 +49,10 @@ public struct ClusterHealthView: Equatable, Sendable {
         unwatchedMilliseconds = 0
     }
 
-    /// A view as it was stored.
+    /// Restores a stored view.
     ///
-    /// Rows and links of nodes outside the membership are left out, members without a row get an unknown one, and only the latest
-    /// `maximumTransitions` are kept.
+    /// Rows and links of nodes outside the membership are dropped. A member without a row starts as unknown. Only the latest
+    /// `maximumTransitions` transitions are kept.
     public init(
         membership: Membership?, rows: NodeMap<MemberRow>, clusterTime: ClusterTime?, wallTime: WallTime?, transitions: [Transition],
         links: NodeMap<ObserverReport> = NodeMap(), unwatched: [Unwatched] = [], unwatchedMilliseconds: UInt64 = 0,

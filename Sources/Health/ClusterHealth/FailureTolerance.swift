@@ -1,12 +1,12 @@
 public import RaftCore
 
-/// How many voters may fail, as only the leader can know it. Its heartbeats tell the followers; the log does not hold it.
+/// How many voters may fail. Only the leader can know this. It tells the followers in its heartbeats, and not through the log.
 public struct FailureTolerance: Equatable, Sendable {
-    /// Before the quorum is lost.
+    /// How many voters may fail without the loss of the quorum.
     public var ofQuorum: Int
-    /// Nil while all probers have results for all their targets.
+    /// How many probers may fail before targets become unknown. Nil while all probers have results for all their targets.
     public var ofTargets: TargetTolerance?
-    /// What `ofQuorum` follows from. Nil under a leader before 0.5.0.
+    /// The voters' faults from which `ofQuorum` is computed. Nil if the leader is older than 0.5.0.
     public var faults: VoterFaults?
 
     public init(ofQuorum: Int, ofTargets: TargetTolerance? = nil, faults: VoterFaults? = nil) {
@@ -14,13 +14,14 @@ public struct FailureTolerance: Equatable, Sendable {
     }
 }
 
-/// About the targets that have a verdict although some prober has no result for them, for example because it lacks their module.
+/// The failure tolerance of the targets that have a verdict although some prober has no result for them, for example because that prober
+/// lacks their module.
 public struct TargetTolerance: Equatable, Sendable {
-    /// How many probers may fail before one of them is unknown.
+    /// How many probers may fail without any of these targets becoming unknown.
     public var probers: Int
-    /// How many of them the failure of a single prober makes unknown.
+    /// How many of these targets would become unknown if a single prober failed.
     public var dependent: Int
-    /// Those probers, ascending.
+    /// The probers whose failure alone would make a target unknown, sorted by ID.
     public var indispensable: [NodeID]
 
     public init(probers: Int, dependent: Int = 0, indispensable: [NodeID] = []) {

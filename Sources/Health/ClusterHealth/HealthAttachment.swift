@@ -4,16 +4,16 @@ public import RaftCore
 public struct HealthAttachment: Equatable, Sendable {
     /// In a reply: the sender's sample, when it is newer than the one last attached.
     public var sample: HealthSample?
-    /// In a reply: the sender's report as an observer; nil when it is no voter.
+    /// In a reply: the sender's report on the other members. Nil if the sender is not a voter.
     public var report: ObserverReport?
-    /// In a reply: of the sender's own view. In a heartbeat: the one that a majority of the voters has.
+    /// A checksum of the view. A reply carries that of the sender's own view, and a heartbeat the one that a majority of the voters has.
     public var digest: ViewDigest?
-    /// In a reply: the sender's report about watched servers, when it is newer than the one last attached.
+    /// In a reply: the sender's report about targets, if it is newer than the last one attached.
     public var targets: TargetReport?
     public var history: HistoryMessage?
-    /// In a heartbeat.
+    /// In a heartbeat: the leader's count of how many voters may fail.
     public var tolerance: FailureTolerance?
-    /// In a heartbeat: the member whose turn it is to send the leader a long list.
+    /// In a heartbeat: the member whose turn it is to upload a long target list to the leader.
     public var uploader: NodeID?
 
     public init(
@@ -29,10 +29,10 @@ public struct HealthAttachment: Equatable, Sendable {
     }
 }
 
-/// A checksum of the view as it was once a log index was applied: replicas that have applied the same hold the same.
+/// A checksum of the view after the entry at `index` was applied. Replicas must have the same checksum at the same index.
 public struct ViewDigest: Equatable, Sendable {
     public var index: LogIndex
-    /// Which encoding of the view was summed; digests of different ones say nothing about each other.
+    /// The encoding of the view from which the checksum was computed. Digests of different formats cannot be compared.
     public var format: UInt32
     public var value: UInt64
 

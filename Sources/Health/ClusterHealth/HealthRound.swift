@@ -1,43 +1,44 @@
 public import RaftCore
 
-/// One health command in the log: what the leader knew, and what it decided from it.
+/// One log entry that updates the view. It has the evidence that the leader had, and the decisions that the leader drew from it.
 ///
-/// Applying it needs nothing else: no clock, no flag, no rule. A replica of the same rule version derives the decisions again from
-/// the evidence and compares.
+/// A replica needs no clock, flag or rule to apply a round. A replica with the same rule version also derives the decisions again from the
+/// evidence, and compares them.
 public struct HealthRound: Equatable, Sendable {
     /// The cluster time of the round; never below the previous round's.
     public var clusterTime: ClusterTime
     /// The leader's wall clock at the proposal, for display.
     public var wallTime: WallTime
-    /// The version of the verdict rule that drew the decisions.
+    /// The version of the verdict rule that made the decisions.
     public var ruleVersion: UInt32
     /// The settings the rule was run with.
     public var settings: VerdictSettings
     /// Samples that changed since the previous round.
     public var samples: NodeMap<HealthSample>
-    /// The fresh reports, one an observer; what is not here was stale and does not count either way.
+    /// The fresh reports, one per observer. Stale reports are left out, and count neither for nor against a member.
     public var reports: NodeMap<ObserverReport>
-    /// The decisions, ascending by member: at most one a member, only where something changes.
+    /// The decisions, sorted by member. Only a member whose state, reason or flapping changes has one.
     public var decisions: NodeMap<Decision>
-    /// Set when no view existed before this round for longer than a change of leader takes.
+    /// The gap before this round, if no view existed for longer than a normal change of leader takes.
     public var unwatched: Unwatched?
-    /// The known floors of all members' stores.
+    /// How much each member is known to have stored.
     public var floors: NodeMap<StoreFloor> = NodeMap()
-    /// How many terms have begun with a handover. Each round repeats it, because earlier versions drop it.
+    /// How many terms have begun with a leadership transfer. Each round repeats the count, because earlier versions drop it.
     public var handovers: UInt64 = 0
-    /// How many leaders were elected otherwise, without the cluster's first one. Each round repeats it too.
+    /// How many leaders were elected without a leadership transfer, not counting the cluster's first leader. Each round repeats the count.
     public var unplannedElections: UInt64 = 0
-    /// The part about watched servers; nil while nothing about them changes.
+    /// The part of the round about targets. Nil if nothing about them changes.
     public var roster: RosterRound?
-    /// Nil while a member is below `FeatureLevel.outages`.
+    /// The part of the round about outages. Nil while any member is below `FeatureLevel.outages`.
     public var outages: OutageRound?
-    /// A history as of the round before this one. Version 0.1.0 keeps none without it, so a cluster's first round has an empty one.
+    /// An uptime history as of the previous round. Version 0.1.0 starts keeping a history only when a round carries one, so a cluster's
+    /// first round carries an empty history.
     public var uptime: UptimeHistory?
 
-    /// The replicated outcome for one member, as it is to stand after the round.
+    /// The state that one member has after the round.
     public struct Decision: Equatable, Sendable {
         public var state: MemberState
-        /// Set exactly while the state underneath is down.
+        /// Why the member is down, or nil if it is not. A member that is down during maintenance also has a reason.
         public var downReason: DownReason?
         public var flapping: Bool
 

@@ -1,17 +1,17 @@
 extension HealthSample {
-    /// The longest a replicated sample goes unrenewed while newer ones arrive, in milliseconds of the member's own clock.
+    /// The age at which a replicated sample is replaced by a newer one even if nothing has changed. The member's own clock measures it.
     ///
-    /// It bounds how far `quorum_member_report_timestamp_seconds` of a steady member lags behind.
+    /// This bounds how far `quorum_member_report_timestamp_seconds` lags behind for a member whose figures are steady.
     public static let maximumAgeMilliseconds: Int64 = 15_000
 
-    /// Whether it is worth replicating after another sample of the same member.
+    /// Whether this sample differs enough from the member's replicated sample to be worth replicating.
     ///
-    /// Numbers of the machine count only when they moved: processor usage by 1 % of all, load by 0.1, free memory and free space by
-    /// 1 % of the total. Consensus counters count, but not the applied index, which moves with every round. What a later version says
-    /// beside these does not count, for nobody here knows how often it changes. The rest counts as it is, and the time of measurement
-    /// when `maximumAgeMilliseconds` have passed, in either direction.
+    /// Host figures count only if they have moved: CPU usage by one percentage point, load by 0.1, and free memory or disk space by 1 % of
+    /// the total. Raft counters count, except for the applied index, which moves with every round. Unknown fields of a later version do not
+    /// count, because they might change all the time. The time of measurement counts once it differs by `maximumAgeMilliseconds` in either
+    /// direction. Any change of the other fields counts.
     ///
-    /// - Parameter other: what is replicated already; nil for none, from which every sample differs.
+    /// - Parameter other: the sample that is already replicated. If it is nil, the result is true.
     public func differsMeaningfully(from other: HealthSample?) -> Bool {
         guard let other else { return true }
         return version != other.version || featureLevel != other.featureLevel || stopping != other.stopping
@@ -48,7 +48,7 @@ extension HealthSample.Resources {
     }
 }
 
-/// Whether a number came, went, or moved by at least a threshold; every change counts against a threshold of zero.
+/// Whether a number has appeared, disappeared, or moved by at least `threshold`. With a threshold of zero, every change counts.
 private func moved(_ now: UInt64?, _ before: UInt64?, by threshold: UInt64) -> Bool {
     guard let now, let before else { return (now == nil) != (before == nil) }
     return now != before && max(now, before) - min(now, before) >= threshold

@@ -1,14 +1,14 @@
-/// What a member says of itself, in integers with units.
+/// What a member reports about itself. All numbers are integers, with the unit in their name.
 ///
 /// A number that could not be measured is nil: it is never replaced by zero.
 public struct HealthSample: Equatable, Sendable {
-    /// When it was measured, by the member's own clock.
+    /// When the sample was measured, by the member's own clock.
     public var measuredAt: WallTime
     /// The program's version.
     public var version: String
-    /// The member is stopping in an orderly way.
+    /// Whether the member is shutting down cleanly.
     public var stopping: Bool
-    /// Why the member calls itself degraded, such as `storage`; empty when it does not.
+    /// Why the member reports itself as degraded, such as `storage`. Empty if it is not degraded.
     public var degradedReasons: [String]
     public var resources: Resources
     public var raft: RaftCounters?
@@ -18,24 +18,24 @@ public struct HealthSample: Equatable, Sendable {
     public var modulesDigest: UInt64?
     /// A checksum of the member's recurring windows; nil when it has no maintenance file.
     public var windowsDigest: UInt64?
-    /// Whether an Alertmanager takes the member's posts.
+    /// Whether an Alertmanager accepts the member's posts.
     public var reachesAlertmanager: Bool = false
     /// Whether the member has recently given up its leadership because it reached no Alertmanager.
     public var hasHandedOver: Bool = false
     public var setup: MemberSetup = MemberSetup()
     /// The problems that the member has detected itself.
     public var findings: [ReportedFinding] = []
-    /// The member has just started, so a finding that it does not report may still be there.
+    /// Whether the member has only just started, so that it may not have detected all of its findings yet.
     public var areFindingsPending: Bool = false
-    /// Fields of a later version, encoded: they are kept as they came, here and in each part.
+    /// The encoded fields that a later version has added. They are passed on unchanged.
     public var extra: [UInt8] = []
 
-    /// Among the `degradedReasons` of a member whose disk does not keep up.
+    /// The entry in `degradedReasons` of a member whose disk does not keep up.
     public static let slowStorage: String = "storage"
 
-    /// The machine's numbers.
+    /// The CPU, memory and disk figures of the member's machine.
     public struct Resources: Equatable, Sendable {
-        /// Share of all processors' time not idle since the previous measurement, in millionths: 0 to 1,000,000.
+        /// The share of all CPU time that was not idle since the previous measurement, from 0 to 1,000,000.
         public var cpuUsageMillionths: UInt32?
         /// One-minute load average, in thousandths.
         public var load1Thousandths: UInt64?
@@ -43,9 +43,9 @@ public struct HealthSample: Equatable, Sendable {
         public var memoryAvailableBytes: UInt64?
         /// When the machine booted.
         public var bootTime: WallTime?
-        /// Ascending by mount point.
+        /// The machine's filesystems, sorted by mount point.
         public var filesystems: [Filesystem] = []
-        /// As `HealthSample.extra`.
+        /// The encoded fields that a later version has added. They are passed on unchanged.
         public var extra: [UInt8] = []
 
         public init() {}
@@ -55,7 +55,7 @@ public struct HealthSample: Equatable, Sendable {
         public var mountpoint: String
         public var sizeBytes: UInt64
         public var availableBytes: UInt64
-        /// As `HealthSample.extra`.
+        /// The encoded fields that a later version has added. They are passed on unchanged.
         public var extra: [UInt8] = []
 
         public init(mountpoint: String, sizeBytes: UInt64, availableBytes: UInt64) {
@@ -71,11 +71,12 @@ public struct HealthSample: Equatable, Sendable {
         public var electionsStarted: UInt64
         public var electionsWon: UInt64
         public var appliedIndex: UInt64
-        /// The elections won, in the order of `ElectionCause.allCases`. Empty before 0.5.0, and a later version may have more.
+        /// How many elections the member has won for each cause, in the order of `ElectionCause.allCases`. Versions before 0.5.0 send none,
+        /// and a later version may send more.
         public var electionCauses: [UInt64] = []
-        /// The number of the `ElectionCause` by which the member leads in `term`; 0 when it does not lead.
+        /// The raw value of the `ElectionCause` that made the member leader of `term`, or 0 if it is not the leader.
         public var leadingCause: UInt32 = 0
-        /// As `HealthSample.extra`.
+        /// The encoded fields that a later version has added. They are passed on unchanged.
         public var extra: [UInt8] = []
 
         public init(term: UInt64, electionsStarted: UInt64, electionsWon: UInt64, appliedIndex: UInt64) {
@@ -86,14 +87,14 @@ public struct HealthSample: Equatable, Sendable {
         }
     }
 
-    /// About how many bytes it has when it is encoded, never less than its texts and extras have together.
+    /// An estimate of the sample's encoded size in bytes. It is never less than the size of its texts and `extra` fields together.
     public var size: Int {
         let texts = (degradedReasons + [setup.filesVersion, setup.certificate]).reduce(version.utf8.count) { $0 + $1.utf8.count }
         let parts = extra.count + resources.extra.count + (raft?.extra.count ?? 0) + findings.reduce(0) { $0 + $1.size }
         return resources.filesystems.reduce(128 + texts + parts) { $0 + 32 + $1.mountpoint.utf8.count + $1.extra.count }
     }
 
-    /// Leaves only what this version knows.
+    /// Removes the fields that this version does not know.
     public mutating func removeExtra() {
         extra = []
         raft?.extra = []

@@ -1,6 +1,7 @@
-/// The cluster's own time in milliseconds: the previous round's plus monotonic time since. It never jumps and never falls.
+/// The cluster's own time, in milliseconds. Each round advances it by the monotonic time since the previous round, so it never jumps or
+/// goes back.
 ///
-/// Only differences mean anything; the first round starts it at the leader's wall clock.
+/// Only differences between cluster times are meaningful. The first round takes its value from the leader's wall clock.
 public struct ClusterTime: Hashable, Comparable, Sendable {
     public let milliseconds: UInt64
 
@@ -14,7 +15,7 @@ public struct ClusterTime: Hashable, Comparable, Sendable {
     }
 }
 
-/// Wall-clock time in milliseconds since 1970 UTC. Shown to people, never decided by.
+/// Wall-clock time in milliseconds since 1970 UTC. Verdicts do not depend on it.
 public struct WallTime: Hashable, Comparable, Sendable {
     public let milliseconds: Int64
 

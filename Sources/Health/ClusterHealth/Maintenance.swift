@@ -1,7 +1,7 @@
 public import RaftCore
 
 extension Membership.Maintenance {
-    /// Whether the member is still put aside at a time of the cluster.
+    /// Whether the maintenance is still running at `time`.
     public func holds(at time: ClusterTime) -> Bool { endMilliseconds > time.milliseconds }
 }
 
@@ -14,13 +14,13 @@ extension ClusterHealthView {
 
     /// When a maintenance ends by the wall clock, to the second; nil before the first round.
     ///
-    /// The cluster's time stands still while all nodes are down, so an outage puts the end off.
+    /// Cluster time stops while all nodes are down, so an outage of the whole cluster postpones the end.
     public func end(of maintenance: Membership.Maintenance) -> WallTime? {
         guard let clusterTime, let wallTime else { return nil }
         let (left, overflow) = maintenance.endMilliseconds.subtractingReportingOverflow(clusterTime.milliseconds)
         let wait = overflow ? 0 : Int64(clamping: left)
         let (end, isBeyond) = wallTime.milliseconds.addingReportingOverflow(wait)
-        // Two clocks are never quite level: below a second the end would move with every round.
+        // Round down to the second. The two clocks drift slightly, so the milliseconds would change with every round.
         return isBeyond ? nil : WallTime(milliseconds: (end / 1_000) * 1_000)
     }
 }

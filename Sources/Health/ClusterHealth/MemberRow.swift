@@ -6,32 +6,34 @@ public struct MemberRow: Equatable, Sendable {
     public var role: Membership.Role
     public var address: String
     public var webURL: String
-    /// As the member's entry in the configuration has it; its end may have passed.
+    /// The member's maintenance, copied from the Raft configuration. It may already have ended.
     public var maintenance: Membership.Maintenance?
     public var state: MemberState
-    /// The truth underneath, which maintenance does not hide; nil while unknown.
+    /// Whether the member is really up, also during maintenance. Nil while that is unknown.
     public var isUp: Bool?
-    /// Set exactly while `isUp` is false.
+    /// Why the member is down. It is set exactly while `isUp` is false.
     public var downReason: DownReason?
     /// When the state was entered.
     public var since: ClusterTime
     public var sinceWall: WallTime
-    /// Transitions into each state, in the order of `MemberState.allCases`.
+    /// How often the member has entered each state, in the order of `MemberState.allCases`.
     public var transitionsTo: [UInt64]
     public var flapping: Bool
     /// Cluster times of the up/down changes within the flap window, oldest first, at most `maximumRecentChanges`.
     public var recentChanges: [ClusterTime]
-    /// Since when no majority has lost the member and another observer is in contact; nil while that does not hold.
+    /// Since when the member has been reachable, which means that it does not count as lost and another observer is in contact with it. Nil
+    /// while it is not reachable.
     public var reachableSince: ClusterTime?
-    /// How many other observers' fresh reports of the last round had contact with it.
+    /// How many other observers were in contact with the member, according to the last round's reports.
     public var observersReaching: UInt32
     /// The latest sample.
     public var sample: HealthSample?
 
-    /// How many up/down changes are remembered; those beyond the greatest flap limit and the longest stretch decide nothing.
+    /// How many up/down changes are remembered. This covers the greatest flap limit and the longest stretch of `up-after`, so more changes
+    /// would not affect a decision.
     public static let maximumRecentChanges = 64
 
-    /// A member of which nothing is known yet.
+    /// Creates the row of a member whose state is not known yet.
     public init(name: String, role: Membership.Role, address: String, webURL: String) {
         self.name = name
         self.role = role
@@ -50,18 +52,18 @@ public struct MemberRow: Equatable, Sendable {
         self.init(name: member.name, role: member.role, address: member.address, webURL: member.webURL)
     }
 
-    /// Whether it counts as down only because it has not responded for long enough. `downReason` is then about the past.
+    /// Whether the member responds again, and counts as down only until `up-after` has passed. `downReason` then describes the past.
     public var respondsAgain: Bool { isUp == false && reachableSince != nil }
 
-    /// What a decision replaces.
+    /// The row's current state in the form of a decision, for comparison with a new decision.
     var standing: HealthRound.Decision { HealthRound.Decision(state: state, downReason: downReason, flapping: flapping) }
 
-    /// How many up/down changes lie within the window that ends at a time.
+    /// How many up/down changes lie within the window that ends at `time`.
     func changes(within windowMilliseconds: UInt32, before time: ClusterTime) -> Int {
         recentChanges.count { time.millisecondsSince($0) < UInt64(windowMilliseconds) }
     }
 
-    /// Takes what a member entry says; everything learnt about the member stays.
+    /// Copies the member's entry in the Raft configuration. The member's state and history stay unchanged.
     mutating func update(from member: Membership.Member) {
         name = member.name
         role = member.role
@@ -70,14 +72,14 @@ public struct MemberRow: Equatable, Sendable {
         maintenance = member.maintenance
     }
 
-    /// Takes what the round's reports say of the contact with it; inconclusive ones neither start nor end a wait.
+    /// Records what the round's reports say about contact with the member. Inconclusive reports leave `reachableSince` unchanged.
     mutating func take(_ evidence: Evidence, conclusive: Bool, at time: ClusterTime) {
         observersReaching = UInt32(evidence.reaching)
         guard conclusive else { return }
         reachableSince = evidence.isReachable(stopping: sample?.stopping ?? false) ? reachableSince ?? time : nil
     }
 
-    /// Takes a decision, and remembers the change when it is one between up and down.
+    /// Applies a decision. A change between up and down is remembered for flap detection.
     mutating func take(_ decision: HealthRound.Decision?, at time: ClusterTime, windowMilliseconds: UInt32) {
         if let decision {
             state = decision.state
@@ -92,13 +94,13 @@ public struct MemberRow: Equatable, Sendable {
         recentChanges.removeFirst(max(0, recentChanges.count - MemberRow.maximumRecentChanges))
     }
 
-    /// Marks the present state as entered.
+    /// Records when the member entered its current state.
     mutating func enter(at time: ClusterTime, wallTime: WallTime) {
         since = time
         sinceWall = wallTime
     }
 
-    /// Counts the entry into the present state.
+    /// Counts one transition into the current state.
     mutating func countTransition() {
         for (position, candidate) in MemberState.allCases.enumerated() where candidate == state && position < transitionsTo.count {
             transitionsTo[position] &+= 1

@@ -1,15 +1,15 @@
 /// The state of a member in the view. Exactly one holds at a time.
 public enum MemberState: UInt8, Equatable, Sendable, CaseIterable {
-    /// Never yet reported.
+    /// The member has not sent a sample yet.
     case unknown = 0
     case up = 1
-    /// Some observer has lost it, but no majority; or none has heard from it yet.
+    /// Some observers have lost the member, but not a majority. Or no observer has heard from the member yet.
     case suspect = 2
-    /// Reachable, and calls itself degraded or fails a critical check.
+    /// The member is reachable, but reports itself as degraded.
     case degraded = 3
-    /// A majority of the observers has lost it, or it stopped.
+    /// A majority of the observers has lost the member, or the member has shut down.
     case down = 4
-    /// Put aside by an operator.
+    /// An operator has put the member in maintenance.
     case maintenance = 5
 
     /// The value of the metric label `state`.

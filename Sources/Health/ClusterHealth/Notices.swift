@@ -4,12 +4,12 @@ import RaftCore
 public struct Notice: Equatable, Sendable {
     public let id: UInt32
     public let text: String
-    /// The public title that its target had, which no later edit of the list changes. Empty for none.
+    /// The public title of the target that the notice is about, or empty if there is none. Later edits of the target list do not change it.
     public let target: String
     public let start: WallTime
-    /// Nil while it lasts until an operator ends it.
+    /// When the notice ends. Nil if it lasts until an operator ends it.
     public var end: WallTime?
-    /// An operator has ended it, so a leader whose clock is behind does not bring it back.
+    /// Whether an operator has ended the notice. This keeps a leader whose clock is behind from showing the notice again.
     public var isEnded: Bool
 
     public static let maximumTextBytes: Int = 1_000
@@ -23,15 +23,15 @@ public struct Notice: Equatable, Sendable {
 
 /// The notices, as a part of the replicated view. The leader applies commands, and replicas only store the result.
 public struct Notices: Equatable, Sendable {
-    /// Oldest first.
+    /// All stored notices, oldest first.
     public private(set) var all: [Notice]
     /// The greatest ID so far.
     public private(set) var lastID: UInt32
 
     public enum Command: Equatable, Sendable {
-        /// For the text and target of an active notice, it only changes the end. So a command can be repeated.
+        /// Adds a notice. If an active notice has the same text and target, only its end changes, so the command is safe to repeat.
         case add(text: String, target: String, seconds: UInt32?)
-        /// Without an ID, it means the only active notice.
+        /// Ends or deletes a notice. Without an ID, the command applies to the only active notice.
         case end(id: UInt32?, deletes: Bool)
     }
 
@@ -44,12 +44,12 @@ public struct Notices: Equatable, Sendable {
     }
 
     public static let maximumActive: Int = 5
-    /// Beyond that, the oldest ended notice goes.
+    /// How many notices are stored. At this limit, a new notice replaces the oldest one that has ended.
     public static let maximumKept: Int = 50
 
     public init(all: [Notice] = [], lastID: UInt32 = 0) { (self.all, self.lastID) = (all, lastID) }
 
-    /// Without those that ended before the uptime history begins.
+    /// The notices that are active, or that ended within the 90 days of the uptime history.
     public func kept(at wall: WallTime) -> [Notice] {
         all.filter { wall.milliseconds &- ($0.end ?? wall).milliseconds < UptimeWindow.quarter.milliseconds }
     }

@@ -1,26 +1,27 @@
 public import RaftCore
 
-/// What this node has had contact with: one observer of the cluster, as a value.
+/// This node's failure detector for the other members, as a pure value.
 ///
-/// It is told of contacts, connections and refusals with the instant each happened, is ticked once an interval, and says of each
-/// member it watches whether it has lost it. Received input must be handed in before the tick that follows it, so that a process
-/// that was held up drains what has arrived before it judges anybody.
+/// The caller reports each contact, connection and refusal with the instant at which it happened, and calls `tick` once per interval. The
+/// observer then says which members it has lost. The caller must pass in all received input before the next tick, so that a process that
+/// was stalled does not judge members whose messages it has not read yet.
 ///
 /// A member is lost
-/// - by **silence**, when the last contact is `downAfter` of awake time old, stretched by the observer's patience (`AwakeClock`);
-/// - by **refusal**, when `refusalDelay` of awake time has passed since its connection broke and a redial made since then was refused.
+/// - by **silence**, when there has been no contact for `downAfter` of awake time. `AwakeClock` stretches this timeout after missed
+///   deadlines.
+/// - by **refusal**, when its connection broke at least `refusalDelay` of awake time ago, and a redial since then was refused.
 ///
-/// Any contact or connection cancels both. No member is lost before `downAfter` after it was first watched: what an observer
-/// that has just started has not heard of may well be there. A contact within that time is one, though, and is reported.
+/// Any contact or new connection cancels both. No member is lost during the first `downAfter` of being watched, because an observer that
+/// has just started may simply not have heard from it yet. A contact during that time is reported at once.
 ///
-/// The same wait follows when an observer that has lost a majority of the voters hears one of them again. The fault may have been its own,
-/// and its links return one by one.
+/// The same grace period applies when an observer that has lost a majority of the voters hears one of them again. The fault may have been
+/// the observer's own, and its links return one by one.
 ///
 /// A member that says that it waits to heal cannot take part. The report treats it as silent, although `contacts` shows that it responds.
 public struct Observer: Equatable, Sendable {
     public let configuration: ObserverConfiguration
     private var clock: AwakeClock
-    /// Awake nanoseconds at the latest input; never falls.
+    /// The awake time of the latest input, in nanoseconds. It never decreases.
     private var latest: Int64 = 0
     private var watched = NodeMap<Watched>()
     private var voters: [NodeID] = []
@@ -33,11 +34,11 @@ public struct Observer: Equatable, Sendable {
 
     // MARK: - Inputs
 
-    /// Replaces the members to watch. Those watched already keep what is known of them; new ones start without an opinion.
+    /// Replaces the set of members to watch. The observer keeps what it knows about remaining members, and has no opinion of new ones.
     ///
     /// - Parameters:
-    ///   - members: in any order, without the observer itself.
-    ///   - voters: with the observer itself, if it is one.
+    ///   - members: the members to watch, in any order, without the observer itself.
+    ///   - voters: all voters, including the observer if it is one.
     public mutating func watch(members: [NodeID], voters: [NodeID] = [], at now: MonotonicInstant) {
         advance(to: now)
         self.voters = voters
@@ -46,7 +47,7 @@ public struct Observer: Equatable, Sendable {
         watched = kept
     }
 
-    /// Anything received from the member.
+    /// Records that a message has arrived from the member.
     public mutating func contact(_ member: NodeID, at instant: MonotonicInstant) {
         advance(to: instant)
         if hasLost(member), voters.contains(member), voters.count(where: { !hasLost($0) }) < Quorum.majority(of: voters.count) {
@@ -55,16 +56,17 @@ public struct Observer: Equatable, Sendable {
         watched[member]?.contact(at: clock.awake(at: instant))
     }
 
-    /// A connection with the member's process is established: its hello was received.
+    /// Records that a connection to the member is established, which means that its hello has arrived.
     public mutating func connected(_ member: NodeID, at instant: MonotonicInstant) { contact(member, at: instant) }
 
-    /// The last connection with the member's process has ended.
+    /// Records that the last connection to the member has closed.
     public mutating func disconnected(_ member: NodeID, at instant: MonotonicInstant) {
         advance(to: instant)
         watched[member]?.broke(at: clock.awake(at: instant))
     }
 
-    /// A dial was refused: the machine answers, nobody listens. Counts only after a connection broke, or before the first contact.
+    /// Records a refused dial: the member's machine responds, but nothing listens on the port. A refusal counts only after a connection has
+    /// broken, or before the first contact.
     public mutating func dialRefused(_ member: NodeID, at instant: MonotonicInstant) {
         advance(to: instant)
         watched[member]?.refused()
@@ -73,7 +75,7 @@ public struct Observer: Equatable, Sendable {
     /// The member has said whether it waits to heal. Call it before `contact` for the same frame.
     public mutating func said(by member: NodeID, waitsToHeal: Bool) { watched[member]?.said(waitsToHeal: waitsToHeal) }
 
-    /// One turn of the timer; due at `nextTick`.
+    /// Handles one tick of the timer. Call this at `nextTick`.
     public mutating func tick(at instant: MonotonicInstant) {
         clock.tick(at: instant)
         advance(to: instant)
@@ -81,15 +83,16 @@ public struct Observer: Equatable, Sendable {
 
     // MARK: - Answers
 
-    /// 1000 while this observer keeps its own deadlines, at most 2000.
+    /// The factor that stretches `downAfter`, in thousandths: 1000 while this observer meets its own deadlines, and at most 2000.
     public var patienceThousandths: UInt32 { clock.patienceThousandths }
 
     /// When to tick next: one interval after the last tick, or earlier when a report changes before that.
     public var nextTick: MonotonicInstant { min(clock.nextTick, nextChange ?? .never) }
 
-    /// The earliest instant at which a report may change without any input but ticks; nil when none will.
+    /// The earliest instant at which the report may change through the passage of time alone. Nil if it cannot.
     ///
-    /// Exact within the current tick interval. Beyond it patience may fade and bring it forward, so ask again after each tick.
+    /// The result is exact within the current tick interval. Later on, the stretched timeout may shrink and bring the change forward, so
+    /// ask again after each tick.
     public var nextChange: MonotonicInstant? {
         var earliest: Int64?
         for (_, entry) in watched {
@@ -99,7 +102,7 @@ public struct Observer: Equatable, Sendable {
         return earliest.map(clock.earliest(awake:))
     }
 
-    /// What this observer has to say as of its latest input, of every member it watches but itself.
+    /// This observer's opinion of every other watched member, as of its latest input.
     public func report(observer: NodeID) -> ObserverReport {
         var report = ObserverReport(observer: observer)
         for (member, entry) in watched where member != observer {

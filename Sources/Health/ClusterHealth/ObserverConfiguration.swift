@@ -1,20 +1,20 @@
 import RaftCore
 
-/// With which patience an observer watches; checked once, here.
+/// The timeouts of an `Observer`. The initialiser validates them.
 public struct ObserverConfiguration: Equatable, Sendable {
-    /// How old the last contact may be, in awake time and before patience stretches it.
+    /// How long a member may be silent before it is lost. This is awake time, and missed deadlines can stretch it.
     public let downAfter: Duration
-    /// How often the observer is ticked. A longer gap counts as one interval and as missed deadlines.
+    /// How often the observer is ticked. A longer gap between ticks counts as only one interval of awake time, and as missed deadlines.
     public let tickInterval: Duration
-    /// How long after a broken connection a refused redial means lost.
+    /// How long after its connection broke a member counts as lost, if a redial was refused.
     public let refusalDelay: Duration
-    /// `downAfter` in nanoseconds: it is asked for at every input.
+    /// `downAfter` in nanoseconds, precomputed because every input needs it.
     let downAfterNanoseconds: Int64
 
     /// The defaults: 3 s, 100 ms and 1 s.
     public static let standard = ObserverConfiguration()
 
-    /// The longest duration any of the three may be.
+    /// The upper limit for `downAfter` and `refusalDelay`.
     public static let maximumDelay = Duration.seconds(3_600)
 
     /// - Parameters:
@@ -45,7 +45,7 @@ public struct ObserverConfiguration: Equatable, Sendable {
 
 /// A duration that a configuration of this module does not allow.
 public enum HealthConfigurationError: Error, Equatable, Sendable, CustomStringConvertible {
-    /// The named setting, what was found, and the least and greatest value allowed.
+    /// The setting's name, its value, and the allowed range.
     case outOfRange(setting: String, found: Duration, minimum: Duration, maximum: Duration)
 
     public var description: String {

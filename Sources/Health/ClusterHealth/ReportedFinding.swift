@@ -1,14 +1,14 @@
 /// The part of a finding that a member puts into its sample, and so into the log. It has no error text, because that can quote a secret.
 public struct ReportedFinding: Equatable, Sendable {
-    /// An open value: a node ignores the kinds of a later version.
+    /// The kind of finding. It is a string, so that a node can ignore kinds that a later version has added.
     public var kind: String
     public var subject: String
     public var count: UInt32
-    /// `file:line:column`, or empty.
+    /// Where in a file the problem is, as `file:line:column`. Empty if there is no such position.
     public var position: String
-    /// Only names that the view has already.
+    /// The names that the finding is about. They are limited to names that the view already has.
     public var names: [String]
-    /// As `HealthSample.extra`.
+    /// The encoded fields that a later version has added. They are passed on unchanged.
     public var extra: [UInt8] = []
 
     /// The kind that says that the reporter cannot use the subject's stored address.
@@ -18,6 +18,6 @@ public struct ReportedFinding: Equatable, Sendable {
         (self.kind, self.subject, self.count, self.position, self.names) = (kind, subject, count, position, names)
     }
 
-    /// As `HealthSample.size`.
+    /// An estimate of the finding's encoded size in bytes.
     public var size: Int { ([kind, subject, position] + names).reduce(8 + extra.count) { $0 + 4 + $1.utf8.count } }
 }

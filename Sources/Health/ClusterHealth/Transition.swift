@@ -7,7 +7,7 @@ extension ClusterHealthView {
         public var name: String
         public var from: MemberState
         public var to: MemberState
-        /// Why it is down, for a member that is after the transition.
+        /// Why the member is down after the transition, or nil if it is not down.
         public var reason: DownReason?
         public var clusterTime: ClusterTime
         public var wallTime: WallTime

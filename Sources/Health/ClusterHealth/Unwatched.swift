@@ -12,12 +12,12 @@ public struct Unwatched: Equatable, Sendable {
         self.to = to
     }
 
-    /// How long it lasted.
+    /// The length of the gap.
     public var milliseconds: UInt64 { UInt64(bitPattern: to.milliseconds &- from.milliseconds) }
 }
 
 extension ClusterHealthView {
-    /// For how long no view existed during an outage that has ended. The outage's own length leaves that out.
+    /// For how many seconds no view existed during an outage that has ended. The outage's own length excludes this time.
     public func secondsUnwatched(during outage: Outage) -> Int64 {
         guard let end = outage.end else { return 0 }
         let overlaps: [Int64] = unwatched.map { max(0, min($0.to, end).milliseconds &- max($0.from, outage.start).milliseconds) }

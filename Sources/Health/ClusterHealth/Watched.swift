@@ -1,26 +1,26 @@
 import RaftCore
 
-/// What an observer holds of one member; all instants are awake nanoseconds.
+/// What an observer knows about one member. All instants are in nanoseconds of awake time.
 struct Watched: Equatable, Sendable {
-    /// When it was first watched.
+    /// When the observer began to watch the member.
     let since: Int64
     private var lastContact: Int64?
     private var brokenAt: Int64?
     private var refusedSinceBreak = false
     /// Whether the member has refused a dial before any contact, as a dead one does after this node's restart.
     private var refusedAtFirst: Bool = false
-    /// Until then the member is not lost, because this node's own links are only just returning.
+    /// The member does not count as lost before this instant, because this node's own links are only just returning.
     private var reprievedUntil: Int64?
     private var reprievesSinceContact: Int = 0
     /// Set while the member waits to heal: the last contact before it said so. It outlasts the member's restarts.
     private var tookPartUntil: Int64?
 
-    /// So that a link that comes and goes cannot hide a dead member.
+    /// Limits the grace periods between two contacts, so that a flapping link cannot hide a dead member.
     private static let maximumReprieves: Int = 3
 
     init(since: Int64) { self.since = since }
 
-    /// A contact made before the connection broke does not mend it.
+    /// Records a contact. A contact from before the connection broke does not cancel the break.
     mutating func contact(at instant: Int64) {
         lastContact = max(lastContact ?? instant, instant)
         reprievedUntil = nil
@@ -63,7 +63,7 @@ struct Watched: Equatable, Sendable {
         let heard: Observation = heard(configuration, patience: patience, now: now)
         guard heard.isLost else { return heard }
         if isReprieved(now: now) { return .noOpinion }
-        // Such a refusal gives only the reason. It does not shorten the wait, because the member may be starting too.
+        // A refusal before the first contact only sets the reason. It does not shorten the wait, because the member may be starting too.
         return refusedAtFirst && lastContact == nil ? .lostByRefusal : heard
     }
 

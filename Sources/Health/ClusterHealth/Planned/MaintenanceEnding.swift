@@ -6,22 +6,22 @@ public import RaftCore
 public struct MaintenanceEnding: Equatable, Sendable {
     /// The targets that leave their maintenance and all running plans.
     public private(set) var targets: [String] = []
-    /// A member whose maintenance none of the cancelled plans has given.
+    /// The member whose maintenance must be ended directly, because it does not come from one of the cancelled plans.
     public private(set) var member: NodeID?
     public private(set) var cancelled: [MaintenancePlan] = []
     public private(set) var summary: Summary
 
     /// What the operator is told.
     public enum Summary: Equatable, Sendable {
-        /// So many members or targets have left their maintenance. A plan with the start `next` stays.
+        /// `count` members or targets have left their maintenance. `next` is the start of the next plan that remains.
         case released(count: UInt32, wasPlanned: Bool, next: WallTime?)
-        /// Plans that had not begun.
+        /// `count` plans that had not begun were cancelled. `first` is the earliest start among them.
         case cancelled(count: UInt32, first: WallTime)
-        /// A running plan, though nothing that has its name or labels now was in maintenance.
+        /// A running plan was withdrawn, although nothing that currently has its name or labels was in maintenance.
         case withdrawn(start: WallTime)
     }
 
-    /// - Parameter onlyPlans: as `--planned`: nothing ends that has begun.
+    /// - Parameter onlyPlans: the flag `--planned`, which cancels only plans that have not begun.
     public init(
         of subject: MaintenancePlan.Subject, onlyPlans: Bool, in roster: Roster, members: Membership?, at time: ClusterTime
     ) throws(RosterRefusal) {
@@ -29,14 +29,14 @@ public struct MaintenanceEnding: Equatable, Sendable {
         let (waiting, running): ([MaintenancePlan], [MaintenancePlan]) = (all.filter { $0.given == nil }, all.filter { $0.given != nil })
         let chosen: [Int] = roster.targets.indices.filter { subject.covers(roster.targets[$0]) }
         let named: Membership.Member? = members?.members.first { subject == .member($0.id) }
-        // A member's maintenance stays in the configuration when it has expired.
+        // Check the time, because a member's maintenance stays in the Raft configuration after it has expired.
         let isHeld: Bool =
             named?.maintenance.map { $0.holds(at: time) || all.isEmpty }
             ?? chosen.contains { roster.maintenance(of: roster.rows[$0].id, at: time) != nil }
         if isHeld, !onlyPlans {
             targets = chosen.map { roster.targets[$0].name }
             member = running.contains { $0.given == named?.maintenance } ? nil : named?.id
-            // The plan of a name may also hold the target that had this name before.
+            // Keep a running plan for a single name, because it may also cover a renamed target that had this name before.
             if case .target = subject { cancelled = [] } else { cancelled = running }
             let wasPlanned: Bool =
                 !running.isEmpty

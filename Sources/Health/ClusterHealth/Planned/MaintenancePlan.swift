@@ -1,27 +1,28 @@
 public import RaftCore
 
-/// Maintenance between two times of the wall clock: planned by an operator, or one occurrence of a recurring window.
+/// A maintenance between two wall-clock times. It is either planned by an operator, or one occurrence of a recurring window.
 ///
-/// It has no time zone. The node that reads a calendar turns it into instants, because the nodes' zone files may differ.
+/// A plan has no time zone. The node that reads a calendar converts it to instants, because the nodes' time zone files may differ.
 ///
-/// It gives ordinary maintenance, so alerts, uptime and metrics know nothing of plans. It remembers its targets by name, because their IDs
-/// change when they move or return.
+/// A running plan puts its subjects in ordinary maintenance, so alerts, uptime and metrics need not know about plans. A plan remembers its
+/// targets by name, because a target gets a new ID when it moves or returns.
 public struct MaintenancePlan: Equatable, Sendable {
     public var subject: Subject
     public var start: WallTime
     public var end: WallTime
     public var reason: String
-    /// An occurrence follows the labels while it runs. Any other plan chooses its targets at its start.
+    /// Whether this is an occurrence of a recurring window. An occurrence follows changes of the labels while it runs, whereas any other
+    /// plan chooses its targets once, at its start.
     public var isRecurring: Bool
-    /// The maintenance that it has given, by which its targets are recognised; nil before its start.
+    /// The maintenance that the plan has assigned to its subjects, by which the planner recognises them later. Nil before the plan starts.
     public var given: Membership.Maintenance?
-    /// The `NameKey`s of the targets that it has chosen, ascending; empty for an occurrence.
+    /// The sorted `NameKey`s of the targets that the plan has chosen. Empty for an occurrence of a recurring window.
     public var chosen: [UInt64] = []
 
     public enum Subject: Equatable, Sendable {
         case member(NodeID)
         case target(String)
-        /// The targets that have all of them, as `TargetSelector` finds them. Ascending by name.
+        /// The targets that have all of these labels, by the rules of `TargetSelector`. The labels are sorted by name.
         case labels([Target.Label])
 
         public func covers(_ target: Target) -> Bool {
@@ -32,17 +33,17 @@ public struct MaintenancePlan: Equatable, Sendable {
             }
         }
 
-        /// Equal, but for how labels are named.
+        /// Whether both subjects are equal, treating a label's written and exported names as the same.
         func isSame(as other: Subject) -> Bool {
             guard case (.labels(let own), .labels(let others)) = (self, other) else { return self == other }
             return TargetSelector(own).isSame(as: TargetSelector(others))
         }
     }
 
-    /// The cluster's time and the wall clock are never quite level. With this margin the leader ends a plan before its maintenance
-    /// expires, so a plan that follows at once leaves no gap.
+    /// How much longer than its plan a maintenance lasts, because cluster time and the wall clock drift slightly. So the leader ends a plan
+    /// before its maintenance expires, and a plan that follows immediately leaves no gap.
     static let marginMilliseconds: UInt64 = 500
-    /// An end that is further off is set again. Less than the margin.
+    /// How far the end of an assigned maintenance may drift before it is assigned again. This must be less than the margin.
     static let toleranceMilliseconds: UInt64 = 400
 
     public init(subject: Subject, start: WallTime, end: WallTime, reason: String, isRecurring: Bool = false) {
@@ -51,26 +52,26 @@ public struct MaintenancePlan: Equatable, Sendable {
 
     public func covers(_ target: Target) -> Bool { subject.covers(target) }
 
-    /// Whether the target is in it while it runs, exemptions aside.
+    /// Whether the running plan includes the target, ignoring exemptions.
     public func includes(_ target: Target) -> Bool { includes(target, key: NameKey.of(target.name)) }
 
     func includes(_ target: Target, key: UInt64) -> Bool { isRecurring ? covers(target) : chosen.position(of: key) != nil }
 
-    /// Whether both are the same, whether or not they have begun.
+    /// Whether both are the same plan, regardless of whether they have begun.
     func isSame(as other: MaintenancePlan) -> Bool {
         (subject, start, end, reason, isRecurring) == (other.subject, other.start, other.end, other.reason, other.isRecurring)
     }
 
-    /// Without a length. It stays in the schedule until the leader has ended what it has given.
+    /// This plan with zero length. It stays in the schedule until the leader has ended the maintenance that it assigned.
     var withdrawn: MaintenancePlan {
         var plan: MaintenancePlan = self
         plan.end = start
         return plan
     }
 
-    /// The maintenance that it gives now; nil before its start and after its end.
+    /// The maintenance that the plan assigns now. Nil before the plan's start and after its end.
     ///
-    /// The cluster's time stops while all nodes are down, so the end in that time moves.
+    /// The end is recomputed in cluster time, because cluster time stops while all nodes are down and the wall clock does not.
     func maintenance(at time: ClusterTime, wall: WallTime) -> Membership.Maintenance? {
         guard start <= wall, wall < end else { return nil }
         let left: UInt64 = min(UInt64(truncatingIfNeeded: end.milliseconds &- wall.milliseconds), 1 << 48)

@@ -1,21 +1,23 @@
 public import RaftCore
 
-/// A leader's helper: begins and ends planned maintenance by its wall clock.
+/// Runs on the leader, and begins and ends planned maintenance by the leader's wall clock.
 ///
-/// An operator's own maintenance stays until it ends. Otherwise a member or target has that of its running plan that ends last.
-/// All that it decides follows from the view, so a new leader carries on. It looks at the targets only when something may be due.
+/// A maintenance that an operator has set directly stays until it ends. Otherwise a member or target gets the maintenance of the running
+/// plan that ends last. Every decision follows from the view, so a new leader simply continues. The planner examines the targets only when
+/// something may be due.
 public struct MaintenancePlanner: Equatable, Sendable {
-    /// Nil while something may be due.
+    /// Until when the planner has nothing to do. Nil if something may be due now.
     private var rest: Rest?
 
     /// What the leader must propose.
     public enum Step: Equatable, Sendable {
         case roster(RosterChange)
-        /// A member's maintenance is part of the configuration. Its plan follows in a later step.
+        /// Changes a member's maintenance, which is part of the Raft configuration. The member's plan is updated in a later step.
         case membership(MembershipChange)
     }
 
-    /// Nothing is due before these times, as long as the two clocks keep their distance.
+    /// Nothing is due before the wall time `wall` or the cluster time `milliseconds`, as long as the offset between the two clocks stays at
+    /// `distance`.
     private struct Rest: Equatable, Sendable {
         let wall: WallTime
         let milliseconds: UInt64
@@ -24,11 +26,11 @@ public struct MaintenancePlanner: Equatable, Sendable {
 
     public init() {}
 
-    /// The targets, their maintenance, the schedule or the members have changed.
+    /// Call this when the targets, their maintenance, the schedule or the members have changed.
     public mutating func viewChanged() { rest = nil }
 
-    /// - Parameter view: with everything applied that is in the log.
-    /// - Returns: nil when the view is as its plans want it.
+    /// - Parameter view: the view, with every entry of the log applied.
+    /// - Returns: nil if the view already matches the plans.
     public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> Step? {
         let schedule: MaintenanceSchedule = view.roster.schedule
         guard !schedule.plans.isEmpty || !schedule.exemptions.isEmpty else { return nil }
@@ -75,7 +77,7 @@ public struct MaintenancePlanner: Equatable, Sendable {
         return change == RosterChange() ? nil : .roster(change)
     }
 
-    /// The plan as it must be now; nil when it is over.
+    /// The plan, updated to the current time. Nil if the plan is over.
     private static func advance(_ plan: MaintenancePlan, in view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> MaintenancePlan?
     {
         guard max(wall, plan.start) < plan.end else { return nil }
@@ -83,12 +85,12 @@ public struct MaintenancePlanner: Equatable, Sendable {
         next.given = plan.maintenance(at: time, wall: wall)
         if case .member(let id) = plan.subject {
             guard let member = view.membership?.member(id) else { return nil }
-            // The step before has given it.
+            // The previous step has already given the member this maintenance, so record its exact value.
             if let current = member.maintenance, next.given?.isClose(to: current) == true { next.given = current }
         } else if next.given == nil {
             next.chosen = []
         } else if !plan.isRecurring, plan.given == nil {
-            // A named target may be away at the start.
+            // A plan for one name chooses that name even if the target is not in the list at the start.
             let names: [String] =
                 if case .target(let name) = plan.subject { [name] } else { view.roster.targets.filter(plan.covers).map(\.name) }
             next.chosen = NameKey.all(of: names)

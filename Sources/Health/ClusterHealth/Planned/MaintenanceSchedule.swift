@@ -2,30 +2,32 @@ import RaftCore
 
 /// The maintenance that is planned or running, as a part of the replicated view.
 ///
-/// Replicas only store it. `MaintenancePlanner` on the leader carries it out, as ordinary maintenance of members and targets.
-/// It knows targets by the keys of their names, because a target gets a new ID when it moves or returns.
+/// Replicas only store the schedule. `MaintenancePlanner` on the leader carries it out, as ordinary maintenance of members and targets. The
+/// schedule identifies targets by the `NameKey` of their names, because a target gets a new ID when it moves or returns.
 public struct MaintenanceSchedule: Equatable, Sendable {
-    /// Ascending by start.
+    /// The waiting and running plans, sorted by start.
     public var plans: [MaintenancePlan]
-    /// Ascending by name.
+    /// The exempt targets, sorted by the key of their name.
     public var exemptions: [Exemption]
 
-    /// An operator has ended a target's maintenance, so the plans that were running then leave it alone.
+    /// Records that an operator has ended a target's maintenance, so that the plans that were running then no longer cover the target.
     public struct Exemption: Equatable, Sendable {
-        /// A `NameKey`.
+        /// The `NameKey` of the target.
         public var name: UInt64
-        /// Of the last plan that it holds for.
+        /// The start of the latest plan from which the target is exempt.
         public var start: WallTime
 
         public init(name: UInt64, start: WallTime) { (self.name, self.start) = (name, start) }
     }
 
-    /// Of those that operators have made. With the limits of windows and labels, the largest change fits into one entry of the log.
+    /// The most plans that operators may have. Together with the limits on windows and labels, this keeps the largest change within one log
+    /// entry.
     public static let maximumPlans: Int = 50
     public static let maximumLabels: Int = 8
     public static let maximumLabelBytes: Int = 256
     public static let maximumWindows: Int = 100
-    /// How many occurrences of each window are replicated. The second lets it go on while the node with the file is away.
+    /// How many occurrences of each window are replicated. The second one keeps the window working while the node that has the file is
+    /// down.
     public static let occurrencesAhead: Int = 2
 
     public init(plans: [MaintenancePlan] = [], exemptions: [Exemption] = []) { (self.plans, self.exemptions) = (plans, exemptions) }
@@ -33,7 +35,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     /// The plans that have not begun.
     public var upcoming: [MaintenancePlan] { plans.filter { $0.given == nil && $0.start < $0.end } }
 
-    /// With an operator's plan, which replaces a waiting one of the same subject and start.
+    /// The schedule with an operator's plan added. The plan replaces a waiting plan with the same subject and start.
     func adding(_ plan: MaintenancePlan, at wall: WallTime) throws(RosterRefusal) -> MaintenanceSchedule {
         guard wall < plan.end else { throw .planIsOver }
         let others: [MaintenancePlan] = plans.filter {
@@ -43,7 +45,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return with(others + [plan])
     }
 
-    /// Without these plans of operators. One that has begun since the operator saw it stays.
+    /// The schedule without the given operator plans. A plan that has begun since the operator saw it is not cancelled.
     func cancelling(_ cancelled: [MaintenancePlan]) throws(RosterRefusal) -> MaintenanceSchedule {
         let left: MaintenanceSchedule = withdrawing { plan in
             !plan.isRecurring && cancelled.contains { $0.isSame(as: plan) && ($0.given != nil || plan.given == nil) }
@@ -52,7 +54,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return left
     }
 
-    /// With exactly these occurrences.
+    /// The schedule with the occurrences of recurring windows replaced by `wanted`.
     public func replacingWindows(by wanted: [MaintenancePlan], at wall: WallTime) -> MaintenanceSchedule {
         let occurrences: [MaintenancePlan] = keepingStarts(of: wanted, at: wall)
         var all: [MaintenancePlan] = withdrawing { $0.isRecurring && wall < $0.end && !occurrences.contains(where: $0.isSame) }.plans
@@ -60,15 +62,16 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return with(all)
     }
 
-    /// With targets taken out of the running plans.
+    /// The schedule with `targets` exempted from the running plans.
     func exempting(_ targets: [Target]) -> MaintenanceSchedule {
         guard let start = plans.last(where: { $0.given != nil })?.start else { return self }
         return adding(NameKey.all(of: targets.map(\.name)).map { Exemption(name: $0, start: start) })
     }
 
-    /// With each new name wherever the former one is chosen or exempt.
+    /// The schedule after renames. Wherever a former name is chosen or exempt, the new name is too.
     ///
-    /// - Parameter listed: all names after the change. A plan that would grow beyond the limit forgets the others.
+    /// - Parameter listed: all target names after the change. A plan that would exceed the size limit drops the names that are not among
+    ///   them.
     func following(_ renames: [(former: String, new: String)], listed: @autoclosure () -> [String]) -> MaintenanceSchedule {
         guard plans.contains(where: { $0.given != nil }) else { return self }
         let keys: [(former: UInt64, new: UInt64)] = renames.filter { $0.former != $0.new }.map { (NameKey.of($0), NameKey.of($1)) }
@@ -89,12 +92,13 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return next
     }
 
-    /// The plans that began at this time or earlier leave the target alone; nil when all may cover it.
+    /// The plans that began at or before the returned time do not cover the target. Nil if the target has no exemption.
     public func exemption(of target: Target) -> WallTime? {
         exemptions.isEmpty ? nil : exemptions.position(of: NameKey.of(target.name), by: \.name).map { exemptions[$0].start }
     }
 
-    /// - Parameter added: of different names. They replace those of their names, and beyond the limit also others.
+    /// - Parameter added: exemptions with distinct names. They replace existing ones with the same names, and push out others if the limit
+    ///   is exceeded.
     private func adding(_ added: [Exemption]) -> MaintenanceSchedule {
         let names: [UInt64] = added.map(\.name).sorted()
         let all: ArraySlice<Exemption> = (added + exemptions.filter { names.position(of: $0.name) == nil }).prefix(
@@ -102,7 +106,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return MaintenanceSchedule(plans: plans, exemptions: all.sorted { $0.name < $1.name })
     }
 
-    /// A running occurrence keeps its start when its times change, because exemptions go by the start.
+    /// A running occurrence keeps its start when its window is edited, because exemptions refer to the start.
     private func keepingStarts(of occurrences: [MaintenancePlan], at wall: WallTime) -> [MaintenancePlan] {
         let changed: [MaintenancePlan] = plans.filter {
             $0.isRecurring && $0.given != nil && wall < $0.end && !occurrences.contains(where: $0.isSame)
