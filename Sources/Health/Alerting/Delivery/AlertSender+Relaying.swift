@@ -3,9 +3,10 @@ import ClusterHealth
 extension AlertSender {
     private static let doubt: String = "This may be over: the node that repeats it has lost contact with the leader.\n"
 
-    /// An alert as this node posts it. A former leader may have made it, and links to that leader's machine may be dead.
+    /// Adapts an alert for posting by this node. Its links are redirected to this node, because a former leader may have made the alert,
+    /// and that machine may be down.
     ///
-    /// - Parameter isStandIn: whether this node renews it without a view.
+    /// - Parameter isStandIn: whether this node renews the alert without having a view.
     func relaying(_ alert: Alert, isStandIn: Bool) -> Alert {
         let description: String = alert.annotations["description"]
         let isDoubtful: Bool = isStandIn && alert.name != .noLeader
@@ -14,7 +15,7 @@ extension AlertSender {
         return withOwnLinks(alert.setting(["description": reworded]))
     }
 
-    /// The link to the runbook shows where the URL of the alert's maker ends.
+    /// Points the alert's links at this node. The URL of the node that made the alert is taken from the runbook link.
     private func withOwnLinks(_ alert: Alert) -> Alert {
         let runbook: String = alert.annotations["runbook_url"]
         guard let end = runbook.lastIndex(of: "/"), case let maker = runbook[..<end], maker != url else { return alert }

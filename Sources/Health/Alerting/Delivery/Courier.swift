@@ -1,51 +1,57 @@
 import ClusterHealth
 import RaftCore
 
-/// All that this node asks of one Alertmanager. It has four kinds of request, and none waits for another:
+/// Manages all of this node's requests to one Alertmanager. There are four kinds of request, and none waits for another:
 ///
-/// - The **pulse** is a post every few seconds: the leader's heartbeat, or no alert. It shows whether posts are accepted, and the clock.
+/// - The **pulse** is a post every few seconds, with the heartbeat on a leader and empty elsewhere. It shows whether posts are accepted,
+///   and gives Alertmanager's time.
 /// - **Batches** carry the alerts.
 /// - **Reads** show what has really arrived, what others have posted, and whether Alertmanager has restarted.
-/// - **Inspections** show whether its receivers work.
+/// - **Inspections** show whether Alertmanager's receivers work.
 ///
-/// Alerts are dated by Alertmanager's clock, which is the `Date` of its responses, so the nodes' clocks do not matter. For resolves, the
-/// heartbeat's `updatedAt` corrects the `Date` of a proxy whose clock is ahead.
+/// Alerts are dated by Alertmanager's clock, taken from the `Date` header of its responses, so the nodes' clocks do not matter. If a proxy
+/// with a fast clock sets that header, the heartbeat's `updatedAt` corrects the times of resolved alerts.
 struct Courier: Sendable {
     var poster: Poster = Poster()
     private(set) var pulse: Routine = Routine()
     private(set) var read: Routine = Routine()
     private var inspection: Routine = Routine()
     private(set) var heartbeat: Heartbeat = Heartbeat()
-    /// The alerts of `Alert.Name.watched` besides the heartbeat, as the last read that succeeded has shown them.
+    /// The alerts named in `Alert.Name.watched` that the last successful read listed, except for the heartbeat and the test alert.
     private(set) var watched: [Alert] = []
     private(set) var errors: UInt64 = 0
     private(set) var sent: UInt64 = 0
-    /// When Alertmanager has last accepted a post. A proxy that refuses this node's certificate responds too, and may allow reads.
+    /// When Alertmanager last accepted a post. Other responses do not count, because a proxy that refuses this node's certificate responds
+    /// too, and may allow reads.
     private(set) var acceptedAt: MonotonicInstant?
     private(set) var clock: AlertmanagerClock?
     /// How far `clock` is ahead of Alertmanager's own. Nil until a read has shown a heartbeat.
     private var secondsAhead: Int64?
-    /// Resolves wait for `secondsAhead` until then, which is enough for a new leader's first two reads. One that is dated ahead would page.
+    /// Until when resolved alerts wait for `secondsAhead` to become known, which is long enough for a new leader's first two reads. A
+    /// resolved alert with an end in the future would page.
     private var resolvesWaitUntil: MonotonicInstant?
     private var lastNumber: UInt64 = 0
-    /// Nil when the next read should list everything.
+    /// When a read last listed all alerts. Nil if the next read should list them all.
     private var listedAt: MonotonicInstant?
-    /// Pulses have failed, or the heartbeat has another start, and no read has shown since whether that was a restart.
+    /// Whether Alertmanager may have restarted, because pulses have failed or the heartbeat's start has changed. A later read settles the
+    /// question.
     private var mayHaveRestarted: Bool = false
-    /// By Alertmanager's clock. While it lists an alert with an earlier start, it has not restarted.
+    /// The time of the last successful read minus one request timeout, by Alertmanager's clock. While Alertmanager lists an alert that
+    /// started earlier, it has not restarted since that read.
     private var knownSince: WallTime?
-    /// The earliest start in the last read of all alerts, by Alertmanager's clock. Nil if that failed, or listed none.
+    /// The earliest start among the alerts of the last full read, by Alertmanager's clock. Nil if that read failed or listed no alerts.
     private var oldestStart: WallTime?
-    /// The last time in which it took no posts for longer than a restart takes. Nil once it has caught up.
+    /// The last period in which Alertmanager accepted no posts for longer than a restart takes. It is cleared once Alertmanager has caught
+    /// up.
     private var absence: ClosedRange<MonotonicInstant>?
 
-    /// A request that is repeated for ever, one at a time.
+    /// The state of a request that is repeated for ever, with at most one in flight.
     struct Routine: Sendable {
         var flight: (number: UInt64, startedAt: MonotonicInstant)?
-        /// Nil for at once.
+        /// When the next request is due. Nil means at once.
         var dueAt: MonotonicInstant?
         var trouble: Trouble?
-        /// The first and the last of the successes since the last failure.
+        /// The times of the first and the last success since the last failure.
         var worked: ClosedRange<MonotonicInstant>?
 
         func isDue(at now: MonotonicInstant) -> Bool { flight == nil && dueAt.map { $0 <= now } ?? true }
@@ -56,34 +62,35 @@ struct Courier: Sendable {
         }
     }
 
-    /// What is known of the leader's heartbeat there.
+    /// What this node knows about the leader's heartbeat in this Alertmanager.
     struct Heartbeat: Sendable {
-        /// As the last read that succeeded has shown it.
+        /// The heartbeat as the last successful read listed it.
         var listed: ListedAlert?
-        /// When the newest one that a read has shown was posted, by Alertmanager's clock. All nodes that read there agree on it.
+        /// When the newest heartbeat that a read has listed was posted, by Alertmanager's clock. All nodes that read this Alertmanager get
+        /// the same time.
         var newest: LeaderlessAlarm.Sign?
-        /// Until when the last read counts as a sign of a leader. It outlasts one request that times out.
+        /// Until when the last listed heartbeat counts as a sign that there is a leader. The period outlasts one read that times out.
         var countsUntil: MonotonicInstant?
-        /// Since when reads succeed without one, while this node has a view.
+        /// Since when successful reads have listed no heartbeat, while this node has a view.
         var missingSince: MonotonicInstant?
-        /// This node's own, since a read has last missed it.
+        /// When Alertmanager last accepted this node's own heartbeat. It is reset when a read fails to list that heartbeat.
         var acceptedAt: MonotonicInstant?
-        /// The start of the first one that this leader has posted since a read has last shown one. A read that shows a later start
-        /// means that Alertmanager has lost it, also if no former read is there to compare with.
+        /// The start of the first heartbeat that this leader has posted since a read last listed one. If a read lists a later start,
+        /// Alertmanager has lost that heartbeat. This detects a restart even without an earlier read to compare with.
         var unreadStart: WallTime?
-        /// Whether the read in flight has to show this node's own.
+        /// Whether the read in flight should list this node's own heartbeat.
         var isExpected: Bool = false
         var misses: Int = 0
     }
 
-    /// What the node needs from Alertmanager.
+    /// The node's role, which determines what it asks of Alertmanager.
     enum Duty: Sendable {
         case lead
-        /// With a view.
+        /// The node is a follower with a view.
         case follow
-        /// Without a view, it looks for a leader's heartbeat more often.
+        /// The node has no view, so it looks for a leader's heartbeat more often.
         case look
-        /// It has paged that there is no leader, and keeps the former one's alerts alive.
+        /// The node has paged that there is no leader, and keeps the former leader's alerts firing.
         case standIn
     }
 
@@ -96,17 +103,18 @@ struct Courier: Sendable {
         (heartbeat.acceptedAt, heartbeat.misses, heartbeat.missingSince, heartbeat.unreadStart) = (nil, 0, nil, nil)
     }
 
-    /// The next read comes at once, and lists everything.
+    /// Schedules a read of all alerts at once.
     mutating func readAgain() { (listedAt, read.dueAt) = (nil, nil) }
 
-    /// For how long Alertmanager has had this cluster's alerts without a restart. Nil while that is not known.
+    /// For how long Alertmanager has held this cluster's alerts without a restart. Nil if that is not known.
     func uptime(at now: MonotonicInstant) -> Duration? {
         clock.flatMap { oldestStart?.age(at: $0.time(0, from: now)) }.map { .milliseconds($0) + Self.interval }
     }
 
-    /// An Alertmanager that has run since a page was posted has had its resolve, or else it would still list the alert.
+    /// Adds the resolved alerts of pages that closed under a former leader. One is sent only if Alertmanager may have restarted since the
+    /// page was posted. Otherwise Alertmanager has already received it, or it would still list the alert.
     ///
-    /// - Parameter wall: the cluster's clock.
+    /// - Parameter wall: the wall-clock time of the last round.
     mutating func recall(_ pages: [PastOutages.Page], wall: WallTime, at now: MonotonicInstant) {
         let running: Duration? = uptime(at: now)
         let resolves: [(alert: Alert, isOwed: Bool)] = pages.map { page in
@@ -115,7 +123,7 @@ struct Courier: Sendable {
         poster.outbox.recall(resolves, at: now)
     }
 
-    /// Returns an absence once, as soon as Alertmanager has been read again and has accepted the resolves that it had missed.
+    /// Returns `absence` and clears it, once Alertmanager has been read again and has accepted the resolved alerts that it missed.
     mutating func takeEndedAbsence() -> ClosedRange<MonotonicInstant>? {
         guard absence != nil, listedAt != nil, poster.outbox.records.allSatisfy({ $0.isFiring || $0.need == nil }) else { return nil }
         return absence.take()
@@ -123,7 +131,7 @@ struct Courier: Sendable {
 
     // MARK: Requests
 
-    /// - Parameter mayPost: false holds the batches back.
+    /// - Parameter mayPost: whether batches of alerts may be sent. The other requests are sent in any case.
     mutating func requests(
         to position: Int, _ duty: Duty, _ sender: AlertSender, targets: [Target] = [], receivers: ReceiverWatch? = nil, mayPost: Bool,
         at now: MonotonicInstant
@@ -164,9 +172,9 @@ struct Courier: Sendable {
 
     /// How a read of all alerts has ended.
     enum Listing: Sendable {
-        /// Those that the outbox does not know.
+        /// The read succeeded. The value is the listed alerts that the outbox does not know.
         case found([Alert])
-        /// Reads have failed for so long that nobody should wait for the next.
+        /// Reads have failed for so long that the leader should not wait for the next one.
         case failed
     }
 
@@ -176,7 +184,7 @@ struct Courier: Sendable {
         var (failure, listed): (DeliveryFailure?, [ListedAlert]?) = (nil, nil)
         switch outcome {
         case .accepted(let date):
-            // The first pulse had no heartbeat, because the clock was not known.
+            // Repeat the pulse at once. The first one carried no heartbeat, because Alertmanager's clock was not known yet.
             if clock == nil, duty == .lead { pulse.dueAt = nil }
             (clock, acceptedAt) = (AlertmanagerClock(date ?? wall, at: now), now)
         case .listed(let alerts): listed = alerts
@@ -207,12 +215,12 @@ struct Courier: Sendable {
         }
     }
 
-    /// One that fails is no failure of delivery.
+    /// Ends the inspection in flight. A failed inspection does not count as a delivery error.
     mutating func finishInspection() { inspection.flight = nil }
 
     private mutating func finishPulse(_ failure: String?, beat: Posting?, startedAt: MonotonicInstant, at now: MonotonicInstant) {
         if failure == nil, let trouble = pulse.trouble {
-            // A read that left meanwhile may hang until its timeout.
+            // Abandon a read that was sent during the outage, because it may hang until its timeout.
             if trouble.lasting(at: now) != nil { (absence, read.flight) = (trouble.since...now, nil) }
             poster.recovered(at: now)
             mayHaveRestarted = true
@@ -226,8 +234,8 @@ struct Courier: Sendable {
     private mutating func finishRead(
         _ listed: [ListedAlert]?, _ failure: String?, _ duty: Duty, startedAt: MonotonicInstant, at now: MonotonicInstant
     ) {
-        // With thousands of alerts, any read can cost Alertmanager many seconds of CPU time, which it needs to notify.
-        // Any time beyond the timeout was a pause of this node.
+        // Pause longer after a slow read. With thousands of alerts, a read can cost Alertmanager many seconds of CPU time that it needs for
+        // notifying. Time beyond the timeout does not count, because this node itself must have been stalled.
         let took: Duration = min(now - startedAt, DeliveryRequest.timeout)
         let pause: Duration = max(duty == .look || duty == .standIn ? .seconds(1) : Self.interval, took * 5)
         let seen: ListedAlert? = listed?.first { $0.alert.name == .heartbeat }
@@ -235,7 +243,7 @@ struct Courier: Sendable {
         read.land(failure: failure, startedAt: startedAt, at: now)
         read.dueAt = now + pause
         guard let listed else { return heartbeat.missingSince = nil }
-        // The next heartbeat may have come before this read, but then it has another start.
+        // After a restart, the next heartbeat may have arrived before this read. But that heartbeat then has a different start.
         if duty == .lead, let former = heartbeat.listed, former.startsAt != seen?.startsAt { mayHaveRestarted = true }
         if let start = seen?.startsAt {
             if duty == .lead, let posted = heartbeat.unreadStart, posted < start { mayHaveRestarted = true }
@@ -254,23 +262,24 @@ struct Courier: Sendable {
         }
     }
 
-    /// A resolve that is repeated without need notifies again. But without a list, a restart is the safer guess.
+    /// Decides from a read whether Alertmanager has restarted. Repeating a resolved alert without need would notify again. But if the read
+    /// has failed, assuming a restart is the safer guess.
     private mutating func judgeRestart(
         _ listed: [ListedAlert]?, _ duty: Duty, isComplete: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant
     ) {
         if mayHaveRestarted {
-            // A read that left while posts were failing has failed for the same reason, so the next one decides.
+            // A read that was sent while posts were failing has failed for the same reason, so the next read decides.
             if listed == nil, let worked = pulse.worked, startedAt < worked.lowerBound { return readAgain() }
             let earliest: WallTime? = listed?.compactMap(\.startsAt).min()
             let hasSurvived: Bool = earliest.flatMap { start in knownSince.map { start < $0 } } ?? false
-            // The heartbeat alone proves nothing, because it may have expired.
+            // A new start of the heartbeat does not prove a restart, because the heartbeat may have expired. So read all alerts first.
             if !hasSurvived, listed != nil, !isComplete, duty == .lead { return readAgain() }
             if !hasSurvived { poster.outbox.restarted(isListed: listed != nil, at: now) }
             mayHaveRestarted = false
             if pulse.trouble == nil { poster.outbox.awaySince = nil }
         }
         if listed != nil, heartbeat.listed != nil { poster.outbox.hiddenSince = nil }
-        // A post that was stamped earlier has arrived by then, or never will.
+        // Go back by one timeout, because any post with an earlier start has either arrived by now or never will.
         if listed != nil { knownSince = clock?.time(-DeliveryRequest.timeout.components.seconds, from: startedAt) }
     }
 }

@@ -3,7 +3,7 @@ public import Findings
 public import RaftCore
 
 extension Delivery {
-    /// What keeps this node's alerts from reaching its Alertmanagers. Failing receivers have alerts of their own.
+    /// The findings that say why this node's alerts do not reach its Alertmanagers. Failing receivers have their own alerts instead.
     public func findings(of member: String, urls: [String], at now: MonotonicInstant) -> [Finding] {
         var found: [Finding] = settingsDiffer(at: now) ? [Finding(.alertSettingsDiffer, names: [member])] : []
         for (url, report) in zip(urls, reports(at: now)) {

@@ -2,44 +2,46 @@ public import ClusterHealth
 public import RaftCore
 public import StatusDocuments
 
-/// Decides all that a node says to its Alertmanagers. It reads no clock, so the simulation runs what production runs.
+/// Decides every request that a node sends to its Alertmanagers. It reads no clock, so the simulation runs the same code as production.
 ///
-/// The host has four duties:
+/// The code that owns a `Delivery` has four duties:
 ///
 /// 1. Twice a second, call `observe`. On a leader, also check the leadership, and call `lead` if that passes.
 /// 2. After any other call, and several times a second, start all `requests` at once.
 /// 3. Call `finish` for each.
 /// 4. After `lead`, transfer the leadership to a `successor`, if there is one. Put `describe` into the node's sample.
 ///
-/// A host that may reload its Alertmanagers also asks for `reloads`, whenever it asks for `requests`.
+/// An owner that may reload its Alertmanagers also calls `reloads` whenever it calls `requests`.
 public struct Delivery: Sendable {
     private var couriers: [Courier]
     private var standing: Standing?
     private var leader: LeaderAlerts?
-    /// This node's `QuorumNoLeader` and the former leader's alerts, while it stands in; for each Alertmanager.
+    /// For each Alertmanager, the alerts that this node posts while it stands in for a missing leader. They are its `QuorumNoLeader` and
+    /// the former leader's alerts.
     private var standIns: [[Alert]]
     private var alarm: LeaderlessAlarm = LeaderlessAlarm()
     private var receivers: ReceiverWatch
-    /// Oldest first. Each is judged after its own wait, so that a run of outages does not put the judgement off.
+    /// The recent pages whose delivery is being checked, oldest first. Each is judged after its own wait, so that a series of outages does
+    /// not postpone the check.
     private var pages: [DuePage] = []
     private var handover: Handover
-    /// This node has a view and believes that it leads, but no leadership check passes, so it posts nothing.
+    /// Set while this node has a view and believes that it leads, but no leadership check passes. The node posts no alerts meanwhile.
     private var unconfirmed: Trouble?
-    /// Since when this node has noticed that it has no view.
+    /// When this node noticed that it has no view. Nil while it has one.
     private var searchesSince: MonotonicInstant?
 
     /// What a node knows of its cluster.
     public struct Standing: Sendable {
         public let sender: AlertSender
-        /// By its own belief, which `lead` confirms.
+        /// Whether the node believes that it is the leader. A call of `lead` confirms that.
         public let isLeader: Bool
         public let hasView: Bool
-        /// The members that it does not reach. Nil unless it has lacked a view for longer than an election or a start takes.
+        /// The members that the node does not reach. Nil unless the node has lacked a view for longer than an election or a start takes.
         public let unreachedWithoutView: [String]?
-        /// Whether enough voters respond to it, as when votes are split or disks hang.
+        /// Whether the node reaches a majority of the voters. It can still lack a view then, as when votes are split or disks hang.
         public var reachesMajority: Bool = false
         let healing: HealingDocument?
-        /// Of the last view that it has had.
+        /// The wall-clock time of the last round in the node's latest view.
         let lastRound: WallTime?
         let identifiesOutages: Bool
         let targets: [Target]
@@ -54,11 +56,12 @@ public struct Delivery: Sendable {
         }
     }
 
-    /// A leader that was deposed or frozen stops sending after this.
+    /// How long a passed leadership check is valid. A leader that was deposed or frozen stops posting after this time.
     private static let confirmationLasts: Duration = .seconds(3)
-    /// A machine that was frozen wakes up with an old view and an expired heartbeat. Its peers need this long to reach it again.
+    /// How long a node must lack a view before it pages that there is no leader. A frozen machine wakes up with an old view and an expired
+    /// heartbeat, and its peers need this long to reach it again.
     private static let shortestSearch: Duration = .seconds(12)
-    /// The `group_interval` of the bundled routes for pages, after which Alertmanager gives a notification up.
+    /// How long Alertmanager may keep retrying a stale notification. This is the `group_interval` of the bundled routes for pages.
     private static let staleCopiesLast: Duration = .seconds(60)
 
     public init(alertmanagers: Int, at now: MonotonicInstant) {
@@ -76,7 +79,7 @@ public struct Delivery: Sendable {
         let isUnconfirmed: Bool = standing.isLeader && standing.hasView && !isConfirmed(at: now)
         unconfirmed =
             isUnconfirmed ? Trouble("this node's leadership checks fail, so it posts nothing", since: now, after: unconfirmed) : nil
-        // A leader that has not been confirmed for so long is in the place of any other node without a view.
+        // A leader that has lacked a view for this long acts like any other node without a view.
         if leader != nil, !standing.isLeader || !standing.hasView && standing.unreachedWithoutView != nil {
             leader = nil
             handover.lostLeadership(at: now)
@@ -95,9 +98,10 @@ public struct Delivery: Sendable {
         }
     }
 
-    /// Takes a leadership check that has passed.
+    /// Handles a leadership check that has passed.
     ///
-    /// - Parameter evaluate: hands the check's view to the rules. It is not called for a view that they have had, or during a rest.
+    /// - Parameter evaluate: passes the check's view to the rules. It is not called for a view that the rules have already seen, or during
+    ///   the pause after a slow evaluation.
     public mutating func lead(_ check: LeadershipCheck, at now: MonotonicInstant, evaluate: (inout AlertRules) -> Void) {
         guard let standing else { return }
         if leader?.term != check.term {
@@ -116,7 +120,7 @@ public struct Delivery: Sendable {
         else {
             return
         }
-        // An Alertmanager that has run since a page closed has had its resolve, and one is enough to tell the receivers.
+        // If any Alertmanager has run since a page closed, it has received the resolved alert, and one is enough to notify the receivers.
         let uptime: Duration = couriers.compactMap { $0.uptime(at: now) }.max() ?? .zero
         let recalled: [PastOutages.Page] = decision.recalled.filter { $0.earlyEnd.map { $0 > uptime } ?? true }
         for position in couriers.indices {
@@ -130,7 +134,7 @@ public struct Delivery: Sendable {
         }
     }
 
-    /// Takes the time at which `lead` has returned, so that slow evaluations leave time for the posts.
+    /// Call this when `lead` has returned. A slow evaluation is then followed by a pause, which leaves time for the posts.
     public mutating func finishTurn(at now: MonotonicInstant) { leader?.finishTurn(at: now) }
 
     public mutating func requests(at now: MonotonicInstant) -> [DeliveryRequest] {
@@ -143,36 +147,41 @@ public struct Delivery: Sendable {
         }
     }
 
-    /// The Alertmanagers that have just returned and caught up, each once.
+    /// The Alertmanagers that should be reloaded, because they have just returned and caught up. Each is reported once.
     ///
-    /// A notification has its own copy of the alerts while it waits for peers or retries, so a resolve does not stop it. A reload cancels it,
-    /// and begins again with the present alerts. That drops no page, because another Alertmanager has had all alerts meanwhile.
+    /// A notification keeps its own copy of the alerts while it waits for peers or retries, so resolving an alert does not stop it. A
+    /// reload cancels the notification, and starts again with the current alerts. No page is lost, because another Alertmanager has had all
+    /// alerts meanwhile.
     public mutating func reloads(at now: MonotonicInstant) -> [Int] {
         guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
         return couriers.indices.filter { position in
-            // The absence is kept meanwhile, because the outage of the machine that has returned ends in a moment.
+            // An Alertmanager before 0.30 is not reloaded while an outage fires. Its absence is kept for a later call, because the outage
+            // of the machine that has just returned will end in a moment.
             let hasOutage: Bool = couriers[position].poster.outbox.records.contains {
                 $0.isFiring && ($0.alert.name?.isOutage == true || $0.alert.warning?.standsInForPage == true)
             }
             guard !hasOutage || receivers.sites[position].reloadsWholeGroups else { return false }
             guard let absence = couriers[position].takeEndedAbsence(), now - absence.upperBound < Self.staleCopiesLast else { return false }
-            // After a reload, a hanging page may pass for a leftover, which would let the heartbeat go on.
+            // Do not reload while a pager fails elsewhere. After a reload, a hanging page may be mistaken for a leftover of the old
+            // configuration, and the heartbeat would continue.
             let others: [ReceiverSite] = couriers.indices.filter { $0 != position }.map { receivers.sites[$0] }
             guard !others.flatMap(\.pagers).contains(where: { $0.acute?.isFailing == true }) else { return false }
             return couriers.contains { $0.pulse.worked?.contains(absence.lowerBound) == true }
         }
     }
 
-    /// - Parameter wall: stands in for a missing `Date`.
+    /// - Parameter wall: this node's wall clock, which is used if the response has no `Date` header.
     public mutating func finish(_ request: DeliveryRequest, _ outcome: DeliveryOutcome, at now: MonotonicInstant, wall: WallTime) {
         let position: Int = request.alertmanager
         if case .inspect = request.action { return finishInspection(outcome, at: position, now) }
         if case .listed(let alerts) = outcome { notePages(among: alerts, at: position, now) }
-        // A late confirmation must not hide a restart from the leader.
+        // A leader handles the response as a leader even if its leadership check is late, so that it does not miss a restart of
+        // Alertmanager.
         let duty: Courier.Duty = leader == nil ? duty(at: position, at: now) : .lead
         guard let listing = couriers[position].finish(request, outcome, duty, at: now, wall: wall) else { return }
         leader?.take(listing, from: position, at: now)
-        // Missing data resolves nothing, and this node's copy of the view may be old. So it renews what the last leader has left.
+        // A stand-in renews the alerts that the last leader has left. Missing data must not resolve them, and this node's copy of the view
+        // may be old.
         guard duty == .standIn, couriers[position].heartbeat.listed == nil, case .found(let left) = listing else { return }
         standIns[position] = LeaderAlerts.distinct(standIns[position] + left)
         couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }
@@ -185,7 +194,7 @@ public struct Delivery: Sendable {
 
     // MARK: What others learn
 
-    /// Tells the leader whether this node could page in its place.
+    /// Fills in the fields of this node's sample that tell the leader whether this node could page in its place.
     public func describe(in sample: inout HealthSample, at now: MonotonicInstant) {
         sample.reachesAlertmanager = couriers.contains { Handover.isSteady($0.pulse.worked, at: now) }
         sample.hasHandedOver = handover.isRecent(at: now)
@@ -195,21 +204,21 @@ public struct Delivery: Sendable {
         couriers.indices.map { DeliveryReport(couriers[$0], sender: unconfirmed, receivers, position: $0, at: now) }
     }
 
-    /// Whether an inspection shows that an Alertmanager has reached a peer since its report was made.
+    /// Whether `inspection` shows that an Alertmanager has reached a peer since the last regular inspection.
     public func hasNewPings(_ inspection: Inspection, at position: Int) -> Bool { receivers.hasNewPings(inspection, at: position) }
 
-    /// Whether every page fails at the receivers of every Alertmanager that takes this node's posts.
+    /// Whether the default pagers fail at every Alertmanager that accepts this node's posts, or `QuorumPagesFailing` still fires.
     public func doPagesFail(at now: MonotonicInstant) -> Bool {
         findings(at: now).doAllPagesFail || listed.contains { $0.name == .pagesFailing }
     }
 
-    /// The cluster's alerts whose labels no view tells, as the Alertmanagers that can be read list them.
+    /// The cluster's alerts that cannot be derived from a view, as listed by the Alertmanagers that can be read.
     public var listed: [Alert] { couriers.filter { $0.read.trouble == nil }.flatMap(\.watched) }
 
-    /// The Alertmanagers that this node tells that there is no leader.
+    /// The Alertmanagers to which this node is posting `QuorumNoLeader`.
     public var alarmed: [Int] { standIns.indices.filter { !standIns[$0].isEmpty } }
 
-    /// Whether this follower sees that the leader sends with other settings, or not at all.
+    /// Whether this follower sees that the leader posts with different alert settings, or does not post at all.
     public func settingsDiffer(at now: MonotonicInstant) -> Bool {
         guard leader == nil, let sender = standing?.sender else { return false }
         let agreements: [Bool] = couriers.filter { $0.read.trouble == nil }.compactMap { courier in
@@ -264,10 +273,12 @@ public struct Delivery: Sendable {
         return !standIns[position].isEmpty ? .standIn : standing?.hasView == true ? .follow : .look
     }
 
-    /// Also when it cannot read, and so would not see a leader's heartbeat: a needless page beats a lost one.
+    /// Posts `QuorumNoLeader` to one Alertmanager. The node does so even if it cannot read that Alertmanager, and so would miss a leader's
+    /// heartbeat, because a needless page is better than a lost one.
     private mutating func standIn(at position: Int, _ standing: Standing, unreached: [String], at now: MonotonicInstant) {
         if standIns[position].isEmpty {
-            // After a restart of Alertmanager, a leader needs one interval to post its heartbeat again, and this node a read to see it.
+            // Wait after a restart of Alertmanager. A leader needs one interval to post its heartbeat again, and this node needs one read
+            // to see it.
             guard let worked = couriers[position].pulse.worked, now - worked.lowerBound > Courier.interval + .seconds(2) else { return }
             couriers[position].readAgain()
         }
@@ -292,7 +303,7 @@ public struct Delivery: Sendable {
     }
 }
 
-/// A leadership check that has passed, and the view that it has returned.
+/// A leadership check (ReadIndex) that has passed, with the log index of the view that it returned.
 public struct LeadershipCheck: Sendable {
     let term: Term
     let index: LogIndex

@@ -1,33 +1,33 @@
 import RaftCore
 public import StatusDocuments
 
-/// How a node's alerts reach one Alertmanager.
+/// The state of delivery from one node to one Alertmanager.
 public struct DeliveryReport: Equatable, Sendable {
-    /// Why the heartbeat or a critical alert does not arrive.
+    /// Why the heartbeat or a critical alert does not arrive. Nil if they do.
     public let error: String?
-    /// What else is wrong. Pages still leave, so the rules do not take over. Nil while there is an `error`.
+    /// A lesser problem. Pages are still delivered, so the Prometheus rules do not take over. Nil while there is an `error`.
     public let warning: String?
-    /// Failed requests.
+    /// The number of failed requests.
     public let errors: UInt64
-    /// Accepted alerts, renewals and resolves, without heartbeats.
+    /// The number of alerts that Alertmanager has accepted. It includes renewals and resolved alerts, but not heartbeats.
     public let sent: UInt64
     public let queued: UInt64
     public let failingReceivers: [FailingReceiver]
-    /// Those that its receivers use, if its counters can be read.
+    /// The integrations that Alertmanager's receivers use, such as `slack`. Empty if its counters cannot be read.
     public let integrations: [String]
-    /// Why its counters cannot be read. Nil while there is an `error`.
+    /// Why Alertmanager's counters cannot be read. Nil while there is an `error`.
     public let countersError: String?
-    /// The positions of the Alertmanagers that it should have as peers, and has not.
+    /// The positions of the other Alertmanagers that should be this one's peers, but are not.
     public let missingPeers: [Int]
-    /// Of its configuration, which has secrets. It is only for comparing.
+    /// The hash of Alertmanager's configuration. Use it only for comparing, because the configuration contains secrets.
     public let configurationHash: String?
-    /// As in `ReceiverRoles`.
+    /// The index of an inhibit rule by which one target's page mutes the outages of unrelated targets.
     let mutingRule: Int?
 
-    /// One miss may be a restart.
+    /// How many reads in a row must miss an alert to count as a failure. A single miss may come from a restart.
     private static let missesOfAFailure: Int = 2
 
-    /// - Parameter sender: what keeps this node from posting anywhere.
+    /// - Parameter sender: a problem that keeps this node from posting to any Alertmanager.
     init(_ courier: Courier, sender: Trouble?, _ receivers: ReceiverWatch, position: Int, at now: MonotonicInstant) {
         let records: [Outbox.Record] = courier.poster.outbox.records
         func problem(with noun: String, _ belongs: (Outbox.Record) -> Bool) -> String? {

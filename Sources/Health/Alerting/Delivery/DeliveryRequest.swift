@@ -3,20 +3,20 @@ import RaftCore
 
 /// One call of Alertmanager's API. Whoever carries it out calls `Delivery.finish` exactly once, within `timeout`.
 public struct DeliveryRequest: Equatable, Sendable {
-    /// A position in `--alert.alertmanager`.
+    /// The Alertmanager's position in `--alert.alertmanager`.
     public let alertmanager: Int
     public let action: Action
-    /// Unique for its Alertmanager.
+    /// Identifies the request among those to the same Alertmanager.
     let number: UInt64
 
     public static let timeout: Duration = .seconds(10)
 
     public enum Action: Equatable, Sendable {
-        /// Without alerts, it only asks whether posts arrive.
+        /// Posts alerts. An empty post only tests whether posts are accepted.
         case post([Posting])
-        /// Lists the sender's alerts that are not resolved: those of some names, or all.
+        /// Lists the sender's unresolved alerts. If `only` is set, it lists just the alerts with those names.
         case read(AlertSender, only: [Alert.Name]?)
-        /// Reads its counters, its configuration and its peers. The targets decide which of its receivers can be paged.
+        /// Reads Alertmanager's counters, configuration and peers. The targets determine which of its receivers can be paged.
         case inspect(AlertSender, targets: [Target])
     }
 }
@@ -35,13 +35,13 @@ public struct Posting: Equatable, Sendable {
 /// An alert as Alertmanager lists it.
 public struct ListedAlert: Equatable, Sendable {
     public let alert: Alert
-    /// The earliest start that this process of Alertmanager has been told.
+    /// The earliest start that was posted for this alert since Alertmanager last started.
     public let startsAt: WallTime?
     public let endsAt: WallTime?
-    /// When its last post arrived. Unlike the other times, Alertmanager sets this one itself.
+    /// When the alert's last post arrived. Unlike the other times, Alertmanager sets this one itself.
     public var updatedAt: WallTime?
     public var receivers: [String] = []
-    /// Silenced or inhibited.
+    /// Whether the alert is silenced or inhibited.
     public var isSuppressed: Bool = false
     public var isSilenced: Bool = false
 
@@ -52,7 +52,8 @@ public struct ListedAlert: Equatable, Sendable {
 
 /// How a request has ended.
 public enum DeliveryOutcome: Equatable, Sendable {
-    /// Status 200, with the header `Date` if it was valid. It does not show that Alertmanager has stored anything.
+    /// Alertmanager responded with status 200. `date` is the `Date` header, if that was valid. This does not prove that Alertmanager has
+    /// stored anything.
     case accepted(date: WallTime?)
     case listed([ListedAlert])
     case inspected(Inspection)
@@ -60,11 +61,11 @@ public enum DeliveryOutcome: Equatable, Sendable {
 }
 
 public struct DeliveryFailure: Error, Equatable, Sendable {
-    /// Without secrets.
+    /// The error message, without secrets.
     public let text: String
     /// Whether Alertmanager was reached, and objected to the request's content or size.
     public let isAboutContent: Bool
-    /// Of the response, if there was one.
+    /// The `Date` header of the response, if there was one.
     let date: WallTime?
 
     public init(text: String, isAboutContent: Bool = false, date: WallTime? = nil) {
@@ -78,7 +79,7 @@ struct Trouble: Sendable {
     /// When the first request that failed began.
     let since: MonotonicInstant
 
-    /// Longer than a restart of Alertmanager.
+    /// How long a failure is tolerated before it is reported. This is longer than a restart of Alertmanager takes.
     static let tolerated: Duration = .seconds(15)
 
     init(_ text: String, since: MonotonicInstant, after former: Trouble?) { (self.text, self.since) = (text, former?.since ?? since) }

@@ -8,15 +8,16 @@ struct Handover: Sendable {
     private var attemptedAt: MonotonicInstant?
     private var succeededAt: MonotonicInstant?
 
-    /// Between two handovers in a cluster, so that a network that comes and goes causes few elections.
+    /// The minimum time between two handovers in a cluster, so that a flapping network causes few elections.
     private static let pause: Duration = .seconds(600)
     private static let silence: Duration = .seconds(20)
     private static let attemptLasts: Duration = .seconds(10)
 
     init(at now: MonotonicInstant) { startedAt = now }
 
-    /// Whether a follower's pulses make it a successor. When Alertmanager leaves or returns for all nodes, the leader must not hand over.
-    /// So this ends before the leader's `silence` does, and begins only after the leader has had time for a request of its own.
+    /// Whether a follower's posts have worked steadily enough for it to take over. The leader must not hand over when Alertmanager goes
+    /// away or returns for all nodes at once. So this turns false before the leader's `silence` ends, and turns true only after the leader
+    /// has had time for a request of its own.
     static func isSteady(_ worked: ClosedRange<MonotonicInstant>?, at now: MonotonicInstant) -> Bool {
         guard let worked else { return false }
         return worked.lowerBound + DeliveryRequest.timeout + .seconds(2) <= now && now < worked.upperBound + Courier.interval * 2
@@ -28,7 +29,7 @@ struct Handover: Sendable {
     mutating func successor(of own: NodeID, in view: ClusterHealthView, acceptedAt: MonotonicInstant?, at now: MonotonicInstant) -> NodeID?
     {
         guard (acceptedAt ?? startedAt) + Self.silence <= now, !isRecent(at: now), !isAttempting(at: now) else { return nil }
-        // The sample of a member that is down stays as it was.
+        // Ignore members that are down, because their samples are outdated.
         let others: [(id: NodeID, value: MemberRow)] = view.rows.filter { $0.id != own && $0.value.isUp == true }
         guard !others.contains(where: { $0.value.sample?.hasHandedOver == true }) else { return nil }
         let able: [(id: NodeID, value: MemberRow)] = others.filter { _, row in
@@ -36,9 +37,9 @@ struct Handover: Sendable {
             return sample.reachesAlertmanager && !sample.stopping && sample.degradedReasons.isEmpty
         }
         guard !able.isEmpty else { return nil }
-        // A transfer that fails is tried with the next one.
+        // Count the attempts, so that a failed transfer is retried with the next candidate.
         (attempts, attemptedAt) = (attempts + 1, now)
-        // A member in maintenance may be about to stop.
+        // Prefer members that are not in maintenance, because one in maintenance may be about to stop.
         let staying: [(id: NodeID, value: MemberRow)] = able.filter { $0.value.state != .maintenance }
         return staying.isEmpty ? able[(attempts - 1) % able.count].id : staying[(attempts - 1) % staying.count].id
     }

@@ -1,23 +1,27 @@
 import ClusterHealth
 import RaftCore
 
-/// The alerts that fire, while this node leads. All Alertmanagers get the same, because peers with different alerts notify in turn.
+/// The alerts that fire while this node leads. All Alertmanagers get the same alerts, because peers with different alerts would each send
+/// notifications.
 struct LeaderAlerts: Sendable {
     let term: Term
     private(set) var rules: AlertRules
     private var receivers: ReceiverRules
-    /// Sorted by identity. Nil until the Alertmanagers have had their chance to say which alerts a former leader has left.
+    /// The firing alerts, sorted by their labels. Nil until the Alertmanagers have had time to list the alerts that a former leader has
+    /// left.
     private(set) var firing: [Alert]?
     private(set) var confirmedAt: MonotonicInstant
-    /// Further alerts about an outage, from a leader that could not read the first. Resolving one would say that the outage is over.
+    /// Duplicate alerts about an outage, made by a leader that could not read the first alert. They keep firing, because resolving one
+    /// would announce that the outage is over.
     private var twins: [Alert] = []
     private var found: [Found] = []
     private var unread: [Int]
     private var waitsUntil: MonotonicInstant
     private var evaluated: (index: LogIndex, at: MonotonicInstant)?
     private var past: PastOutages?
-    /// Nothing is posted during an evaluation, nor once its confirmation has expired. With thousands of alerts on an overloaded machine,
-    /// that could be all the time. So a slow evaluation is followed by a rest, in which checks only confirm. It begins with the next check.
+    /// The pause that follows a slow evaluation, starting with the next leadership check. During the pause, checks only confirm the
+    /// leadership. Nothing is posted during an evaluation, or once the confirmation has expired. Without the pause, an overloaded machine
+    /// with thousands of alerts might never post.
     private var owedRest: Duration?
     private var restsUntil: MonotonicInstant
 
@@ -32,7 +36,7 @@ struct LeaderAlerts: Sendable {
         let readAt: MonotonicInstant
     }
 
-    /// What the outboxes learn from one view, beside `firing`.
+    /// The result of evaluating one view, which the outboxes need in addition to `firing`.
     struct Decision: Sendable {
         let found: [Found]
         let recalled: [PastOutages.Page]
@@ -45,7 +49,7 @@ struct LeaderAlerts: Sendable {
         restsUntil = now
     }
 
-    /// Whether the outboxes know of all alerts that have been read.
+    /// Whether all alerts that reads have found have been evaluated, and so are known to the outboxes.
     var hasJudgedAll: Bool { firing != nil && found.isEmpty }
 
     mutating func finishTurn(at now: MonotonicInstant) {
@@ -56,19 +60,20 @@ struct LeaderAlerts: Sendable {
     mutating func take(_ listing: Courier.Listing, from alertmanager: Int, at now: MonotonicInstant) {
         unread.removeAll { $0 == alertmanager }
         guard case .found(let alerts) = listing else { return }
-        // The first to respond may have restarted, so the others get a moment too.
+        // Wait a moment for the other Alertmanagers, because the first to respond may have restarted and lost its alerts.
         waitsUntil = min(waitsUntil, now + .seconds(2))
         found.removeAll { $0.alertmanager == alertmanager }
         if !alerts.isEmpty { found.append(Found(alerts: alerts, alertmanager: alertmanager, readAt: now)) }
     }
 
-    /// Takes a leadership check that has passed.
+    /// Handles a leadership check that has passed.
     ///
-    /// What was read after the check began waits for the next one, because it may be a successor's alert that this view does not support.
+    /// Alerts that were read after the check began wait for the next check. They may come from a newer leader, and this view might wrongly
+    /// resolve them.
     ///
-    /// - Parameter isBacklogged: whether every outbox is. A further page would only queue up then, and its evaluation would hold up the
-    ///   posts, which must arrive within one `group_wait` to be one notification.
-    /// - Returns: nil if it has evaluated no view.
+    /// - Parameter isBacklogged: whether every outbox is backlogged. A further page would then only queue up, and evaluating it would delay
+    ///   the posts. Those must arrive within one `group_wait` to form one notification.
+    /// - Returns: nil if no view was evaluated.
     mutating func confirm(
         _ check: LeadershipCheck, _ findings: ReceiverFindings, isBacklogged: Bool, at now: MonotonicInstant,
         evaluate: (inout AlertRules) -> Void
@@ -105,7 +110,7 @@ struct LeaderAlerts: Sendable {
         return Decision(found: ripe, recalled: recalled, isNews: all != firing || !ripe.isEmpty)
     }
 
-    /// An Alertmanager that was away may still have the alert of an earlier outage.
+    /// Keeps only the newest alert about each subject. An Alertmanager that was unreachable may still have the alert of an earlier outage.
     private static func latestOfEachSubject(_ alerts: [Alert]) -> [Alert] {
         let sorted: [Alert] = alerts.sorted { ($0.subject, $1.age) < ($1.subject, $0.age) }
         return sorted.indices.filter { $0 == 0 || sorted[$0 - 1].subject != sorted[$0].subject }.map { sorted[$0] }

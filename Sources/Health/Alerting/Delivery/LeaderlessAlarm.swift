@@ -1,25 +1,27 @@
 import ClusterHealth
 import RaftCore
 
-/// Gives `QuorumNoLeader` its label `since`, which has to be the same on all survivors, and another one for each loss of the quorum.
+/// Chooses the label `since` of `QuorumNoLeader`. The label must be the same on all surviving nodes, and different for each loss of the
+/// quorum.
 ///
-/// A survivor adopts what an Alertmanager lists. The first ones take the time of the last heartbeat, because their last
-/// rounds can differ. One that has read no heartbeat takes that of its last round.
+/// A node adopts the label of an alert that an Alertmanager already lists. The first nodes to alert use the time of the last heartbeat,
+/// because their last rounds can differ. A node that has read no heartbeat uses the time of its last round.
 struct LeaderlessAlarm: Sendable {
-    /// Empty while a member of version 0.3 remains.
+    /// The label for the current loss of the quorum, if any. It is empty while a member runs version 0.3.
     private var since: String?
-    /// The labels of former losses. An Alertmanager that has missed the resolve still lists one.
+    /// The labels of earlier losses, which must not be adopted. An Alertmanager that has missed the resolved alert still lists such a
+    /// label.
     private var former: [String] = []
     private var lastRound: Sign?
 
-    /// A time at which there was a leader, and when this node has last seen that.
+    /// A sign of a leader: a wall-clock time at which there was one, and when this node last saw that evidence.
     typealias Sign = (wall: WallTime, seenAt: MonotonicInstant)
 
-    /// A node that has been cut off for longer may see several losses after its last sign.
+    /// How long a `Sign` can be used for the label. A node that has been cut off for longer may see several losses after its last sign.
     private static let signCounts: Duration = .seconds(60)
     private static let maximumFormer: Int = 16
 
-    /// This node has a fresh view, so what is listed now is over.
+    /// Records that this node has a fresh view. Any `QuorumNoLeader` that is listed now belongs to an earlier loss.
     mutating func sawRound(at wall: WallTime?, listed: [Alert], _ now: MonotonicInstant) {
         lastRound = wall.map { ($0, now) }
         for alert in listed where alert.name == .noLeader { remember(alert.labels["since"]) }

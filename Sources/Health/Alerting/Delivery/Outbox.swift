@@ -1,40 +1,42 @@
 import ClusterHealth
 import RaftCore
 
-/// What one Alertmanager has yet to be told, and what it has been seen to have.
+/// Tracks which alerts one Alertmanager still has to be sent, and which it is known to have.
 ///
-/// It has one record for each alert that fires, for each resolve that is owed, and for those of the last five minutes. So nothing piles up
-/// while Alertmanager is away.
+/// There is one record for each firing alert, and for each resolved alert that is unsent or from the last five minutes. So nothing piles up
+/// while Alertmanager is unreachable.
 struct Outbox: Sendable {
-    /// Sorted by identity.
+    /// The records, sorted by their alerts' labels.
     private(set) var records: [Record] = []
-    /// While Alertmanager may have restarted: when it last took a post. Resolves do not age meanwhile, because it may have lost them.
+    /// When Alertmanager last accepted a post, set only while it may have restarted. Resolved alerts do not age meanwhile, because
+    /// Alertmanager may have lost them.
     var awaySince: MonotonicInstant?
-    /// Since when no read shows the heartbeat. A restart between two posts goes unnoticed meanwhile, so resolves are kept for longer.
+    /// Since when no read has listed the heartbeat. A restart between two posts would go unnoticed meanwhile, so resolved alerts are kept
+    /// for longer.
     var hiddenSince: MonotonicInstant?
-    /// Whether only what fires may leave.
+    /// Whether resolved alerts are held back, so that only firing alerts are posted.
     var holdsResolves: Bool = false
 
     struct Record: Sendable {
         var alert: Alert
         let isCritical: Bool
         let isFiring: Bool
-        /// When it began to fire, or ended.
+        /// When the alert began to fire, or when it was resolved.
         let since: MonotonicInstant
         var need: Need? = .news
-        /// It no longer fires, and its resolve waits until the outcome is known. Nothing is sent meanwhile.
+        /// Whether the alert has stopped firing, but is not resolved until its outcome is known. Nothing is sent for it meanwhile.
         var isUndecided: Bool = false
         var isInFlight: Bool = false
-        /// Whether Alertmanager has ever accepted or listed it as firing. Otherwise its resolve is only a precaution.
+        /// Whether Alertmanager has ever accepted the alert as firing, or listed it. If not, resolving the alert is only a precaution.
         var hasArrived: Bool = false
-        /// Nil while Alertmanager is not believed to have it.
+        /// When Alertmanager accepted the alert. Nil while Alertmanager is not believed to have it.
         var acceptedAt: MonotonicInstant?
         var firstAcceptedAt: MonotonicInstant?
         var isConfirmed: Bool = false
         /// How many reads in a row have contradicted an accepted post.
         var misses: Int = 0
         var trouble: Trouble?
-        /// With how many alerts it may share a request. Each failure halves that, until the alert that is refused travels alone.
+        /// The largest batch that this alert may be part of. Each failure halves the batch, until an alert that is refused is sent alone.
         var company: Int = Outbox.batchSize
         var retryAt: MonotonicInstant
 
@@ -42,7 +44,8 @@ struct Outbox: Sendable {
             (self.alert, self.isFiring, isCritical, since, retryAt) = (alert, isFiring, alert.isCritical, now, now)
         }
 
-        /// Lower goes first. Resolves follow what fires, because after a restart, a resolve alone would resolve its whole group.
+        /// The priority for posting, lowest first. Resolved alerts come after firing ones, because after a restart a resolved alert on its
+        /// own would resolve its whole group.
         fileprivate var rank: Int {
             (company == 1 && trouble != nil ? 8 : 0) + (isCritical ? 0 : 4) + (!isFiring ? 2 : need == .renewal ? 1 : 0)
         }
@@ -51,28 +54,30 @@ struct Outbox: Sendable {
     }
 
     enum Need: Sendable {
-        /// Alertmanager lacks it.
+        /// Alertmanager does not have the alert in this state yet.
         case news
-        /// It would expire, or has other annotations now.
+        /// Alertmanager has the alert, but it would expire or its annotations have changed.
         case renewal
     }
 
     private static let batchSize: Int = 500
-    /// Half of what nginx accepts by default.
+    /// The size limit of a batch, which is half of what nginx accepts by default.
     private static let batchBytes: Int = 512 << 10
-    /// Alertmanager loses a resolve if it restarts before the group's next notification. This is its default `group_interval`.
+    /// How long a resolved alert is kept after it was accepted. Alertmanager loses it if it restarts before the group's next notification,
+    /// so this is the default `group_interval`.
     static let resolvesLast: Duration = .seconds(300)
-    /// The `group_interval` of the bundled routes for pages, and the waits of peers.
+    /// How long Alertmanager may take to notify about a resolved alert. This is the `group_interval` of the bundled routes for pages, plus
+    /// the waits of peers.
     private static let resolvesLeave: Duration = .seconds(90)
-    /// Bounds the resolves that are kept for an Alertmanager that takes posts and can never be read.
+    /// How long resolved alerts are kept at most for an Alertmanager that accepts posts but can never be read.
     private static let hiddenResolvesLast: Duration = .seconds(3_600)
     private static let retryInterval: Duration = .seconds(5)
 
     // MARK: What is owed
 
     /// - Parameters:
-    ///   - firing: sorted by identity.
-    ///   - ending: gives an alert that no longer fires the annotations of its resolve. After nil, the next update asks again.
+    ///   - firing: the firing alerts, sorted by their labels.
+    ///   - ending: returns the resolved form of an alert that no longer fires. If it returns nil, the next update asks again.
     mutating func update(_ firing: [Alert], at now: MonotonicInstant, ending: (Alert) -> Alert?) {
         var (merged, next): ([Record], Int) = ([], 0)
         func turned(_ record: Record, into alert: Alert, isFiring: Bool) -> Record {
@@ -104,9 +109,9 @@ struct Outbox: Sendable {
         records = merged + records[next...].map(ended)
     }
 
-    /// Takes alerts that somebody else has posted, as firing. The next `update` resolves those that do not.
+    /// Adds alerts that another node has posted, as firing. The next `update` resolves those that no longer fire.
     ///
-    /// - Parameter haveArrived: whether this Alertmanager has listed them, and not another one.
+    /// - Parameter haveArrived: whether this outbox's Alertmanager listed the alerts, rather than another Alertmanager.
     mutating func hold(_ alerts: [Alert], haveArrived: Bool, at now: MonotonicInstant) {
         let unknown: [Alert] = alerts.filter { position(of: $0) == nil }
         if !unknown.isEmpty {
@@ -115,7 +120,7 @@ struct Outbox: Sendable {
         for position in alerts.compactMap(position) where haveArrived { records[position].hasArrived = true }
     }
 
-    /// Takes resolves that a former leader may have sent. One that is not owed is sent only if Alertmanager restarts.
+    /// Adds resolved alerts that a former leader may already have sent. One without `isOwed` is sent only if Alertmanager restarts.
     mutating func recall(_ resolves: [(alert: Alert, isOwed: Bool)], at now: MonotonicInstant) {
         let unknown: [Record] = resolves.filter { position(of: $0.alert) == nil }.map { alert, isOwed in
             var record: Record = Record(alert, isFiring: false, at: now)
@@ -130,13 +135,13 @@ struct Outbox: Sendable {
 
     var hasUndecided: Bool { records.contains(where: \.isUndecided) }
 
-    /// Whether more new pages wait than one request takes.
+    /// Whether more new pages are waiting than fit into one request.
     var isBacklogged: Bool { records.count { $0.need == .news && $0.isFiring && $0.isCritical } > Self.batchSize }
 
-    /// Neither sends nor resolves these any more.
+    /// Drops the matching alerts, so that they are neither renewed nor resolved.
     mutating func forget(where isForgotten: (Alert) -> Bool) { records.removeAll { isForgotten($0.alert) } }
 
-    /// All that fires is sent again, so that it does not expire.
+    /// Marks all firing alerts to be sent again, so that they do not expire. Also drops the resolved alerts that are no longer needed.
     mutating func renew(at now: MonotonicInstant) {
         let seenAt: MonotonicInstant = awaySince ?? now
         records.removeAll { record in
@@ -149,22 +154,24 @@ struct Outbox: Sendable {
         for position in records.indices where records[position].isFiring { records[position].need = records[position].need ?? .renewal }
     }
 
-    /// Alertmanager takes posts again, so the failures said nothing about the alerts.
+    /// Call this when Alertmanager accepts posts again. The failures were not caused by particular alerts, so the batch sizes and retry
+    /// times are reset.
     mutating func recovered(at now: MonotonicInstant) {
         for position in records.indices { (records[position].company, records[position].retryAt) = (Self.batchSize, now) }
         renew(at: now)
     }
 
-    /// Alertmanager has lost its alerts. A resolve is still owed, because the page has left.
+    /// Call this when Alertmanager has restarted and lost its alerts. Resolved alerts are sent again too, because their pages have already
+    /// gone out.
     ///
-    /// - Parameter isListed: whether a read has shown the restart, which may then be as old as `hiddenSince`. A mere guess does not
-    ///   extend the life of hidden resolves, or they would pile up.
+    /// - Parameter isListed: whether a read has confirmed the restart, which may then be as old as `hiddenSince`. An assumed restart does
+    ///   not extend how long resolved alerts are kept, or they would pile up.
     mutating func restarted(isListed: Bool = false, at now: MonotonicInstant) {
         renew(at: now)
         forgetSupersededResolves(alsoUnsent: isListed)
         let ranUntil: MonotonicInstant = min(awaySince ?? now, isListed ? hiddenSince ?? now : now)
         for position in records.indices {
-            // In a crash loop, it never runs for long enough to notify.
+            // Alertmanager did not run long enough to notify, as in a crash loop. So the time for which the record is kept starts again.
             if let acceptedAt = records[position].acceptedAt, ranUntil < acceptedAt + Self.resolvesLeave {
                 records[position].firstAcceptedAt = nil
             }
@@ -172,8 +179,9 @@ struct Outbox: Sendable {
         }
     }
 
-    /// All outages of one member, or of the quorum, share a group. A restarted Alertmanager can flush that group with only the resolve of
-    /// an earlier outage. That would close the latest outage's page with the wrong words, and the right resolve would notify nobody.
+    /// Drops the resolved alerts of earlier outages of a member, or of the quorum, if a later outage has a record. All such outages share
+    /// one notification group, and a restarted Alertmanager can flush that group with only the earlier resolved alert. That would close the
+    /// latest outage's page with the wrong text, and the right resolved alert would notify nobody.
     private mutating func forgetSupersededResolves(alsoUnsent: Bool) {
         let shared: [Int] = records.indices.filter { records[$0].alert.name == .nodeDown || records[$0].alert.name == .noLeader }
         var superseded: [Int] = []
@@ -183,7 +191,7 @@ struct Outbox: Sendable {
                 let alert: Alert = records[other].alert
                 return alert.subject == earlier.alert.subject && (records[other].isFiring || alert.start ?? "" > earlier.alert.start ?? "")
             }
-            // Their resolves must now close its page too.
+            // Resolving the later alerts must now close the earlier alert's page too.
             for other in later where earlier.hasArrived { records[other].hasArrived = true }
             if !later.isEmpty { superseded.append(position) }
         }
@@ -194,7 +202,7 @@ struct Outbox: Sendable {
 
     /// The most urgent records that may share a request. They are in flight until `accepted` or `failed`.
     ///
-    /// - Parameter newerThan: takes only the critical alerts that have begun to fire after this.
+    /// - Parameter newerThan: if set, the batch has only critical alerts that began to fire after this instant.
     mutating func takeBatch(at now: MonotonicInstant, newerThan: MonotonicInstant?) -> [Record] {
         var ready: [(rank: Int, company: Int, retryAt: MonotonicInstant, position: Int)] = []
         for position in records.indices where records[position].need != nil && !records[position].isInFlight {
@@ -243,10 +251,10 @@ struct Outbox: Sendable {
 
     // MARK: Reads
 
-    /// Whether a read could confirm something.
+    /// Whether an accepted post has not yet been confirmed by a read.
     var awaitsConfirmation: Bool { records.contains { $0.acceptedAt != nil && !$0.isConfirmed } }
 
-    /// Compares what was accepted before the read began with what Alertmanager lists, and sends again what differs.
+    /// Compares the posts that were accepted before the read began with what Alertmanager lists. An alert that differs is sent again.
     ///
     /// - Returns: the listed alerts that have no record.
     mutating func readBack(_ listed: [Alert], startedAt: MonotonicInstant) -> [Alert] {
@@ -274,9 +282,9 @@ struct Outbox: Sendable {
 }
 
 extension Alert {
-    /// Whether the bundled routes page for it.
+    /// Whether the bundled Alertmanager routes page for this alert.
     var isCritical: Bool { !["warning", "info", "none"].contains(labels.value(of: "severity")) }
 
-    /// About its size in JSON.
+    /// An estimate of the alert's size in JSON.
     fileprivate var bytes: Int { (labels + annotations).reduce(128) { $0 + $1.name.utf8.count + $1.value.utf8.count + 8 } }
 }

@@ -1,35 +1,36 @@
 import ClusterHealth
 import RaftCore
 
-/// The pages that have closed under a former leader, and about which no alert is left.
+/// The pages that closed under a former leader, and for which no Alertmanager has an alert any more.
 ///
-/// A restart empties Alertmanager's alerts, but not its log of notifications. So a resolve that is made from the history closes the page,
-/// and notifies nobody if its group has never paged or is closed already.
+/// A restart clears Alertmanager's alerts, but not its notification log. So a resolved alert that is rebuilt from the history still closes
+/// the page. It notifies nobody if its group has never paged, or is already closed.
 struct PastOutages: Sendable {
     private var waiting: [Page]
 
     struct Page: Sendable {
         let alert: Alert
-        /// When a leader first posted it.
+        /// When a leader first posted the alert.
         let postedAt: WallTime
-        /// How long ago it closed, if its incident has gone on for long afterwards. Its group may still fire, and would tell a repeated
-        /// resolve again.
+        /// How long ago the page closed, if its incident continued for long afterwards. The page's group may still be firing, and would
+        /// notify again about a repeated resolved alert.
         var earlyEnd: Duration?
     }
 
-    /// From the last round until a survivor has paged that there is no leader.
+    /// The range of the time from the last round until a surviving node has paged that there is no leader.
     private static let leaderlessMilliseconds: ClosedRange<Int64> = 20_000...45_000
 
-    /// - Parameter rules: after this leader's first view.
+    /// - Parameter rules: the rules after they have evaluated this leader's first view.
     /// - Complexity: O(closed pages × log closed pages)
     init(_ rules: AlertRules) {
         let view: ClusterHealthView = rules.annotator.view
         waiting = view.clusterTime.map { Self.ofTargets(rules, at: $0) + Self.ofMembers(view, rules.sender) } ?? []
     }
 
-    /// The resolves that have become ready, each only once.
+    /// Removes and returns the resolved alerts whose outcome is now known.
     ///
-    /// - Parameter listed: alerts that an Alertmanager still has. They are resolved with their own labels.
+    /// - Parameter listed: the alerts that an Alertmanager still has. Their pages are dropped here, because those alerts are resolved with
+    ///   their own labels.
     mutating func takeResolves(_ rules: AlertRules, listed: [Alert]) -> [Page] {
         guard !waiting.isEmpty else { return [] }
         let known: [String] = (rules.firing + listed).map(Self.identity).sorted()
@@ -41,7 +42,8 @@ struct PastOutages: Sendable {
         }
     }
 
-    /// All alerts about a member or the quorum share a group, so any of them closes it.
+    /// The key by which a page is matched with an existing alert. For a member or the quorum it is only the subject, because all such
+    /// alerts share a group, and any of them closes it.
     private static func identity(of alert: Alert) -> String {
         let isAboutTargets: Bool = alert.name == .serverDown || alert.name == .mostServersDown
         return (isAboutTargets ? alert.labels.map(\.value) : [alert.subject.name, alert.subject.member]).joined(separator: " ")
@@ -51,7 +53,7 @@ struct PastOutages: Sendable {
         let closed: [ClosedPage] = view.closedPagesOfMembers(holds: PageHolds(usual: sender.hold))
         var pages: [Page] = closed.map(\.name).distinct.compactMap { name in
             guard let outage = closed.last(where: { $0.name == name })?.details, let page = outage.page else { return nil }
-            // The description has the failure tolerance of that time, which the history lacks.
+            // Leave out the advice, because it stated the failure tolerance at that time, which the history does not have.
             let alert: Alert = sender.nodeDown(page.subject, outage, since: outage.since.alertLabel, standing: nil)
             return Page(alert: alert.withoutAdvice, postedAt: page.dueAt)
         }
@@ -69,7 +71,7 @@ struct PastOutages: Sendable {
         let (view, sender): (ClusterHealthView, AlertSender) = (rules.annotator.view, rules.sender)
         let closed: [ClosedPage] = view.closedPagesOfTargets(holds: PageHolds(usual: sender.hold))
         let firing: [Outage.Details] = rules.annotator.outages.targets.map(\.details).filter { $0.page != nil }
-        // Ascending by incident, and then the latest first.
+        // Sorted by incident, and within an incident with the latest end first.
         let ends: [(incident: WallTime, at: ClusterTime)] =
             (closed.map { ($0.details.incident, $0.closedAt) } + firing.map { ($0.incident, time) })
             .sorted { ($0.0, $1.1) < ($1.0, $0.1) }

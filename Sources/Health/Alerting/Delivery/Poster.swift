@@ -1,12 +1,12 @@
 import RaftCore
 
-/// Decides when the next batch of an outbox leaves.
+/// Decides when the next batch of an outbox is sent.
 ///
-/// Batches leave one after the other, so that thousands of alerts do not share a narrow link until all time out. But a new critical alert
-/// waits neither for a batch that hangs nor for the pause after a failure.
+/// Batches are sent one after another, so that thousands of alerts do not share a slow link until all requests time out. But a new critical
+/// alert waits neither for a hanging batch nor for the pause after a failure.
 struct Poster: Sendable {
     var outbox: Outbox = Outbox()
-    /// At most one for each second of the timeout.
+    /// The batches in flight. At most one starts per second, so the request timeout bounds their number.
     private var flights: [Flight] = []
     private var lastStart: MonotonicInstant?
     private var pausedUntil: MonotonicInstant?
@@ -38,8 +38,8 @@ struct Poster: Sendable {
         return batch
     }
 
-    /// - Parameter isAway: whether Alertmanager takes no posts at all.
-    /// - Returns: how many alerts the request had, or nil if it is not this poster's.
+    /// - Parameter isAway: whether Alertmanager accepts no posts at all.
+    /// - Returns: how many alerts the request had, or nil if this poster did not send the request.
     mutating func finish(_ number: UInt64, failure: String?, isAway: Bool, at now: MonotonicInstant) -> Int? {
         guard let position = flights.firstIndex(where: { $0.number == number }) else { return nil }
         let flight: Flight = flights.remove(at: position)
@@ -52,7 +52,7 @@ struct Poster: Sendable {
         return flight.batch.count
     }
 
-    /// Alertmanager takes posts again.
+    /// Call this when Alertmanager accepts posts again. It ends the pause after a failure.
     mutating func recovered(at now: MonotonicInstant) {
         outbox.recovered(at: now)
         pausedUntil = nil
