@@ -1,6 +1,6 @@
 import RaftCore
 
-/// Follows the unfinished notifications of one counter, and tells a hang from notifications that merely overlap.
+/// Tracks the unfinished notifications of one counter, and distinguishes a hanging notification from notifications that merely overlap.
 struct Backlog: Sendable {
     /// How many of the unfinished notifications belong to an earlier configuration, and so block nothing.
     private var leftOver: Int64
@@ -8,35 +8,37 @@ struct Backlog: Sendable {
     private var stretch: Stretch?
 
     enum State: Equatable, Sendable {
-        /// No notification is stuck, or waits for another attempt.
+        /// No notification is stuck or waiting for a retry.
         case clear
         case undecided
         case hangs(since: MonotonicInstant)
     }
 
-    /// Reads in a row that show an unfinished notification, and no failed request.
+    /// A series of consecutive reads that show an unfinished notification and no failed request.
     private struct Stretch: Sendable {
         let since: MonotonicInstant
         var fewest: Int64
-        /// The total time of the requests that have succeeded meanwhile.
+        /// The total duration of the requests that have succeeded during the stretch.
         var requestSeconds: Double = 0
         var succeededAt: MonotonicInstant?
 
-        /// To keep `fewest` notifications in flight, the requests that ended must have taken `fewest` times as long as the stretch.
-        /// One that hangs adds no time. A quarter is left for those that have not ended yet.
+        /// Whether finished requests explain the unfinished notifications. To keep `fewest` notifications in flight, they must have taken
+        /// `fewest` times as long as the stretch, and a hanging request adds no time. The factor is reduced by 0.25 for requests that have
+        /// not finished yet.
         func isBusy(at now: MonotonicInstant) -> Bool { requestSeconds >= (Double(fewest) - 0.25) * ((now - since) / .seconds(1)) }
     }
 
     init(leftOver: Int64 = 0) { (self.leftOver, unfinished) = (leftOver, leftOver) }
 
-    /// - Parameter hasOneDestination: whether a single URL or address uses the counter. Otherwise a busy one could hide another's hang.
+    /// - Parameter hasOneDestination: whether a single URL or address uses the counter. With several, a busy destination could hide that
+    ///   another one hangs.
     mutating func take(unfinished count: Int64, _ change: NotificationCounters.Count, hasOneDestination: Bool, at now: MonotonicInstant)
         -> State
     {
-        // A scrape is not atomic, so it takes two reads to show that a notification of an earlier configuration has ended.
+        // Lower `leftOver` only once two reads in a row show fewer unfinished notifications, because a scrape is not atomic.
         (leftOver, unfinished) = (min(leftOver, max(unfinished, count)), count)
         let open: Int64 = count - leftOver
-        // After a failure, the notification waits for its next attempt, which says nothing more about the receiver.
+        // A failure restarts the stretch. The notification then only waits for its retry, which says nothing more about the receiver.
         guard open > 0, change.failures == 0, var longer = stretch else {
             stretch = open > 0 ? Stretch(since: now, fewest: open) : nil
             return open > 0 ? .undecided : .clear

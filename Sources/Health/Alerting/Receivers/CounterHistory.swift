@@ -1,20 +1,21 @@
 import RaftCore
 
-/// Judges one counter of one Alertmanager. It is failing once its failures span 45 s, and until a quiet time has passed.
+/// Judges one notification counter of one Alertmanager. The counter is failing once its failures span 45 s, and until a quiet time has
+/// passed without failures.
 ///
-/// A success proves nothing, because several URLs can share the counter. But failures are forgiven once no notification is left
-/// unfinished, and none was abandoned, because then each retry has arrived.
+/// A success proves nothing, because several URLs can share the counter. But failures are forgiven once no notification is unfinished and
+/// none was abandoned, because every retry has then arrived.
 struct CounterHistory: Sendable {
     let key: NotificationCounters.Key
-    /// The failures that follow each other as closely as the retries of a page.
+    /// The current streak of failures that follow each other as closely as the retries of a page do.
     private(set) var acute: Streak?
-    /// The failures that follow each other within `warningLasts`, as the retries of a warning do.
+    /// The current streak of failures that follow each other within `warningLasts`, as the retries of a warning do.
     private(set) var lasting: Streak?
     private(set) var succeededAt: MonotonicInstant?
     private var successes: ConfirmedSuccesses = ConfirmedSuccesses()
     private var backlog: Backlog = Backlog()
     private var retries: Retries?
-    /// The unfinished notifications of the last reads, oldest first.
+    /// The number of unfinished notifications at each of the last reads, oldest first.
     private var recent: [Int64] = [0]
 
     struct Streak: Sendable {
@@ -23,15 +24,17 @@ struct CounterHistory: Sendable {
         let isFailing: Bool
     }
 
-    /// Failures whose notifications may not have ended.
+    /// Tracks failures whose notifications may still be retried.
     private struct Retries: Sendable {
-        /// How many notifications were unfinished without them, for a counter in which skipped resolves stay unfinished.
+        /// How many notifications were unfinished before these failures. This matters for a counter in which skipped resolved notifications
+        /// stay unfinished.
         let baseline: Int64
-        /// The streaks without these failures. Nil once the failures count, however they end.
+        /// The streaks before these failures, which are restored if the retries succeed. Nil once the failures can no longer be forgiven.
         var former: (acute: Streak?, lasting: Streak?)?
-        /// A scrape is not atomic, so the next read has to confirm this by showing no failure.
+        /// Whether the last read showed no retry left. A scrape is not atomic, so the next read must confirm this by showing no failure.
         var seemOver: Bool = false
-        /// A retry that was unfinished at the first read is in the baseline, so only a success shows its end.
+        /// Whether a request has succeeded since the failures. A retry that was unfinished at the first read is part of the baseline, so
+        /// only a success shows that it has ended.
         var haveSucceeded: Bool = false
     }
 
@@ -41,16 +44,16 @@ struct CounterHistory: Sendable {
 
     init(_ key: NotificationCounters.Key) { self.key = key }
 
-    /// Alertmanager runs with a configuration that this node has not seen it count under.
+    /// Resets the tracking of unfinished notifications. Call this at the first read, and after Alertmanager has restarted or reloaded.
     mutating func begin(leftOver: Int64) { (backlog, retries, recent) = (Backlog(leftOver: leftOver), nil, [leftOver]) }
 
-    /// Takes failures that another node has seen. They raise nothing by themselves, but the next failure continues them.
+    /// Adopts a streak of failures that another node has seen. The streak raises no alert by itself, but the next failure continues it.
     mutating func inherit(since: MonotonicInstant, lastAt: MonotonicInstant) {
         let streak: Streak = Streak(since: since, lastAt: max(lastAt, lasting?.lastAt ?? lastAt), isFailing: false)
         (acute, lasting) = (streak, streak)
     }
 
-    /// - Parameter counted: what was counted since the former read; nil at the first one.
+    /// - Parameter counted: the counter's increase since the previous read, or nil at the first read.
     mutating func take(
         unfinished: Int64, _ counted: NotificationCounters.Count?, roles: ReceiverRoles?, after formerRead: MonotonicInstant,
         at now: MonotonicInstant
@@ -82,13 +85,15 @@ struct CounterHistory: Sendable {
         if let last = lasting?.lastAt, last + max(quietTime, Self.warningLasts) <= now { lasting = nil }
     }
 
-    /// The fewest unfinished notifications since before these requests began. A slow request was unfinished in earlier reads too.
+    /// The lowest number of unfinished notifications since before the requests in `change` began. This looks further back for slow
+    /// requests, because they were unfinished in earlier reads too.
     private func unfinishedBefore(_ change: NotificationCounters.Count) -> Int64 {
         let reads: Double = min(Double(Self.maximumRecent), 2 + change.requestSeconds / (Courier.interval / .seconds(1)))
         return (recent.suffix(Int(reads)).min() ?? 0) - change.abandoned
     }
 
-    /// The failure began no later than `start`, and ended no earlier than `end`. So the time between two reads makes no span longer.
+    /// Extends both streaks by a failure that began no later than `start` and ended no earlier than `end`. With these bounds, the time
+    /// between two reads never makes a streak look longer than it is.
     private mutating func failed(from start: MonotonicInstant, until end: MonotonicInstant, at now: MonotonicInstant) {
         func extended(_ streak: Streak?) -> Streak {
             let since: MonotonicInstant = streak?.since ?? start

@@ -3,18 +3,19 @@ import RaftCore
 
 /// A critical alert that Alertmanager has routed to the default pagers, and has neither silenced nor inhibited.
 struct DuePage: Sendable {
-    /// By the cluster's clock. The alert tells it, because an alert that is only posted again notifies nobody.
+    /// When the page became due, by the leader's wall clock. The time comes from the alert itself, because an alert that is only posted
+    /// again notifies nobody.
     private let wall: WallTime
-    /// No later than its first notification.
+    /// When the page became due, on this node's monotonic clock. This is no later than its first notification.
     let dueAt: MonotonicInstant
     let listedAt: MonotonicInstant
 
-    /// An alert has its start to the second, and the last round is a second old.
+    /// The uncertainty of `dueAt`. An alert records its start only to the second, and the last round can be a second old.
     static let precision: Duration = .seconds(2)
-    /// Enough for ten minutes with a new page at every read.
+    /// How many pages are tracked. This is enough for ten minutes with a new page at every read.
     static let maximumKept: Int = 128
 
-    /// The newest of a list. Nil unless it is newer than `former`.
+    /// Finds the newest page among `listed`. Returns nil unless that page is newer than `former`.
     ///
     /// - Parameter clock: the time of the last round.
     init?(among listed: [ListedAlert], after former: DuePage?, pagers: [String], hold: Duration, clock: WallTime, at now: MonotonicInstant)

@@ -15,9 +15,10 @@ public struct InhibitRule: Equatable, Sendable {
         self.equal = equal
     }
 
-    /// Whether the page of any target mutes the news that one of these is down, because neither alert has the labels of `equal`.
+    /// Whether this rule lets the page of an unrelated target mute an alert that one of `targets` is down. That happens when neither alert
+    /// has the labels in `equal`.
     ///
-    /// A rule that asks for a label of the list, or for one of an outage, relates two targets on purpose.
+    /// A rule that requires a label from the target list, or a label of an outage, relates two targets on purpose and does not count.
     func mutesUnrelated(_ targets: [Target], _ sender: AlertSender) -> Bool {
         let page: [Target.Label] = sender.alert(.serverDown, ["member": "another", "severity": "critical"]).labels
         guard source.matches(page), !equal.contains(where: Routing.outageLabels.contains) else { return false }
@@ -25,7 +26,7 @@ public struct InhibitRule: Equatable, Sendable {
         func mutes(_ name: String, severity: String, of listed: Target) -> Bool {
             let own: [Target.Label] = [Target.Label](["member": listed.name, "severity": severity])
             let labels: [Target.Label] = sender.alert(named: name, runbook: nil, own, listed: listed.labels, texts: KeyValuePairs()).labels
-            // Two alerts that both match both sides do not mute each other.
+            // As in Alertmanager, two alerts that each match both the source and the target do not mute each other.
             return target.matches(labels) && equal.allSatisfy { labels[$0] == page[$0] } && !(isPageTarget && source.matches(labels))
         }
         let comparesNames: Bool = equal.contains("alertname")

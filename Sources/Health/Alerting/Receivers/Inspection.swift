@@ -2,9 +2,9 @@
 public struct Inspection: Equatable, Sendable {
     public let counters: Result<NotificationCounters, DeliveryFailure>
     public let roles: ReceiverRoles?
-    /// Also nil when it is set up without peers.
+    /// The Alertmanager's peers. Nil if they could not be read, or if it is set up without peers.
     public let gossip: Gossip?
-    /// Such as `0.25.0`.
+    /// Alertmanager's version, such as `0.25.0`.
     public var version: String?
     public var routing: Routing?
 
@@ -13,7 +13,7 @@ public struct Inspection: Equatable, Sendable {
     }
 }
 
-/// An Alertmanager's place among its peers, which share silences and the log of notifications.
+/// An Alertmanager's name and its peers, with which it shares silences and the notification log.
 public struct Gossip: Equatable, Sendable {
     private let name: String
     private let peers: [String]
@@ -25,6 +25,6 @@ public struct Gossip: Equatable, Sendable {
 
     public func reaches(_ other: Gossip?) -> Bool { other.map { peers.contains($0.name) } ?? false }
 
-    /// The positions of those that want peers, and are not among this one's. Each of them notifies again.
+    /// The positions of the clustered Alertmanagers that are not among this one's peers. Each of them sends duplicate notifications.
     func missing(among all: [Gossip?]) -> [Int] { all.indices.filter { all[$0].map { $0.name != name && !reaches($0) } ?? false } }
 }

@@ -1,21 +1,21 @@
-/// What one process of Alertmanager has counted. It says nothing else about a failure.
+/// The notification counters of one Alertmanager process. They are all that Alertmanager's API reveals about failed notifications.
 ///
 /// Source: Alertmanager, `RetryStage` in the package notify.
 public struct NotificationCounters: Equatable, Sendable {
-    /// Without those that are still 0.
+    /// The counters, except for those that are still 0.
     private(set) var counts: [Count] = []
     /// In seconds since 1970: when the process started, and when it last loaded its configuration.
     private var startedAt: Double?
     private var loadedAt: Double?
-    /// The value of `alertmanager_config_hash`, as it is written.
+    /// The value of `alertmanager_config_hash`, as text.
     private(set) var configurationHash: String?
-    /// How many of its pings, about one a second, its peers have responded to. Nil without gossip.
+    /// How many of Alertmanager's pings its peers have responded to. It sends about one per second. Nil if it runs without gossip.
     private(set) var gossipPings: Double?
 
     /// What one counter counts: an integration such as `slack`, in one receiver or in all.
     struct Key: Equatable, Sendable {
         let integration: String
-        /// Nil unless Alertmanager runs with the feature `receiver-name-in-metrics`.
+        /// The receiver's name. Nil unless Alertmanager runs with the feature `receiver-name-in-metrics`.
         var receiver: String?
 
         func covers(_ other: Key) -> Bool { integration == other.integration && (receiver == nil || receiver == other.receiver) }
@@ -23,28 +23,29 @@ public struct NotificationCounters: Equatable, Sendable {
 
     struct Count: Equatable, Sendable {
         let key: Key
-        /// A notification counts when it begins, and each of its requests when that ends.
+        /// Alertmanager counts a notification when it begins, and each request of the notification when that request ends.
         var notifications: Int64 = 0
         var requests: Int64 = 0
         var failures: Int64 = 0
-        /// Notifications that were refused for good, or retried until their time was up.
+        /// The notifications that were permanently refused, or were retried until they timed out.
         var abandoned: Int64 = 0
         /// The total time of the requests that have ended.
         var requestMilliseconds: Int64 = 0
 
         var requestSeconds: Double { Double(requestMilliseconds) / 1_000 }
         var successes: Int64 { max(0, requests - failures) }
-        /// A resolve that is skipped because of `send_resolved: false` stays in this number for ever.
+        /// The notifications that have neither succeeded nor been abandoned. A resolved notification that is skipped because of
+        /// `send_resolved: false` stays in this number for ever.
         var unfinished: Int64 { notifications - abandoned - successes }
     }
 
     static let maximumCounts: Int = 1_024
-    /// Sums of such values cannot overflow.
+    /// The greatest counter value that is accepted, so that sums cannot overflow.
     private static let maximumValue: Int64 = 1 << 53
     private static let prefix: String = "alertmanager_notification"
     private static let longestStartSeconds: Double = 30
 
-    /// Reads `/metrics`. Nil if that is not Alertmanager's.
+    /// Parses Alertmanager's `/metrics`. Returns nil if the text does not come from an Alertmanager.
     public init?(metrics: [UInt8]) {
         var hasCounters: Bool = false
         for line in metrics.split(separator: UInt8(ascii: "\n")) where line.first != UInt8(ascii: "#") {
@@ -58,7 +59,7 @@ public struct NotificationCounters: Equatable, Sendable {
             case "process_start_time_seconds": startedAt = Double(value)
             case "alertmanager_config_last_reload_success_timestamp_seconds": loadedAt = Double(value)
             case "alertmanager_config_hash": configurationHash = value
-            // The series of the pings appear only with the first response.
+            // This metric shows that gossip is on. The ping series appear only after the first response.
             case "alertmanager_cluster_members": gossipPings = gossipPings ?? 0
             case "alertmanager_cluster_pings_seconds_count": gossipPings = (gossipPings ?? 0) + (Double(value) ?? 0)
             case Self.prefix + "s_total": add(Double(value), labels, to: \.notifications)
@@ -73,16 +74,17 @@ public struct NotificationCounters: Equatable, Sendable {
         if !hasCounters, configurationHash == nil { return nil }
     }
 
-    /// Whether Alertmanager has neither restarted nor reloaded since.
+    /// Whether Alertmanager has neither restarted nor reloaded since `former` was read.
     func continues(_ former: NotificationCounters) -> Bool { startedAt == former.startedAt && loadedAt == former.loadedAt }
 
-    /// Whether a counter may include notifications of an earlier configuration. A reload resets only the counters with a receiver.
+    /// Whether a counter may include notifications of an earlier configuration. A reload resets only the counters that have a receiver
+    /// label.
     func hasOutlivedReload(_ key: Key, after former: NotificationCounters?) -> Bool {
         guard key.receiver == nil, let startedAt, let loadedAt else { return false }
         return former?.startedAt == startedAt || loadedAt - startedAt > Self.longestStartSeconds
     }
 
-    /// What has been counted since, at the positions of `counts`.
+    /// The increase of each counter since `former`, in the order of `counts`.
     func changes(since former: NotificationCounters) -> [Count] {
         counts.map { new in
             let isContinued: Bool = new.key.receiver == nil ? startedAt == former.startedAt : continues(former)
@@ -97,7 +99,7 @@ public struct NotificationCounters: Equatable, Sendable {
         }
     }
 
-    /// Later versions split a counter by further labels, which are added up.
+    /// Adds one series to its counter. Later versions of Alertmanager split a counter by further labels, and those series are summed.
     private mutating func add(_ value: Double?, _ labels: ArraySlice<UInt8>, to field: WritableKeyPath<Count, Int64>) {
         guard let number = value.flatMap({ Int64(exactly: $0) }), (1...Self.maximumValue).contains(number),
             let integration = Self.value(of: "integration", in: labels)
@@ -110,7 +112,7 @@ public struct NotificationCounters: Equatable, Sendable {
         counts[position][keyPath: field] = min(Self.maximumValue, counts[position][keyPath: field] + number)
     }
 
-    /// - Parameter labels: such as `{a="1",b="2"}`.
+    /// - Parameter labels: the label set of a series, such as `{a="1",b="2"}`.
     private static func value(of name: String, in labels: ArraySlice<UInt8>) -> String? {
         var rest: ArraySlice<UInt8> = labels
         while let quote = rest.firstIndex(of: UInt8(ascii: "\"")) {

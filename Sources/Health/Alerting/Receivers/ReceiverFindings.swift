@@ -1,16 +1,17 @@
 import RaftCore
 import StatusDocuments
 
-/// What follows from the counters of all Alertmanagers together. Peers take turns, so a page is lost only if it fails at each.
+/// What the counters of all Alertmanagers show together. Peers take turns to notify, so a page is lost only if it fails at every
+/// Alertmanager.
 struct ReceiverFindings: Sendable {
     let sites: [ReceiverSite]
-    /// Those that take this node's posts, and have somebody to page.
+    /// The Alertmanagers that accept this node's posts, and have a receiver to page.
     let paging: [ReceiverSite]
     let pages: [DuePage]
     /// How long this process has been reading the counters.
     let watched: Duration
 
-    /// For the waits of peers, and until the counters have been read.
+    /// How long a notification attempt may take to show up. This covers the waits of peers and the next read of the counters.
     private static let attemptShows: Duration = .seconds(25)
 
     var failures: [ReceiverFailure] {
@@ -28,17 +29,18 @@ struct ReceiverFindings: Sendable {
     /// The last success of a receiver to which `QuorumPagesFailing` is routed.
     var pagedAt: MonotonicInstant? { sites.flatMap(\.defaultPagers).compactMap { $0?.succeededAt }.max() }
 
-    /// Whether all of those receivers keep failing at every Alertmanager, and none has worked when that began or since.
+    /// Whether all default pagers keep failing at every Alertmanager, and none has succeeded since shortly before the failures began.
     var doAllPagesFail: Bool {
         let pagedAt: MonotonicInstant? = pagedAt
         return losesPages { counter in
             guard let streak = counter.acute, streak.isFailing else { return false }
-            // Of two URLs that share a counter, the healthy one may respond a read before the dead one.
+            // Allow two reads of slack. If two URLs share a counter, the healthy one may respond one read before the dead one fails.
             return pagedAt.map { $0 + Courier.interval * 2 < streak.since } ?? true
         }
     }
 
-    /// Whether one pager or owner has a sign of failure at every Alertmanager that notifies it, and no Alertmanager is without one.
+    /// Whether some receiver of pages shows a sign of failure at every Alertmanager that notifies it. Every paging Alertmanager must also
+    /// show some failure.
     func doesAPagerFail(by hasSign: (CounterHistory) -> Bool) -> Bool {
         let failing: [[NotificationCounters.Key]] = paging.map { $0.pagers.filter(hasSign).map(\.key) }
         guard !failing.contains(where: \.isEmpty) else { return false }
@@ -49,7 +51,7 @@ struct ReceiverFindings: Sendable {
         }
     }
 
-    /// Whether a page has had its turn, has failed everywhere, and no pager has succeeded since it was due.
+    /// Whether a page should have been sent by now but has failed everywhere, and no pager has succeeded since it became due.
     func isPageLost(at now: MonotonicInstant) -> Bool { pages.contains { isLost($0, at: now) } }
 
     private func isLost(_ page: DuePage, at now: MonotonicInstant) -> Bool {
@@ -64,7 +66,7 @@ struct ReceiverFindings: Sendable {
         guard isUndecided, !mayHaveArrived else { return false }
         return losesPages { counter in
             let hasFailed: Bool = counter.lasting.map { page.dueAt <= $0.lastAt && $0.since <= triedAt + wait } ?? false
-            // Without a streak, Alertmanager has given up, because the outage ended before the next attempt.
+            // Without an acute streak, no retry is pending: Alertmanager has given up, because the outage ended before the next attempt.
             let awaitsRetry: Bool = counter.acute?.isFailing == false
             return hasFailed && !awaitsRetry
         }

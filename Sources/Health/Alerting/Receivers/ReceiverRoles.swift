@@ -3,13 +3,13 @@ public struct ReceiverRoles: Equatable, Sendable {
     public let all: [Routing.Receiver]
     /// The names of the default pagers, which get `QuorumPagesFailing`.
     let paging: [String]
-    /// The names of those that get the page about a listed target or a member.
+    /// The names of the receivers that get the page about a listed target or a member.
     let owners: [String]
     let switches: [String]
     /// The longest `group_wait` of the default pagers, and the longest `group_interval` of any page.
     let pageWait: Duration
     let pageInterval: Duration
-    /// The position of an inhibit rule by which one target's page mutes the outages of unrelated ones.
+    /// The index of an inhibit rule by which one target's page mutes the outages of unrelated targets.
     var mutingRule: Int?
 
     public init(all: [Routing.Receiver], paging: [String], owners: [String], switches: [String], pageWait: Duration, pageInterval: Duration)
@@ -18,7 +18,7 @@ public struct ReceiverRoles: Equatable, Sendable {
         (self.pageWait, self.pageInterval) = (pageWait, pageInterval)
     }
 
-    /// One for each integration of each of these receivers.
+    /// The counter keys of the named receivers, one for each integration of each receiver.
     func keys(of names: [String]) -> [NotificationCounters.Key] {
         all.filter { names.contains($0.name) }.flatMap { receiver in
             receiver.integrations.map { NotificationCounters.Key(integration: $0, receiver: receiver.name) }
@@ -36,7 +36,7 @@ public struct ReceiverRoles: Equatable, Sendable {
         receivers(of: key).contains { paging.contains($0.name) || owners.contains($0.name) }
     }
 
-    /// Whether each notification of a counter ends in a success or a failure, so that any other is still in flight.
+    /// Whether every notification of a counter ends as a success or a failure, so that an unfinished one must still be in flight.
     func finishesAll(_ key: NotificationCounters.Key) -> Bool {
         !receivers(of: key).contains { $0.skippingResolves.contains(key.integration) }
     }
@@ -46,7 +46,7 @@ public struct ReceiverRoles: Equatable, Sendable {
         receivers(of: key).flatMap(\.items).count { $0 == key.integration } == 1
     }
 
-    /// Whether a counter mixes heartbeats with people's notifications.
+    /// Whether a counter includes both heartbeats and notifications to people.
     func isShared(_ key: NotificationCounters.Key) -> Bool {
         let users: [String] = receivers(of: key).map(\.name)
         return users.contains(where: switches.contains) && users.contains { !switches.contains($0) || paging.contains($0) }

@@ -3,12 +3,12 @@ import RaftCore
 
 /// The leader's alerts about receivers.
 ///
-/// - `QuorumReceiverFailing` tells people, once for each integration.
+/// - `QuorumReceiverFailing` warns people about a failing receiver, with one alert per integration.
 /// - `QuorumPagesAtRisk` inhibits the heartbeat while any pager fails.
 /// - `QuorumPagesFailing` is a page that Alertmanager retries, so it tests a dead pager for as long as it fires.
 ///
-/// One that fires, also from a former leader, lasts while there is any sign of its failure. A node that has only just started has seen no
-/// sign yet, so it waits for the quiet time.
+/// An alert that fires, even one from a former leader, lasts while there is any sign of its failure. A node that has just started cannot
+/// have seen a sign yet, so it keeps the alert for the quiet time.
 struct ReceiverRules: Sendable {
     private let sender: AlertSender
     private var firing: [Alert] = []

@@ -3,13 +3,13 @@ import StatusDocuments
 
 /// What a node knows of the receivers of one Alertmanager.
 struct ReceiverSite: Sendable {
-    /// These three are the last that could be read.
+    /// `version`, `counters` and `roles` are from the last inspection that could read them.
     private var version: String?
     private(set) var counters: NotificationCounters?
     private(set) var roles: ReceiverRoles?
     private(set) var unread: Trouble?
     private(set) var histories: [CounterHistory] = []
-    /// A page may have succeeded before this time without this node's knowledge.
+    /// Since when this node would have noticed a successful page. A page may have succeeded before this time without its knowledge.
     private(set) var knownSince: MonotonicInstant
     private var readAt: MonotonicInstant
 
@@ -17,7 +17,7 @@ struct ReceiverSite: Sendable {
 
     init(at now: MonotonicInstant) { (knownSince, readAt) = (now, now) }
 
-    /// - Parameter isSteady: whether Alertmanager has been taking posts, so that a failed read is no restart.
+    /// - Parameter isSteady: whether Alertmanager has kept accepting posts, so that a failed read cannot be due to a restart.
     mutating func take(_ inspection: Inspection, isSteady: Bool, at now: MonotonicInstant) {
         roles = inspection.roles ?? roles
         version = inspection.version ?? version
@@ -39,8 +39,8 @@ struct ReceiverSite: Sendable {
         histories[position].inherit(since: writtenAt + .seconds(-Int64(note.firstAge)), lastAt: writtenAt + .seconds(-Int64(note.lastAge)))
     }
 
-    /// Whether a reload loads all alerts before it notifies. Before 0.30 it can flush a group that has only its resolved alerts yet,
-    /// which closes the pager's incident. An unknown version counts as an old one.
+    /// Whether this Alertmanager loads all alerts after a reload before it notifies. Before 0.30 it can flush a group of which only the
+    /// resolved alerts are loaded, which closes the pager's incident. An unknown version counts as an old one.
     ///
     /// Source: Alertmanager, issue 3407 and pull request 4705.
     var reloadsWholeGroups: Bool {
@@ -48,22 +48,24 @@ struct ReceiverSite: Sendable {
         return !numbers.lexicographicallyPrecedes([0, 30])
     }
 
-    /// Long enough for the next attempt of a page that was refused.
+    /// How long a counter must go without failures to end an acute streak. This is long enough for the next attempt of a page that was
+    /// refused.
     var quietTime: Duration { max(Self.shortestQuietTime, (roles?.pageInterval ?? .zero) + .seconds(30)) }
 
     var failing: [FailingReceiver] {
         FailingReceiver.all(histories.filter { $0.lasting?.isFailing == true }.map(\.key), roles: roles)
     }
 
-    /// The counters that include a pager or an owner. Without the configuration, any may.
+    /// The counters that include a receiver of pages. If the configuration is unknown, all counters are included.
     var pagers: [CounterHistory] { histories.filter { roles?.mayPage($0.key) ?? true } }
 
-    /// The counters through which `QuorumPagesFailing` leaves, with nil for one that has counted nothing.
+    /// The counters of the receivers that get `QuorumPagesFailing`. An element is nil if its counter is still 0.
     var defaultPagers: [CounterHistory?] {
         (roles.map { $0.keys(of: $0.paging) } ?? []).map { key in histories.last { $0.key.covers(key) } }
     }
 
-    /// Whether all of `defaultPagers` have a sign of failure. The failures of a counter that includes heartbeats may be theirs.
+    /// Whether all of `defaultPagers` show a sign of failure. A counter that includes heartbeats does not qualify, because only the
+    /// heartbeats may be failing.
     func losesPages(by hasSign: (CounterHistory) -> Bool) -> Bool {
         let all: [CounterHistory?] = defaultPagers
         return !all.isEmpty && all.allSatisfy { $0.map { hasSign($0) && roles?.isShared($0.key) == false } ?? false }
@@ -81,7 +83,7 @@ struct ReceiverSite: Sendable {
         }
     }
 
-    /// Adds a history for a new counter.
+    /// The index of a counter's history. A history is added if the counter is new.
     private mutating func place(of key: NotificationCounters.Key) -> Int {
         if let known = histories.firstIndex(where: { $0.key == key }) { return known }
         histories.append(CounterHistory(key))
@@ -90,7 +92,7 @@ struct ReceiverSite: Sendable {
 }
 
 extension FailingReceiver {
-    /// One for each integration of these counters.
+    /// Groups failing counters into one `FailingReceiver` per integration.
     static func all(_ keys: [NotificationCounters.Key], roles: ReceiverRoles?) -> [FailingReceiver] {
         keys.map(\.integration).distinct.map { integration in
             let own: [NotificationCounters.Key] = keys.filter { $0.integration == integration }

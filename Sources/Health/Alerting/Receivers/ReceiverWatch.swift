@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 import StatusDocuments
 
-/// Follows the counters and the peers of all Alertmanagers. Every node does, so a new leader knows what the former one knew.
+/// Tracks the counters and the peers of all Alertmanagers. Every node does this, so a new leader knows what the former one knew.
 struct ReceiverWatch: Sendable {
     private(set) var sites: [ReceiverSite]
     private var peers: [Peer]
@@ -12,11 +12,12 @@ struct ReceiverWatch: Sendable {
     private struct Peer {
         var gossip: Gossip?
         var lonelySince: MonotonicInstant?
-        /// Its count of successful pings, and since when that stands still.
+        /// The Alertmanager's count of successful pings, and when that count last changed.
         var pings: (count: Double, since: MonotonicInstant)?
     }
 
-    /// Alertmanagers that advertise stale addresses still join by name. So they list each other, and only their pings fail.
+    /// After this time without a successful ping, an Alertmanager counts as cut off from its peers. Alertmanagers that advertise stale
+    /// addresses still join by name, so they list each other and only their pings fail.
     private static let longestWithoutPing: Duration = .seconds(45)
 
     init(alertmanagers: Int, at now: MonotonicInstant) {
@@ -24,13 +25,13 @@ struct ReceiverWatch: Sendable {
         peers = Array(repeating: Peer(), count: alertmanagers)
     }
 
-    /// - Parameter isSteady: whether that Alertmanager has been taking posts, so that a failed read is no restart.
+    /// - Parameter isSteady: whether that Alertmanager has kept accepting posts, so that a failed read cannot be due to a restart.
     mutating func take(_ inspection: Inspection, from position: Int, isSteady: Bool, at now: MonotonicInstant) {
         sites[position].take(inspection, isSteady: isSteady, at: now)
         switch inspection.counters {
         case .success(let counters) where counters.gossipPings == peers[position].pings?.count: break
         case .success(let counters): peers[position].pings = counters.gossipPings.map { ($0, now) }
-        // While one Alertmanager is away, another may have nobody to ping.
+        // Reset all ping timers. While one Alertmanager is unreachable, another may have no peer to ping.
         case .failure: for one in peers.indices { peers[one].pings = nil }
         }
         let isCutOff: Bool = peers[position].pings.map { now - $0.since >= Self.longestWithoutPing } ?? false
@@ -38,7 +39,7 @@ struct ReceiverWatch: Sendable {
         for one in peers.indices { peers[one].lonelySince = lacking(at: one).isEmpty ? nil : peers[one].lonelySince ?? now }
     }
 
-    /// The heartbeat, with the streaks that a node needs to know when it starts.
+    /// The heartbeat alert, annotated with the current streaks of failures for nodes that have just started.
     func heartbeat(of sender: AlertSender, at now: MonotonicInstant) -> Alert {
         func age(_ time: MonotonicInstant) -> UInt32 { UInt32(clamping: (now - time).components.seconds) }
         let notes: [StreakNote] = order(of: sender).enumerated().flatMap { rank, position in
@@ -49,19 +50,20 @@ struct ReceiverWatch: Sendable {
         return sender.heartbeat.setting(["receiver_failures": StreakNote.text(of: notes)])
     }
 
-    /// Takes the streaks of the first heartbeat that has some, until this node has watched for long enough to judge by itself.
+    /// Adopts the streaks from the first heartbeat that has any. A node does this only until it has run long enough to judge by itself.
     mutating func inherit(from heartbeat: Alert, postedAt: MonotonicInstant, _ sender: AlertSender, at now: MonotonicInstant) {
         guard !hasInherited, now - startedAt < CounterHistory.tolerated, sender.hasSettings(of: heartbeat) else { return }
         let order: [Int] = order(of: sender)
         for note in StreakNote.all(in: heartbeat.annotations["receiver_failures"]) where note.alertmanager < order.count {
-            // This node has seen later failures itself, and may have forgiven them.
+            // Skip a streak that began after this node started. The node has seen those failures itself, and may have forgiven them.
             guard postedAt + .seconds(-Int64(note.firstAge)) < startedAt else { continue }
             sites[order[note.alertmanager]].inherit(note, writtenAt: postedAt)
             hasInherited = true
         }
     }
 
-    /// A restart sets the count back.
+    /// Whether the Alertmanager has had a successful ping since the last inspection. Any change of the count qualifies, because a restart
+    /// resets it.
     func hasNewPings(_ inspection: Inspection, at position: Int) -> Bool {
         guard case .success(let counters) = inspection.counters, let count = counters.gossipPings else { return false }
         return count > 0 && count != peers[position].pings?.count
@@ -71,9 +73,10 @@ struct ReceiverWatch: Sendable {
         peers[position].lonelySince.map { $0 + Trouble.tolerated <= now } == true ? lacking(at: position) : []
     }
 
-    /// - Parameter present: the Alertmanagers that take this node's posts.
+    /// - Parameter present: the positions of the Alertmanagers that accept this node's posts.
     func findings(among present: [Int], pages: [DuePage] = [], at now: MonotonicInstant) -> ReceiverFindings {
-        // An empty receiver tells nobody, so such an Alertmanager makes up for no other.
+        // Leave out an Alertmanager whose receivers of pages are all empty. It notifies nobody, so it cannot make up for another one's
+        // failure.
         let paging: [ReceiverSite] = present.map { sites[$0] }.filter {
             $0.roles.map { !$0.keys(of: $0.paging + $0.owners).isEmpty } ?? true
         }

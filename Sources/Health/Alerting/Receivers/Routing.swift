@@ -8,11 +8,11 @@ public struct Routing: Equatable, Sendable {
     private let receivers: [Receiver]
     public var inhibitRules: [InhibitRule] = []
 
-    /// With the settings that it inherits.
+    /// One route, with the settings that it inherits from its parent already filled in.
     public struct Route: Equatable, Sendable {
         public var filter: LabelFilter = LabelFilter()
         public var receiver: String = ""
-        /// The names of labels, or `...` for all.
+        /// The label names of `group_by`, or `...` for all labels.
         public var groupBy: [String] = []
         public var groupWait: Duration = .seconds(30)
         public var groupInterval: Duration = .seconds(300)
@@ -35,14 +35,14 @@ public struct Routing: Equatable, Sendable {
 
         fileprivate var testedNames: [String] { filter.tests.map(\.matcher.name) + children.flatMap(\.testedNames) }
 
-        /// Nil if that depends on the outage.
+        /// Whether the route matches an alert with these labels. Nil if that depends on labels that only an outage provides.
         private func accepts(_ labels: [Target.Label]) -> Bool? {
             let known: [LabelFilter.Test] = filter.tests.filter { !Routing.outageLabels.contains($0.matcher.name) }
             guard known.allSatisfy({ $0.accepts(labels[$0.matcher.name]) }) else { return false }
             return known.count == filter.tests.count ? true : nil
         }
 
-        /// The routes at which an alert can end that has these labels, and any values for those of an outage.
+        /// The routes at which an alert with the `known` labels can end, for any values of `outageLabels`.
         fileprivate func possibleLeaves(for known: [Target.Label]) -> [Route] {
             guard accepts(known) != false else { return [] }
             var (found, isTaken): ([Route], Bool) = ([], false)
@@ -58,14 +58,14 @@ public struct Routing: Equatable, Sendable {
 
     public struct Receiver: Equatable, Sendable {
         public let name: String
-        /// As the counters call them, such as `slack`.
+        /// The receiver's integrations, named as in Alertmanager's counters, such as `slack`.
         public let integrations: [String]
-        /// Those with an item that has `send_resolved: false`.
+        /// The integrations that have an item with `send_resolved: false`.
         let skippingResolves: [String]
         /// The integration of each configured item. An item, such as one address, gets a notification of its own.
         let items: [String]
 
-        /// - Parameter items: nil for one item of each integration.
+        /// - Parameter items: the integration of each configured item, or nil if each integration has one item.
         public init(name: String, integrations: [String], skippingResolves: [String] = [], items: [String]? = nil) {
             (self.name, self.integrations, self.skippingResolves) = (name, integrations, skippingResolves)
             self.items = items ?? integrations
@@ -76,13 +76,14 @@ public struct Routing: Equatable, Sendable {
 
     /// Alerts that share their notifications.
     public struct Group: Sendable {
-        /// Groups of different routes may have the same one.
+        /// The receiver and the grouping labels. Groups of different routes may have the same key.
         public let key: String
         public let wait: Duration
         public let interval: Duration
     }
 
-    /// The list does not tell these labels of an alert. It keeps its `member` and `address` through an edit.
+    /// The labels of an alert that cannot be derived from the target list. They include `member` and `address`, because an alert keeps
+    /// those when its target is edited.
     static let outageLabels: [String] = ["member", "address", "reason", "since", "incident", "probers"]
 
     public init(root: Route, receivers: [Receiver]) { (self.root, self.receivers) = (root, receivers) }
@@ -101,14 +102,15 @@ public struct Routing: Equatable, Sendable {
         }
     }
 
-    /// What it does with this cluster's alerts.
+    /// Works out which receivers get this cluster's pages and which get its heartbeat.
     public func roles(for sender: AlertSender, targets: [Target]) -> ReceiverRoles {
         let paging: [Route] = root.leaves(for: sender.pagesFailing.labels).filter(notifies)
         let pages: [Alert.Name] = [.nodeDown, .noLeader, .mostServersDown, .serversUnwatched, .probersMissing]
         let alerts: [Alert] = pages.map { sender.alert($0, ["severity": "critical"]) } + distinctPages(of: targets, sender)
         let owning: [Route] = alerts.flatMap { root.possibleLeaves(for: $0.labels) }.filter(notifies)
         let watchdog: [Target.Label] = [Target.Label](["alertname": "QuorumWatchdog", "severity": "none"])
-        // Routes without the watchdog's own send it to people, so only a receiver that takes no warnings counts.
+        // Without a route of its own, the watchdog alert goes to people. So its receiver counts as a dead man's switch only if it is not
+        // the default receiver.
         let switches: [String] =
             root.leaves(for: sender.heartbeat.labels).map(\.receiver)
             + root.leaves(for: watchdog).map(\.receiver).filter { $0 != root.receiver }
@@ -119,12 +121,12 @@ public struct Routing: Equatable, Sendable {
         return roles
     }
 
-    /// One page for each kind of target that the routes tell apart.
+    /// One sample page for each combination of target labels that the routes distinguish.
     private func distinctPages(of targets: [Target], _ sender: AlertSender) -> [Alert] {
         let tested: [String] = (root.testedNames + ["severity"]).distinct
         var seen: [String] = []
         return targets.compactMap { target in
-            // An alert may have a target's label with the prefix `exported_`.
+            // Also check the prefixed name, because an alert may carry a target's label with the prefix `exported_`.
             let deciding: [Target.Label] = target.labels.filter { label in
                 tested.contains { $0 == label.name || $0.hasSuffix("exported_" + label.name) }
             }

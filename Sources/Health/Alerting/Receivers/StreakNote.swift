@@ -2,10 +2,10 @@ import RaftCore
 
 /// A counter's streak of failures, as a line of an annotation of the heartbeat.
 ///
-/// A rolling restart empties the memory of each node and the counters of each Alertmanager. But some Alertmanager always lists the
-/// heartbeat, so a node that starts learns from it how long a receiver has been failing.
+/// A rolling restart clears the memory of each node and the counters of each Alertmanager. But some Alertmanager always lists the
+/// heartbeat, so a starting node learns from the heartbeat how long a receiver has been failing.
 struct StreakNote: Equatable, Sendable {
-    /// A position among the sorted URLs, because nodes may list them in different orders.
+    /// The Alertmanager's position among the sorted URLs. They are sorted because nodes may list them in different orders.
     let alertmanager: Int
     let key: NotificationCounters.Key
     /// How many seconds before the heartbeat the first and the last failure were.
@@ -19,7 +19,7 @@ struct StreakNote: Equatable, Sendable {
         return lines.filter { !$0.contains(where: \.isNewline) }.prefix(maximumCount).joined(separator: "\n")
     }
 
-    /// Leaves out the lines that cannot be read.
+    /// Parses the notes in an annotation, and skips malformed lines.
     static func all(in text: String) -> [StreakNote] {
         text.split(separator: "\n").prefix(maximumCount).compactMap { line in
             let words: [String] = line.split(separator: " ", maxSplits: 4, omittingEmptySubsequences: false).map(String.init)

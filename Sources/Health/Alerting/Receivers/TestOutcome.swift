@@ -14,7 +14,7 @@ public struct TestOutcome: Sendable {
     private struct Site: Sendable {
         var counters: NotificationCounters
         let roles: ReceiverRoles
-        /// Where the test alert goes.
+        /// The counters of the receivers to which the test alert is routed.
         let keys: [NotificationCounters.Key]
         var trials: [Trial] = []
 
@@ -25,24 +25,25 @@ public struct TestOutcome: Sendable {
     /// What one counter has shown since the post.
     private struct Trial: Sendable {
         let key: NotificationCounters.Key
-        /// Whether it has a success, and one that came late enough to be the test's.
+        /// `mayHaveWorked` is set by any success. `hasWorked` needs a success that came late enough to be the test's notification.
         var mayHaveWorked: Bool = false
         var hasWorked: Bool = false
         var hasFailed: Bool = false
-        /// A notification from before the post can hang too. That of an earlier test keeps this one from being tried at all.
+        /// Whether a notification is stuck, possibly one from before the test. A stuck notification of an earlier test keeps this test's
+        /// from being tried at all.
         var isBlocked: Bool = false
-        /// Each configured item that shares the counter needs one.
+        /// The successes since the post. Each configured item that shares the counter needs one.
         var successCount: Int64 = 0
         var successes: ConfirmedSuccesses = ConfirmedSuccesses()
-        /// Whether the test's notification could have left by the last read.
+        /// Whether the test's notification could have been sent by the time of the last read.
         var wasDue: Bool = false
         var unfinished: Int64 = 0
-        /// When it fails, unless its notifications have succeeded by then.
+        /// When the trial fails, unless its notifications have succeeded by then.
         var deadline: Duration?
 
         var hasPassed: Bool { hasWorked && deadline == nil }
 
-        /// - Parameter isExact: false if `unfinished` can include a skipped resolve, as that of an earlier test.
+        /// - Parameter isExact: false if `unfinished` can include a skipped resolved notification, such as that of an earlier test.
         mutating func take(_ change: NotificationCounters.Count, isExact: Bool, isDue: Bool, after elapsed: Duration) {
             if successes.take(change) { (mayHaveWorked, hasWorked) = (true, hasWorked || wasDue) }
             wasDue = isDue
@@ -55,13 +56,14 @@ public struct TestOutcome: Sendable {
         }
     }
 
-    /// A second test waits for the `group_interval` of the first, and each peer for those before it.
+    /// How long to wait for a result. A second test waits for the `group_interval` of the first, and each peer waits for the peers before
+    /// it.
     public static let timeout: Duration = .seconds(90)
     private static let retrying: Duration = .seconds(10)
-    /// Ends within `timeout` for a second test too.
+    /// How long a notification may hang. This is short enough that even a second test gets its result within `timeout`.
     private static let hanging: Duration = .seconds(25)
 
-    /// - Parameter receivers: for each Alertmanager; nil where the alert will not leave.
+    /// - Parameter receivers: for each Alertmanager, the receivers of the test alert. Nil for an Alertmanager that will not send it.
     public init(_ before: [Inspection], receivers: [[String]?]) {
         self.before = before
         sites = zip(before, receivers).map { inspection, names in
@@ -71,7 +73,7 @@ public struct TestOutcome: Sendable {
         }
     }
 
-    /// The Alertmanagers whose counters are worth another read. A peer of one that has a result is not waited for.
+    /// The Alertmanagers whose counters should be read again. An Alertmanager is not awaited if one of its peers already has a result.
     public var awaited: [Int] { sites.indices.filter { sites[$0]?.hasResult == false && peer(of: $0) == nil } }
 
     public mutating func take(_ counters: NotificationCounters, from position: Int, after elapsed: Duration) {

@@ -15,8 +15,8 @@ public struct FiringAlerts: Sendable {
     }
 
     /// - Parameters:
-    ///   - found: those of all clusters that share the Alertmanagers.
-    ///   - silences: the active ones.
+    ///   - found: the alerts of all clusters that share the Alertmanagers.
+    ///   - silences: the active silences.
     public init(_ found: [Alert], in scope: SilenceScope, due: DueAlerts, silences: [Silence], compile: LabelFilter.Compiler) {
         let own: [Alert] = LeaderAlerts.distinct(found).filter { Self.belongs($0, to: due) }
         self.due = due
@@ -35,8 +35,8 @@ public struct FiringAlerts: Sendable {
         if !leavesMass { chosen += mass }
     }
 
-    /// The rules do not know a cluster's ID. So their alert counts unless a label contradicts: `cluster` or `job` those of
-    /// `--alert.label`, or an outage the view.
+    /// Whether an alert belongs to this cluster. The Prometheus rules do not know the cluster's ID, so their alerts count unless something
+    /// contradicts that. Their `cluster` and `job` must match `--alert.label`, and an outage must match the view.
     private static func belongs(_ alert: Alert, to due: DueAlerts) -> Bool {
         let (labels, sender): ([Target.Label], AlertSender) = (alert.labels, due.sender)
         if let id = labels.value(of: sender.ownOrRules.name) { return id == sender.clusterID }

@@ -6,16 +6,17 @@ public import ClusterHealth
 public struct LabelFilter: Equatable, Sendable {
     private(set) var tests: [Test] = []
 
-    /// Makes the test of a pattern in Go's syntax, or nil if it is invalid. The library for that is not pure.
+    /// Compiles a regular expression in Go's syntax into a test, or returns nil if it is invalid. The caller passes it in, because a pure
+    /// module cannot import the library.
     public typealias Compiler = @Sendable (String) -> (@Sendable (String) -> Bool)?
 
     struct Test: Sendable {
         let matcher: Silence.Matcher
-        /// Ascending. Thousands of names would be too large a pattern for RE2.
+        /// The sorted values, if the matcher is only a list of alternatives. Thousands of names would be too large a pattern for RE2.
         let literals: [String]?
         let pattern: (@Sendable (String) -> Bool)?
 
-        /// False for an invalid pattern, because nobody is told that an alert is silenced unless that is known.
+        /// Whether the matcher accepts `value`. An invalid pattern accepts nothing, so that an alert is never wrongly reported as silenced.
         func accepts(_ value: String) -> Bool { (literals.map { $0.position(of: value) != nil } ?? pattern?(value)) == matcher.isEqual }
     }
 

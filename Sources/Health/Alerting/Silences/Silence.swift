@@ -3,16 +3,16 @@ public import StatusDocuments
 
 /// An active silence, or one that is to be created.
 public struct Silence: Equatable, Sendable {
-    /// Empty until Alertmanager has it.
+    /// The silence's ID. Empty until Alertmanager has created the silence.
     public var id: String
     public var matchers: [Matcher]
     public var author: String
     public var comment: String
-    /// Both are by the clock of its Alertmanager, which sets the start.
+    /// `start` and `end` are by the clock of the silence's Alertmanager, which sets the start.
     var start: Timestamp
     public var end: Timestamp
 
-    /// As in Alertmanager's API.
+    /// A matcher, in the form of Alertmanager's API.
     public struct Matcher: Codable, Equatable, Sendable {
         var name: String
         var value: String
@@ -31,7 +31,7 @@ public struct Silence: Equatable, Sendable {
         (self.id, self.matchers, self.author, self.comment, self.start, self.end) = (id, matchers, author, comment, start, end)
     }
 
-    /// The targets, members or other subjects that it is limited to; nil unless it lists them.
+    /// The targets, members or other subjects that the silence is limited to. Nil unless a matcher lists them literally.
     var members: [String]? {
         let label: String = Alert.subjectLabel(of: alertName ?? "")
         return matchers.first { $0.name == label && $0.isEqual }?.literals
@@ -39,10 +39,10 @@ public struct Silence: Equatable, Sendable {
 
     var alertName: String? { matchers.first { $0.name == "alertname" && $0.isEqual && !$0.isRegex }?.value }
 
-    /// Whether it ends with the outage that it was made for.
+    /// Whether the silence matches only the outage that it was made for.
     var isForOneOutage: Bool { matchers.contains { $0.isEqual && !$0.value.isEmpty && ($0.name == "since" || $0.name == "incident") } }
 
-    /// Whether `alerts silence` has made it in this cluster.
+    /// Whether this cluster's `alerts silence` created the silence.
     func isMade(by sender: AlertSender) -> Bool {
         matchers.contains(Matcher(name: sender.ownOrRules.name, value: sender.ownOrRules.value, isRegex: true))
     }
@@ -53,7 +53,7 @@ public struct Silence: Equatable, Sendable {
 extension Silence.Matcher {
     private static let special: String.UnicodeScalarView = #"\.+*?()|[]{}^$"#.unicodeScalars
 
-    /// Matches exactly these values.
+    /// Creates a matcher that matches exactly `values`.
     init(_ name: String, anyOf values: [String]) {
         let distinct: [String] = values.distinct
         guard distinct.count > 1 else {
@@ -64,7 +64,7 @@ extension Silence.Matcher {
         self.init(name: name, value: escaped.joined(separator: "|"), isRegex: true)
     }
 
-    /// The values that it compares with; nil for a pattern that is more than a list.
+    /// The literal values that the matcher compares with. Nil if its pattern is more than a list of alternatives.
     var literals: [String]? {
         guard isRegex else { return [value] }
         var (found, isEscaped): ([String], Bool) = ([""], false)

@@ -10,17 +10,18 @@ struct SilenceFilter {
         (tests, start) = (LabelFilter(silence.matchers, compile: compile).tests, WallTime(milliseconds: silence.start.milliseconds))
     }
 
-    /// As far as the view tells.
+    /// The alerts that the silence covers, as far as the view can tell.
     func covered(among due: DueAlerts) -> [Alert] {
         guard !tests.isEmpty else { return [] }
-        // Most silences of a shared Alertmanager are about other programs' alerts.
+        // Filter by alert name first, because most silences in a shared Alertmanager are about other programs' alerts.
         return due.groups.filter { group in
             tests.allSatisfy { $0.matcher.name != "alertname" || $0.accepts(group.first?.subject.name ?? "") }
         }.flatMap { $0.filter { covers($0, due) } }
     }
 
-    /// Alertmanager's button "Silence" copies all labels of an alert, also those that the view does not tell: those that it started with,
-    /// and what Prometheus has added. They count as met once the other matchers single out the alert.
+    /// Whether the silence covers `alert`. Alertmanager's "Silence" button copies all labels of an alert, including some that the view does
+    /// not know: those that the alert started with, and those that Prometheus added. Such matchers count as met if the other matchers
+    /// single out the alert.
     private func covers(_ alert: Alert, _ due: DueAlerts) -> Bool {
         let isOutage: Bool = alert.name?.isOutage ?? false
         var times: [LabelFilter.Test] = []
@@ -36,7 +37,8 @@ struct SilenceFilter {
                 AlertSender.reservedLabels.contains(name) ? isOutage && ["reason", "address"].contains(name) : value.isEmpty
             else { return false }
         }
-        // Last, because they need the history. A later outage can join the incident of a silence.
+        // Check the times last, because they need the history. The outage must also predate the silence, because a later outage can join
+        // the same incident.
         return times.allSatisfy { test in
             test.literals?.contains { due.mayHaveKept($0, as: test.matcher.name, alert) } == true && due.began(alert, by: start)
         }

@@ -1,25 +1,27 @@
 import ClusterHealth
 
-/// What a command changes in one Alertmanager. Silences are created before others end, so that no notification slips between.
+/// What a command changes in one Alertmanager. New silences are created before old ones end, so that no notification slips through in
+/// between.
 public struct SilencePlan: Equatable, Sendable {
     public private(set) var creations: [Silence] = []
-    /// IDs.
+    /// The IDs of the silences to end.
     public private(set) var endings: [String] = []
-    /// The targets and members whose silence ends, or the name of an alert that has none.
+    /// The targets and members whose silence ends. For an alert that is about neither, this has the alert's name.
     public private(set) var released: [String] = []
-    /// Silences that go on covering alerts of the scope, because they can cover others too.
+    /// The silences that still cover alerts in the scope. They are not ended, because they can cover other alerts too.
     public private(set) var kept: [Silence] = []
 
-    /// Keeps a request below the 1 MB that nginx accepts by default.
+    /// The most subjects in one silence. This keeps a request below the 1 MB that nginx accepts by default.
     private static let maximumMembers: Int = 500
 
     public var isEmpty: Bool { creations.isEmpty && endings.isEmpty }
 
-    /// Silences these alerts, in place of the cluster's earlier silences of them.
+    /// Plans to silence `alerts`, replacing the cluster's earlier silences of them.
     ///
     /// - Parameter wanted: the author, the comment and the end.
     public init(silencing alerts: [Alert], as wanted: Silence, sender: AlertSender, existing: [Silence]) {
-        // The rules' alert about a member has no `since`, and must not widen the silence of the cluster's.
+        // Alerts with and without `since` get separate silences. The Prometheus rules' alert about a member has no `since`, and must not
+        // widen the silence of the cluster's own alert.
         func kind(_ alert: Alert) -> [String] {
             ["alertname", "cluster", "job"].map { alert.labels[$0] } + [alert.labels["since"].isEmpty ? "" : "since"]
         }
@@ -38,12 +40,12 @@ public struct SilencePlan: Equatable, Sendable {
         for silence in existing where silence.isMade(by: sender) { release(from: silence) { subjects.position(of: $0) != nil } }
     }
 
-    /// Ends the cluster's own silences of the scope, and other silences that are about nothing else.
+    /// Plans to end the cluster's own silences in the scope, and other silences that cover nothing outside the scope.
     public init(unsilencing scope: SilenceScope, due: DueAlerts, existing: [Silence], compile: LabelFilter.Compiler) {
         let isAnyDown: Bool = due.groups.contains { $0.first?.name == .serverDown && $0.contains { scope.includes($0.subject) } }
         for silence in existing {
             if silence.isMade(by: due.sender) {
-                // That of QuorumMostServersDown holds only while all targets are silenced.
+                // Also end the silence of QuorumMostServersDown, which is justified only while all down targets are silenced.
                 release(from: silence) { scope.includes($0) || isAnyDown && $0.name == Alert.Name.mostServersDown.rawValue }
                 continue
             }
@@ -61,15 +63,16 @@ public struct SilencePlan: Equatable, Sendable {
         }
     }
 
-    /// Takes out what a peer has done meanwhile.
+    /// Removes the steps that are already done, because a peer has passed on the same changes meanwhile.
     public mutating func subtract(changesFrom before: [Silence], to after: [Silence]) {
         let (old, active): ([String], [String]) = (before.map(\.id).sorted(), after.map(\.id).sorted())
         creations.removeAll { wanted in after.contains { old.position(of: $0.id) == nil && $0.isCopy(of: wanted) } }
         endings.removeAll { active.position(of: $0) == nil }
     }
 
-    /// A later outage has a later `since`, so the lists match none, and nor does an empty one. Without the other labels, the silence
-    /// holds when a target's labels change, and when Prometheus takes a target's alert over from the cluster.
+    /// The matchers of a silence for `alerts`. A later outage has a later `since`, so it matches neither the listed values nor an empty
+    /// one. Other labels are left out, so that the silence holds when a target's labels change, or when Prometheus takes over a target's
+    /// alert from the cluster.
     private static func matchers(of alerts: ArraySlice<Alert>, named name: String, _ cluster: Target.Label) -> [Silence.Matcher] {
         let matchers: [Silence.Matcher] = ["alertname", Alert.subjectLabel(of: name), "since", "incident", "cluster", "job"].map { label in
             Silence.Matcher(label, anyOf: alerts.map { $0.labels[label] })
@@ -78,7 +81,8 @@ public struct SilencePlan: Equatable, Sendable {
             + [Silence.Matcher(name: cluster.name, value: cluster.value, isRegex: true)]
     }
 
-    /// Alertmanager cannot change matchers, so the other members get a new silence.
+    /// Removes some subjects from a silence. Alertmanager cannot change matchers, so the silence ends, and the remaining subjects get a new
+    /// one.
     private mutating func release(from silence: Silence, where isReleased: (Alert.Subject) -> Bool) {
         guard let name = silence.alertName else { return }
         let subjects: [Alert.Subject] = (silence.members ?? [""]).map { Alert.Subject(name: name, member: $0) }
@@ -94,7 +98,7 @@ public struct SilencePlan: Equatable, Sendable {
 }
 
 extension Alert.Subject {
-    /// Its target or member, and empty for an alert without one.
+    /// The target or member that the alert is about. Empty if it is about neither.
     var owner: String { Alert.subjectLabel(of: name) == "member" ? member : "" }
 
     fileprivate var words: String { owner.isEmpty ? name : owner }

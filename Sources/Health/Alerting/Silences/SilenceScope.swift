@@ -3,17 +3,17 @@ import Findings
 
 /// What `alerts silence` or `alerts unsilence` is about.
 public struct SilenceScope: Sendable {
-    /// Of targets or members, ascending.
+    /// The names of the targets or members, sorted.
     public let names: [String]
-    /// Instead of those.
+    /// The name of an alert, if the scope is all alerts of that name instead of `names`.
     public let alertName: String?
     private var isAllTargets: Bool = false
-    /// The values of `probers` whose targets are all among the names.
+    /// The values of the label `probers` for the `QuorumProbersMissing` alerts whose targets are all in `names`.
     private var losses: [String] = []
-    /// The names under which those targets page, ascending. A renamed one keeps its former name.
+    /// The names under which the scope's targets page, sorted. The page of a renamed target keeps the former name.
     private var pagedNames: [String] = []
 
-    /// Targets or a member.
+    /// Creates the scope of some targets, or of a member.
     public init(_ names: [String], in view: ClusterHealthView) {
         let (sorted, targets): ([String], [Target]) = (names.distinct, view.roster.targets)
         (self.names, alertName) = (sorted, nil)
@@ -24,7 +24,8 @@ public struct SilenceScope: Sendable {
         losses = view.proberLosses.filter { $0.positions.allSatisfy { sorted.position(of: targets[$0].name) != nil } }.map(\.probers)
     }
 
-    /// All alerts of one name. Nil unless the cluster or its rules may send that to people.
+    /// Creates the scope of all alerts with one name. Returns nil unless the cluster or its Prometheus rules may send such an alert to
+    /// people.
     public init?(alertName: String) {
         guard alertName.hasPrefix("Quorum"), alertName != Alert.Name.heartbeat.rawValue, alertName != "QuorumWatchdog" else { return nil }
         (names, self.alertName) = ([], alertName)

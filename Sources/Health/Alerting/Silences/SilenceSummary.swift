@@ -4,22 +4,22 @@ public import StatusDocuments
 
 /// Who has silenced what, from the silences of all Alertmanagers that respond.
 public struct SilenceSummary: Sendable {
-    /// Ascending by their end.
+    /// The silences, sorted by their end.
     public private(set) var documents: [SilenceDocument] = []
-    /// The targets and members of each of those, ascending.
+    /// For each of `documents`, the sorted names of the targets and members that it covers.
     private var members: [[String]] = []
 
     private static let maximumDocuments: Int = 100
     private static let maximumTitles: Int = 3
     private static let maximumCharacters: Int = 200
-    /// The copies of a silence end by the clocks of their own Alertmanagers.
+    /// How far apart the ends of two copies of one silence may be. Each copy ends by the clock of its own Alertmanager.
     private static let sameEndMilliseconds: Int64 = 60_000
 
     public init() {}
 
     public init(_ listings: [(url: String, silences: [Silence])], due: DueAlerts, compile: LabelFilter.Compiler, title: (String) -> String)
     {
-        // Peers list the same silences, and each is matched once.
+        // Cache the results, because peers list the same silences.
         var known: [(matchers: [Silence.Matcher], subjects: [Alert.Subject])] = []
         func subjects(of silence: Silence) -> [Alert.Subject] {
             if let same = known.first(where: { $0.matchers == silence.matchers }) { return same.subjects }
@@ -57,7 +57,7 @@ public struct SilenceSummary: Sendable {
         }
     }
 
-    /// The documents about some targets and members, and those about the cluster itself.
+    /// The silences that cover a target or member that `isIncluded` accepts, and those about the cluster as a whole.
     public func documents(about isIncluded: (String) -> Bool) -> [SilenceDocument] {
         zip(documents, members).filter { $1.isEmpty || $1.contains(where: isIncluded) }.map(\.0)
     }
@@ -69,14 +69,15 @@ public struct SilenceSummary: Sendable {
     }
 
     private static func subjects(of silence: Silence, among due: DueAlerts, _ compile: LabelFilter.Compiler) -> [Alert.Subject] {
-        // It would also keep the next occurrence quiet, so it stays in sight.
+        // Show this silence even if it covers no alert now, because it would also mute the next occurrence.
         if silence.isMade(by: due.sender), !silence.isForOneOutage, let name = silence.alertName {
             return (silence.members ?? [""]).map { Alert.Subject(name: name, member: $0) }
         }
         return SilenceFilter(silence, compile: compile).covered(among: due).map(\.subject)
     }
 
-    /// On one line, without credentials, and bounded. Scalars are counted, because a character can have any number of them.
+    /// The text on one line, without credentials, and truncated. The limit counts Unicode scalars, because one character can have any
+    /// number of them.
     private static func shown(_ text: String) -> String {
         let start: String = String(String.UnicodeScalarView(text.unicodeScalars.prefix(20 * maximumCharacters)))
         let line: String = Redaction.text(start.split(whereSeparator: \.isWhitespace).joined(separator: " "))
