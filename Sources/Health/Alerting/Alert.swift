@@ -4,13 +4,13 @@ public import StatusDocuments
 
 /// An alert as Alertmanager keeps it. Its labels are its identity.
 public struct Alert: Equatable, Sendable {
-    /// Ascending by name, none empty.
+    /// The labels, sorted by name. No value is empty.
     public let labels: [Target.Label]
     public let annotations: [Target.Label]
-    /// The label `alertname`, and that of `subjectLabel`. A cluster has at most one alert for each pair.
+    /// The alert's name, and the value of its `subjectLabel`. A cluster has at most one alert for each such pair.
     let subject: Subject
 
-    /// What the cluster sends, beside the alerts of `WarningRow` and of findings.
+    /// The names of the alerts that the cluster sends, apart from those of `WarningRow` and of findings.
     public enum Name: String, Sendable, CaseIterable {
         case mostServersDown = "QuorumMostServersDown"
         case nodeDown = "QuorumNodeDown"
@@ -58,26 +58,26 @@ public struct Alert: Equatable, Sendable {
 
     public var name: Name? { Name(rawValue: subject.name) }
 
-    /// Nil unless it is a warning about a target.
+    /// The warning that this alert is about. Nil unless the alert is a warning about a target.
     public var warning: WarningRow? { WarningRow.all.first { $0.alert == subject.name } }
 
-    /// Whether it lasts until somebody resolves it. The others expire.
+    /// Whether the alert fires until it is resolved. The heartbeat and the test alert expire instead.
     public var isLasting: Bool { name.map { $0 != .heartbeat && $0 != .test } ?? (warning != nil || finding != nil) }
 
-    /// When its outage began. In a mass failure, the label `since` is the incident's start.
+    /// When the alert's outage began. The annotation takes precedence, because in a mass failure the label `since` is the incident's start.
     var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }
 
-    /// When the page of its outage became due, by the leader's clock, rounded down to a second.
+    /// When the page of the alert's outage became due, by the leader's clock and rounded down to a second.
     public var dueSince: WallTime? { WallTime(alertLabel: annotations["due_since"]) }
 
     var startWall: WallTime? { start.flatMap(WallTime.init(alertLabel:)) }
 
-    /// The alert of one outage, which Alertmanager tells from those of others. An empty text adds no label.
+    /// This alert with the label `since`, by which Alertmanager distinguishes one outage from the next. An empty `since` adds no label.
     func identified(by since: String) -> Alert {
         Alert(labels: labels.filter { $0.name != "since" } + [Target.Label(name: "since", value: since)], annotations: annotations)
     }
 
-    /// An order of identities, in which `QuorumMostServersDown` comes before the alerts that it counts.
+    /// Orders alerts by their labels. `QuorumMostServersDown` sorts before the alerts that it counts.
     func precedes(_ other: Alert) -> Bool {
         guard subject == other.subject else { return subject < other.subject }
         return labels != other.labels && labels.lexicographicallyPrecedes(other.labels) { ($0.name, $0.value) < ($1.name, $1.value) }
@@ -85,10 +85,10 @@ public struct Alert: Equatable, Sendable {
 }
 
 extension Alert.Name {
-    /// Whether it says that something is down.
+    /// Whether the alert says that a target or member is down.
     var isOutage: Bool { self == .serverDown || self == .nodeDown || self == .mostServersDown }
 
-    /// Those whose labels no view tells. They are few, so every node reads them from Alertmanager.
+    /// The alerts whose labels cannot be derived from a view. There are few of them, so every node reads them from Alertmanager.
     static let watched: [Alert.Name] = [
         .heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .pagesAtRisk, .receiverFailing, .test,
     ]
@@ -111,7 +111,7 @@ extension [Target.Label] {
 }
 
 extension Array {
-    /// The first position whose element is not before a wanted one, in a sorted array.
+    /// Binary search in a sorted array. Returns the first position for which `isBefore` is false.
     func firstPosition(notBefore isBefore: (Element) -> Bool) -> Int {
         var (low, high): (Int, Int) = (0, count)
         while low < high {
@@ -123,7 +123,7 @@ extension Array {
 }
 
 extension Array where Element: Comparable {
-    /// Ascending, and each once.
+    /// The elements, sorted and without duplicates.
     var distinct: [Element] {
         let all: [Element] = sorted()
         return all.indices.filter { $0 == 0 || all[$0 - 1] != all[$0] }.map { all[$0] }

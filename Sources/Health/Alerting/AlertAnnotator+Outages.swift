@@ -3,51 +3,52 @@ import RaftCore
 
 // Finds the outage that an alert is about.
 extension AlertAnnotator {
-    /// The target of an alert. That of `QuorumServerDown` may have another name by now.
+    /// The position of an alert's target. The target of a `QuorumServerDown` may have been renamed since the alert was made.
     func position(of alert: Alert) -> Int? {
         let closed: ClosedPage? = alert.name == .serverDown ? closedPage(of: alert) : nil
         return closed.flatMap { view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: $0.owner))) } ?? firingPosition(of: alert)
     }
 
-    /// The same, of an alert that fires.
+    /// The position of the target of an alert that is still firing.
     func firingPosition(of alert: Alert) -> Int? {
         position(named: alert.subject.member) ?? (alert.name == .serverDown ? renamedPosition(of: alert.subject.member) : nil)
     }
 
     func position(named name: String) -> Int? { byName.position(of: name) { view.roster.targets[$0].name }.map { byName[$0] } }
 
-    /// The target whose alert fires under a former name.
+    /// The position of the renamed target whose alert still fires under the former name `member`.
     func renamedPosition(of member: String) -> Int? { renamed.position(of: member, by: \.member).map { renamed[$0].position } }
 
     func member(of alert: Alert) -> (id: NodeID, value: MemberRow)? { view.rows.first { $1.name == alert.subject.member } }
 
-    /// The present outage of the target or member that an alert says is down. The alert may be about an earlier one.
+    /// The current outage of the target or member that an alert reports as down. The alert itself may be about an earlier outage.
     func presentOutage(of alert: Alert) -> Outage.Details? {
         if alert.name == .serverDown { return position(of: alert).flatMap { outages.details(at: $0) } }
         return alert.name == .nodeDown ? member(of: alert).flatMap { outages.members[$0.id] } : nil
     }
 
-    /// The latest outages of that target or member, newest first.
+    /// The latest outages of the alert's target or member, newest first.
     func history(of alert: Alert) -> [Outage] {
         if alert.name == .serverDown { return position(of: alert).map(view.outages(ofTargetAt:)) ?? [] }
         return member(of: alert).flatMap { view.uptime?.nodes.outages(of: $0.id.rawValue) } ?? []
     }
 
-    /// Whether an alert is about the present outage. One that does not tell its start may be.
+    /// Whether an alert is about the current outage. An alert without a start time is assumed to be.
     func isAboutPresentOutage(_ alert: Alert) -> Bool {
         guard let outage = presentOutage(of: alert) else { return false }
         guard let start = alert.start, start != outage.since.alertLabel else { return true }
-        // An earlier version may have taken the start from a row that an edit has replaced since.
+        // The start may differ for the same outage, because an earlier version may have taken it from a row that an edit has since
+        // replaced.
         return outage.isAssumed && hasNotRecovered(alert, since: start)
     }
 
-    /// False without a history.
+    /// Whether the history shows that the alert's target or member has not recovered since `time`. False if it has no history.
     func hasNotRecovered(_ alert: Alert, since time: String) -> Bool {
         let history: [Outage] = history(of: alert)
         return !history.isEmpty && history.allSatisfy { ($0.end?.alertLabel ?? time) <= time }
     }
 
-    /// The latest closed page with the member and the start of a target's alert.
+    /// The latest closed page that has the same target name and outage start as `alert`.
     func closedPage(of alert: Alert) -> ClosedPage? {
         let (pages, name): ([ClosedPage], String) = (view.uptime?.targets.closedPages ?? [], alert.subject.member)
         let own: ArraySlice<Int> = closedByName[closedByName.firstPosition { pages[$0].name < name }...].prefix { pages[$0].name == name }
@@ -60,6 +61,7 @@ extension ClosedPage {
 }
 
 extension ClusterHealthView {
-    /// Whether every member would continue alerts with the labels of this version. Version 0.3 would replace them, and page again.
+    /// Whether every member, as leader, would keep firing alerts that have this version's labels. Version 0.3 would replace them, and so
+    /// page again.
     public var identifiesOutages: Bool { member(below: FeatureLevel.outageIdentity) == nil }
 }

@@ -2,7 +2,8 @@ import ClusterHealth
 import RaftCore
 import StatusDocuments
 
-// Why an alert has ended. Alertmanager replaces an alert's annotations by those of its resolve.
+// Explains in a resolved notification why the alert has ended. Alertmanager replaces an alert's annotations with those of the resolved
+// alert.
 extension AlertAnnotator {
     /// The values of the annotation `outcome`.
     enum Outcome: String {
@@ -11,7 +12,7 @@ extension AlertAnnotator {
 
     private struct Ending {
         let outcome: Outcome
-        /// A sentence without its full stop.
+        /// How the alert ended, as a sentence without its full stop.
         var text: String
         var upSince: WallTime?
         var seconds: Int64?
@@ -19,11 +20,12 @@ extension AlertAnnotator {
         init(_ outcome: Outcome, _ text: String) { (self.outcome, self.text) = (outcome, text) }
 
         /// - Parameters:
-        ///   - history: newest first. The alert's outage is the first that has ended after its start.
-        ///   - upSince: of its row, for an outage that the history has lost.
+        ///   - history: the latest outages, newest first. The alert's outage is the one that began at `start`, or else the earliest one
+        ///     that ended after `start`.
+        ///   - upSince: since when the row has been up. It is used if the history no longer has the outage.
         init(recoveryOf name: String, from start: WallTime?, history: [Outage], upSince: WallTime, in view: ClusterHealthView) {
             let own: Outage? = start.flatMap { start in
-                // After a crash loop, a full history may have only later ones.
+                // After a crash loop, a full history may have dropped the alert's outage, and list only later ones.
                 let listed: [Outage] = history.filter { history.count < Outage.maximumListed || $0.start <= start }
                 return history.first { $0.start.milliseconds / 1_000 == start.milliseconds / 1_000 }
                     ?? listed.last { $0.end.map { AlertAnnotator.isLater($0, than: start) } ?? false }
@@ -38,7 +40,8 @@ extension AlertAnnotator {
     /// The window in which changes count for flapping.
     private static let repetitionMilliseconds: Int64 = 600_000
 
-    /// The same labels, with the annotations of the alert's end. It has none where the view says nothing about it.
+    /// The alert with the same labels, and with annotations that say how it ended. Those annotations are left out if the view does not
+    /// tell.
     func resolved(_ alert: Alert) -> Alert {
         let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert)
         return withLastCause(alert).setting([
@@ -49,7 +52,8 @@ extension AlertAnnotator {
         ])
     }
 
-    /// The alert may be a former leader's, or say that the target responds again.
+    /// Rewrites the alert's texts with the outage's last cause. The texts may come from a former leader, or may say that the target
+    /// responds again.
     private func withLastCause(_ alert: Alert) -> Alert {
         guard alert.name == .serverDown, let outage = closedPage(of: alert)?.details, let page = outage.page, let last = outage.lastReason,
             outage.respondsAgain || last != outage.reason
@@ -66,13 +70,14 @@ extension AlertAnnotator {
         return alert.setting(["cause": past, "summary": summary, "description": lines.joined(separator: "\n"), "past_cause": nil])
     }
 
-    /// An alert of version 0.5.0 has only words. These are the released ones, so they do not follow `PresentCause`.
+    /// Puts the cause in an alert of version 0.5.0 into the past tense. Such an alert has no `past_cause`, so this parses its text. The
+    /// phrases are those of that release, and must not change with `PresentCause`.
     private static func pastCause(formerWords words: String) -> String? {
         guard let parts = words.hasPrefix("first ") ? words.firstRange(of: ", now ") : nil else { return nil }
         return "\(words[..<parts.lowerBound]), then \(words[parts.upperBound...].replacing("times out", with: "timed out"))"
     }
 
-    /// The target's page, with the timeline of this outage open.
+    /// The URL of the target on the status page, with the timeline of this outage open.
     private static func timelineURL(of alert: Alert) -> String? {
         let page: String? = alert.annotations.value(of: "page_url")
         guard alert.name == .serverDown, let page, let start = alert.startWall, !page.contains("&outage=") else { return page }
@@ -112,12 +117,14 @@ extension AlertAnnotator {
         return hasData ? Ending(.down, "\(name) is still down") : Ending(.unknown, "\(name) has no data")
     }
 
-    /// Only a page follows its target to another name.
+    /// The ending of an alert whose target is no longer in the list. Only a page follows its target through a rename, so any other alert's
+    /// target may have been renamed.
     private func ending(ofUnlisted alert: Alert) -> Ending {
         Ending(.removed, "\(title(of: alert)) was \(alert.name == .serverDown ? "" : "renamed, or ")removed from the targets")
     }
 
-    /// Whether it is flapping, or on its way there. This may be its owner's last message before pages begin to wait.
+    /// Whether the target is flapping, or close to it. The resolved notification says so, because it may be the owner's last message before
+    /// the longer hold applies.
     private func hasFailedRepeatedly(_ row: TargetRow, _ history: [Outage]) -> Bool {
         let recent: Int = history.count { row.sinceWall.milliseconds &- $0.start.milliseconds < Self.repetitionMilliseconds }
         return recent > 1 || view.clusterTime.map(row.isFlapping) == true
@@ -157,13 +164,13 @@ extension AlertAnnotator {
         }
     }
 
-    /// An alert has its start to the second.
+    /// Whether `time` is at least a second after `start`, because an alert records its start only to the second.
     private static func isLater(_ time: WallTime, than start: WallTime?) -> Bool {
         start.map { time.milliseconds >= $0.milliseconds + 1_000 } ?? false
     }
 }
 
 extension Alert {
-    /// Of a resolve.
+    /// How the alert ended. Only a resolved alert has an outcome.
     var outcome: AlertAnnotator.Outcome? { AlertAnnotator.Outcome(rawValue: annotations["outcome"]) }
 }

@@ -8,24 +8,25 @@ import StatusDocuments
 ///     annotator.observe(view, overview, outages, titles: titles)
 ///     annotator.blameGroups(overview, firing: alerts)
 ///     annotator.annotated(alert, probes: probes)
-///     annotator.resolved(formerAlert, successor: nil)
+///     annotator.resolved(formerAlert)
 ///
-/// An alert that changes is posted again. So only a parent's annotation counts targets that are down, and a figure changes once a minute.
+/// An alert that changes is posted again. To keep posts rare, only a parent's alert counts the targets that are down behind it, and a
+/// figure changes at most once a minute.
 struct AlertAnnotator: Sendable {
     private(set) var view: ClusterHealthView = ClusterHealthView()
-    /// At the positions of the targets. Empty before the first round.
+    /// The state of each target, by position. Empty before the first round.
     private(set) var states: [TargetState] = []
     private(set) var titles: [String] = []
     /// The positions of the targets, ascending by name.
     private(set) var byName: [Int] = []
     private(set) var outages: OpenOutages = OpenOutages(undecided: ClusterHealthView())
-    /// The pages that have a former name of their target, ascending by that name.
+    /// The pages that still have a former name of their target, sorted by that name.
     private(set) var renamed: [(member: String, position: Int)] = []
     /// The indexes of the targets' closed pages, ascending by name.
     private(set) var closedByName: [Int] = []
-    /// At the indexes of `outages.targets`.
+    /// For each item of `outages.targets`, the positions of the targets that wait behind it.
     private var waiting: [[Int]] = []
-    /// Made when an outage first needs it.
+    /// The targets' groups by label. They are computed when an outage first needs them.
     private var groups: FailedGroups?
     private var blamesGroups: Bool = false
 
@@ -45,7 +46,7 @@ struct AlertAnnotator: Sendable {
     }
 
     mutating func blameGroups(_ overview: RosterOverview, firing: [Alert]) {
-        // When most targets are down, so are most of each rack, and no rack is the cause.
+        // Blame no group while most targets are down, because most of each rack is then down too.
         blamesGroups =
             !firing.isEmpty && overview.count(.down) >= FailedGroups.fewest
             && !firing.contains { $0.subject.name == Alert.Name.mostServersDown.rawValue }
@@ -54,14 +55,15 @@ struct AlertAnnotator: Sendable {
         groups?.count(states)
     }
 
-    /// The same alert with its failed group, the targets behind it and its exact cause. Without data, it keeps the first two.
+    /// Annotates a target's alert with its failed group, the targets that wait behind it, and its exact cause. While the target has no
+    /// data, the group and the waiting targets stay as they were.
     func annotated(_ alert: Alert, probes: OwnProbes.Lookup) -> Alert {
         guard alert.subject.name == Alert.Name.serverDown.rawValue, let position = firingPosition(of: alert),
             let index = outages.index(of: position)
         else { return alert }
         let (outage, target): (Outage.Details, Target) = (outages.targets[index].details, view.roster.targets[position])
         let own: OwnProbes? = probes(view.roster.rows[position].id, target)
-        // Without details, only the row has the cause at a new address.
+        // If the history keeps no details, only the row knows why the target fails at a new address.
         let first: String? = outage.lastReason == nil ? view.roster.rows[position].problem?.label : nil
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: own?.cause)
         let caused: Alert = withCause(
@@ -76,8 +78,8 @@ struct AlertAnnotator: Sendable {
         ])
     }
 
-    /// The label `reason` stays, so that nothing pages twice, and the texts follow what most probers report now. Only the leader's own
-    /// probes see a redirect, and when a certificate expired.
+    /// Updates an alert's texts with the cause that most probers report now. The label `reason` stays unchanged, so that the outage does
+    /// not page twice. A redirect and a certificate's expiry are known only from the leader's own probes.
     func withCause(
         _ alert: Alert, of target: Target, first: String, _ present: PresentCause?, certificateExpiry: WallTime? = nil, isOver: Bool = false
     ) -> Alert {
@@ -92,7 +94,8 @@ struct AlertAnnotator: Sendable {
             cause = "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - expiry.milliseconds / 1_000)) ago"
             advice = "Renew it."
         }
-        // The alert carries the words for its resolve, because the view may know no last cause by then.
+        // Store the past-tense cause in the alert for its resolved notification, because the view may no longer know the last cause by
+        // then.
         let past: String? = present?.text(first: first, isOver: true).flatMap { $0.plain == cause ? nil : $0.plain }
         guard let former = alert.annotations.value(of: "cause"), (former, alert.annotations["past_cause"]) != (cause, past ?? "") else {
             return alert
@@ -104,20 +107,20 @@ struct AlertAnnotator: Sendable {
         ])
     }
 
-    /// Of a target's alert. A target that has left keeps the address of its label.
+    /// The summary of a target's alert. For a removed target, the address comes from the alert's label.
     func summary(of alert: Alert, cause: String) -> String {
         let address: String = position(of: alert).map { view.roster.targets[$0].address } ?? alert.labels["address"]
         return DueAlert.summary(alert.annotations.value(of: "title") ?? title(of: alert), at: address, cause: cause).plain
     }
 
-    /// A target that has left keeps the title of its alert.
+    /// The title of an alert's target. For a removed target, the title comes from the alert itself.
     func title(of alert: Alert) -> String {
         (position(of: alert).map { titles[$0] } ?? alert.annotations.value(of: "title") ?? alert.subject.member).plain
     }
 }
 
 extension Alert {
-    /// With these annotations, and without those that are nil. It shares this one's storage if nothing changes.
+    /// This alert with the given annotations set, and those with a nil value removed. If nothing changes, no copy is made.
     func setting(_ texts: KeyValuePairs<String, String?>) -> Alert {
         if texts.allSatisfy({ annotations.value(of: $0.key) == $0.value }) { return self }
         let others: [Target.Label] = annotations.filter { old in !texts.contains { $0.key == old.name } }
@@ -126,7 +129,7 @@ extension Alert {
 }
 
 extension String {
-    /// On one line, with a space for control and direction characters, as `rules/alertmanager.tmpl` shows it.
+    /// The text on one line, with spaces in place of control and bidirectional characters, as `rules/alertmanager.tmpl` shows it.
     var plain: String {
         guard utf8.contains(where: { $0 < 0x20 || $0 > 0x7E }) else { return self }
         let parts: [Substring.UnicodeScalarView] = unicodeScalars.split { $0.isControl || $0.properties.isBidiControl }

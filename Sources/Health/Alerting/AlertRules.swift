@@ -3,14 +3,14 @@ import Findings
 import RaftCore
 public import StatusDocuments
 
-/// Turns the `DueList` of each view into alerts, as the rules do with scrapes. `BothPathsTests` compares the two.
+/// Turns the `DueList` of each view into alerts, as the Prometheus rules do with scrapes. `BothPathsTests` compares the two.
 ///
 ///     rules.adopt(alertsThatAlertmanagerHas)
 ///     rules.evaluate(view, titles: titles)
 ///     rules.firing
 public struct AlertRules: Sendable {
     let sender: AlertSender
-    /// Ascending by subject.
+    /// The firing alerts, sorted by subject.
     private var entries: [Entry] = []
     private(set) var annotator: AlertAnnotator = AlertAnnotator()
     private var warnings: WarningRules
@@ -18,25 +18,27 @@ public struct AlertRules: Sendable {
 
     private struct Entry {
         var alert: Alert
-        /// What the alert of a target was made from. Making thousands anew for each view would cost too much.
+        /// The inputs from which a target's alert was made. The alert is reused while they are unchanged, because rebuilding thousands of
+        /// alerts for each view would cost too much.
         var source: (target: Target, title: String, since: WallTime, subject: Target)?
     }
 
     public init(_ sender: AlertSender) { (self.sender, warnings, findings) = (sender, WarningRules(sender), FindingRules(sender)) }
 
-    /// Sorted, as `Outbox` needs them.
+    /// The firing alerts, sorted as `Outbox` needs them.
     public var firing: [Alert] { entries.map(\.alert) }
 
-    /// Takes the alerts of a former leader as its own. They keep their labels, and fire on if the next view supports them.
+    /// Adopts the alerts of a former leader. They keep their labels, and keep firing if the next view supports them.
     public mutating func adopt(_ found: [Alert]) {
         let unknown: [Entry] = found.filter { entry(about: $0.subject) == nil }.map { Entry(alert: $0) }
         entries = (entries + unknown).sorted { $0.alert.precedes($1.alert) }
     }
 
     /// - Parameters:
-    ///   - titles: at the positions of the targets.
-    ///   - standing: the leader's. Without it, the alert about a member gives no failure tolerance.
-    ///   - reports: the probers' latest ones, which tell who has lost a target.
+    ///   - titles: the title of each target, by position.
+    ///   - standing: the cluster's standing as the leader sees it. Without it, an alert about a member does not state the failure
+    ///     tolerance.
+    ///   - reports: the probers' latest reports, which say who has lost a target.
     /// - Complexity: O(targets + alerts × log alerts)
     public mutating func evaluate(
         _ view: ClusterHealthView, titles: [String], standing: ClusterStanding? = nil, reports: [TargetReport] = [],
@@ -59,21 +61,23 @@ public struct AlertRules: Sendable {
         }
     }
 
-    /// An alert that no longer fires, with the same labels and the annotations of its end, by the latest view.
+    /// The resolved form of an alert that no longer fires. It has the same labels, and annotations that say how it ended according to the
+    /// latest view.
     public func resolved(_ alert: Alert) -> Alert { annotator.resolved(alert) }
 
-    /// The same, or nil while its target or member is down again and has no alert yet. If that outage ends within its hold, no further
-    /// notification follows, and the last one must not say that it is down.
+    /// Like `resolved`, but nil while the target or member is down again and has no new alert yet. If that new outage ends within its hold,
+    /// no further notification follows, and the last one must not say that the target is down.
     func finalResolve(_ alert: Alert) -> Alert? {
         let resolve: Alert = resolved(alert)
         let awaitsPage: Bool = annotator.presentOutage(of: alert).map { $0.page == nil } ?? false
         return awaitsPage && resolve.outcome == .down && entry(about: alert.subject) == nil ? nil : resolve
     }
 
-    /// The alert that fires about the same outage as another one, which a leader that could not read may have made with other labels.
+    /// This leader's firing alert about the same outage as `alert`. The two may have different labels, if a leader made one of them while
+    /// it could not read Alertmanager.
     func counterpart(of alert: Alert) -> Alert? {
         guard let own = entry(about: alert.subject)?.alert else { return nil }
-        // A maintenance or an edit has closed an earlier page of this outage.
+        // Different due times mean that `alert` is an earlier page of this outage, which a maintenance or an edit has closed.
         let dues: [String] = [alert, own].compactMap { $0.annotations.value(of: "due_since") }
         guard dues.first == dues.last else { return nil }
         guard alert.start != own.start, alert.name == .serverDown || alert.name == .nodeDown else { return own }
@@ -89,14 +93,15 @@ public struct AlertRules: Sendable {
         entry(about: Alert.Subject(name: name.rawValue, member: member))
     }
 
-    /// The alert that fires about an outage which has begun beside an earlier version. It fires on, whatever the history says of its page.
+    /// The alert that already fires for an outage that began while a member ran an earlier version. It keeps firing, even if the history
+    /// has no page for the outage.
     private func held(_ name: String, _ member: String, about outage: Outage.Details) -> Alert? {
         guard outage.isAssumed, let alert = entry(about: Alert.Subject(name: name, member: member))?.alert else { return nil }
         return annotator.isAboutPresentOutage(alert) ? alert : nil
     }
 
     private func members(_ due: DueList, _ view: ClusterHealthView, _ standing: ClusterStanding?) -> [Entry] {
-        // The successor of a replaced member inherits its outage only with the next round.
+        // Keep the alert of a replaced member, because its successor inherits the outage only with the next round.
         let successors: [Entry] = view.rows.compactMap { id, row in
             row.state == .unknown && annotator.outages.members[id] == nil ? entry(.nodeDown, row.name) : nil
         }
@@ -127,7 +132,8 @@ public struct AlertRules: Sendable {
         return alerting.map(\.entry) + [Entry(alert: sender.mostServersDown(newestFirst, mass))]
     }
 
-    /// The history's, unless the alerts may differ from the history's pages.
+    /// The current mass failure. It comes from the history, unless the alerts may differ from the history's pages and it has to be
+    /// recomputed.
     private func massFailure(_ view: ClusterHealthView, _ overview: RosterOverview, alerting: [OpenOutages.Item]) -> MassFailure? {
         let stored: MassFailure? = view.uptime?.massFailure
         guard sender.isImmediate || alerting.contains(where: \.details.isAssumed) else { return stored }

@@ -3,24 +3,25 @@ import Findings
 import RaftCore
 import StatusDocuments
 
-/// Who sends alerts, and what all of them have in common. Only annotations depend on the node, so every leader makes the same labels.
+/// The identity and settings of the node that sends alerts, with what all its alerts have in common. Only annotations depend on the node,
+/// so every leader makes the same labels.
 public struct AlertSender: Equatable, Sendable {
     /// How long a target or a member is down before it alerts.
     public var hold: Duration = .seconds(30)
-    /// The operator's fixed labels. None has a name of `reservedLabels`.
+    /// The operator's fixed labels for all alerts. None of their names is in `reservedLabels`.
     public var labels: [Target.Label] = []
     public var alertmanagers: [String] = []
     /// Whether the operator wants the warnings of targets and probers too.
     public var sendsWarnings: Bool = false
-    /// Whether its rules wait for nothing, and so tell what a view gives cause for.
+    /// Whether `AlertRules` skips all waits, and so lists every alert that a view could lead to.
     var isImmediate: Bool = false
     let clusterName: String
     let clusterID: String
     let member: String
-    /// Of this node's page, without a final slash.
+    /// The URL of this node's status page, without a trailing slash.
     let url: String
 
-    /// The labels that the alerts have themselves.
+    /// The names of the labels that the cluster sets on its alerts.
     public static let reservedLabels: [String] = [
         "alertname", "member", "address", "reason", "since", "incident", "severity", "sender", clusterIDLabel,
     ]
@@ -36,12 +37,13 @@ public struct AlertSender: Equatable, Sendable {
     /// Matchers that select this cluster's own alerts in Alertmanager's API.
     public var matchers: [String] { [#"sender="cluster""#, #"\#(Self.clusterIDLabel)="\#(clusterID)""#] }
 
-    /// The matcher's name and pattern that select this cluster's own alerts, and those of the rules, which have no such label.
+    /// A matcher's name and pattern that select this cluster's own alerts, and also those of the Prometheus rules, which lack the cluster
+    /// ID label.
     var ownOrRules: Target.Label { Target.Label(name: Self.clusterIDLabel, value: clusterID + "|") }
 
-    /// Whether the leader that has sent a heartbeat has the same settings.
+    /// Whether the leader that sent `heartbeat` has the same alert settings as this node.
     public func hasSettings(of heartbeat: Alert) -> Bool {
-        // Outside the checksum, which version 0.2.0 must find equal to its own.
+        // `--alert.warnings` is compared separately, because the checksum must stay equal to that of version 0.2.0.
         let warnings: String? = heartbeat.annotations.value(of: "warnings")
         return heartbeat.annotations.value(of: "settings") == checksum && (warnings == nil || warnings == "\(sendsWarnings)")
     }
@@ -53,10 +55,11 @@ public struct AlertSender: Equatable, Sendable {
         return String(sum.value, radix: 16)
     }
 
-    /// The cluster as the rules call it.
+    /// The cluster's name in texts. As in the Prometheus rules, the label `cluster` or `job` is preferred.
     var title: String { labels.value(of: "cluster") ?? labels.value(of: "job") ?? clusterName }
 
-    /// - Parameter listed: a target's labels. They win over the fixed ones, except for those that Prometheus would rename.
+    /// - Parameter listed: a target's labels. They override the fixed labels, except for names that Prometheus would prefix with
+    ///   `exported_`.
     func alert(
         _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [],
         texts: KeyValuePairs<String, String?> = KeyValuePairs()
@@ -65,8 +68,8 @@ public struct AlertSender: Equatable, Sendable {
     }
 
     /// - Parameters:
-    ///   - held: the alert so far. It keeps the labels that it began with, except for those by which it is routed.
-    ///   - settings: those of the target's labels that `due` leaves out.
+    ///   - held: the alert that already fires. It keeps the labels that it began with, except for those used for routing.
+    ///   - settings: the target's `quorum_` labels, which `due` leaves out.
     func alert(
         _ due: DueAlert, settings: [Target.Label] = [], continuing held: Alert? = nil, texts: KeyValuePairs<String, String?>
     ) -> Alert {
@@ -76,7 +79,7 @@ public struct AlertSender: Equatable, Sendable {
             listed: (due.listed + settings.filter(\.isKept)).continuing(held), texts: texts)
     }
 
-    /// - Parameter texts: their `description` is only the advice, and gets the summary before it.
+    /// - Parameter texts: the annotations. Their `description` has only the advice, and the summary is put in front of it.
     func alert(
         named name: String, runbook: String?, _ own: [Target.Label], listed: [Target.Label] = [], texts: KeyValuePairs<String, String?>
     ) -> Alert {
@@ -91,7 +94,7 @@ public struct AlertSender: Equatable, Sendable {
         let fixed: [Target.Label] = labels.filter { all.value(of: $0.name) == nil }
         let common: [Target.Label] = [Target.Label]([
             "runbook_url": runbook.map { "\(url)/runbooks#\($0.lowercased())" },
-            // alertmanager.tmpl leaves these out of titles.
+            // alertmanager.tmpl leaves the labels named here out of a notification's title.
             "external_labels": name == Alert.Name.serverDown.rawValue ? (fixed.map(\.name) + ["sender "]).joined(separator: " ") : nil,
         ])
         var given: [Target.Label] = [Target.Label](texts)
@@ -102,7 +105,8 @@ public struct AlertSender: Equatable, Sendable {
 }
 
 extension [Target.Label] {
-    /// An alert that fires keeps the settings that it began with, because other labels would make it another alert.
+    /// These labels, with the `quorum_` settings of the already firing `alert` in place of the current ones. Changing a label would make it
+    /// a different alert.
     fileprivate func continuing(_ alert: Alert?) -> [Target.Label] {
         guard let alert else { return self }
         return filter { !$0.isKept } + alert.labels.filter(\.isKept)
@@ -110,7 +114,8 @@ extension [Target.Label] {
 }
 
 extension Target.Label {
-    /// Whether it is a target's setting. Two labels of the alerts themselves have the same prefix.
+    /// Whether the label is one of a target's `quorum_` settings. Two labels that the cluster itself sets have the same prefix, and do not
+    /// count.
     fileprivate var isKept: Bool { isSetting && name != AlertSender.clusterIDLabel && name != DueAlert.outageSeverityLabel }
 }
 
@@ -126,7 +131,7 @@ extension AlertSender {
             ])
     }
 
-    /// Without its `since`, on which the survivors have to agree.
+    /// The alert `QuorumNoLeader`. The caller adds the label `since`, on which the surviving nodes must agree.
     func noLeader(unreached: [String], reachesMajority: Bool, healing: HealingDocument?, canRead: Bool) -> Alert {
         let effect: String =
             canRead
@@ -151,12 +156,12 @@ extension AlertSender {
             ])
     }
 
-    /// For the resolve of a `noLeader` whose sender has forgotten it.
+    /// A `QuorumNoLeader` from which to build the resolved notification, when the node that sent the original no longer has it.
     var formerNoLeader: Alert {
         alert(.noLeader, ["severity": "critical"], texts: ["summary": "Cluster \(title) has no leader", "page_url": url + "/"])
     }
 
-    /// The bundled routes send it to nobody, and let it inhibit the heartbeat.
+    /// The alert `QuorumPagesAtRisk`. The bundled routes send it to nobody, and use it to inhibit the heartbeat.
     var pagesAtRisk: Alert {
         alert(
             .pagesAtRisk, ["severity": "warning"],
@@ -166,7 +171,7 @@ extension AlertSender {
             ])
     }
 
-    /// Without its `since`. It arrives once the pager works again.
+    /// The alert `QuorumPagesFailing`, to which the caller adds the label `since`. Its notification arrives once the pager works again.
     public var pagesFailing: Alert {
         alert(
             .pagesFailing, ["severity": "critical"],
@@ -191,7 +196,7 @@ extension AlertSender {
             ])
     }
 
-    /// The time makes each test a new alert, which notifies again.
+    /// The test alert. Its label `since` makes each test a new alert, so that each test notifies.
     public func test(at time: WallTime) -> Alert {
         alert(
             .test, ["severity": "critical", "member": member, "since": time.alertLabel],
@@ -203,7 +208,8 @@ extension AlertSender {
 }
 
 extension WallTime {
-    /// In milliseconds: 0 for a later time, and at most a year, so that a wrong clock overflows nothing.
+    /// The milliseconds from this time to `now`. The result is clamped between 0 and a year, so that a wrong clock cannot cause an
+    /// overflow.
     func age(at now: WallTime) -> Int64 { min(max(0, now.milliseconds &- milliseconds), 365 * 86_400_000) }
 
     var alertLabel: String { DueAlert.label(self) }

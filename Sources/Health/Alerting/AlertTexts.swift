@@ -6,8 +6,8 @@ import StatusDocuments
 // What the cluster's own alerts about outages add to a `DueAlert`.
 extension AlertSender {
     /// - Parameters:
-    ///   - target: as it is now, for the texts.
-    ///   - held: the alert that fires about an assumed outage. It keeps the labels that an earlier version has given it.
+    ///   - target: the target as it is now, which is used for the annotations.
+    ///   - held: the alert that already fires for an outage with `isAssumed`. It keeps the labels that an earlier version has given it.
     func serverDown(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page, held: Alert? = nil) -> Alert {
         let due: DueAlert = DueAlert(target, title, outage, page)
         return alert(
@@ -19,10 +19,11 @@ extension AlertSender {
             ])
     }
 
-    /// The target's part of the status page. A target without a name of its own is named by its URL, which may have a token.
+    /// The link to a target on the status page. The name is redacted, because a target without a name of its own is named by its URL, which
+    /// may contain a token.
     func pageURL(of target: Target) -> String { "\(url)/?target=\(Words.percentEncoded(Redaction.text(target.name)))" }
 
-    /// - Parameter alerts: of the single targets, the newest first.
+    /// - Parameter alerts: the alerts of the individual targets, newest first.
     func mostServersDown(_ alerts: [Alert], _ mass: MassFailure) -> Alert {
         let (down, all): (Int, Int) = (mass.down, mass.all)
         var counts: [(reason: String, count: Int)] = []

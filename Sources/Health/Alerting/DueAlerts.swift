@@ -3,19 +3,19 @@ import Findings
 import RaftCore
 import StatusDocuments
 
-/// The alerts that a view gives cause for: what `AlertRules` makes of it when it waits for nothing. So every node can tell what a silence
-/// covers, without the cost of listing alerts.
+/// All alerts that a view could lead to, as `AlertRules` makes them when it skips every wait. With these, any node can tell what a silence
+/// covers without listing Alertmanager's alerts.
 ///
-/// One of these may not fire yet.
+/// Some of these alerts may not be firing yet.
 public struct DueAlerts: Sendable {
     let sender: AlertSender
-    /// Sorted. Prometheus may add labels to those that the rules send.
+    /// The alerts, sorted. Prometheus may add further labels to those that its rules send.
     private let all: [Alert]
-    /// The same by name, so that each silence looks only at the names that it matches.
+    /// The same alerts grouped by name, so that each silence examines only the names that it matches.
     let groups: [ArraySlice<Alert>]
     private var annotator: AlertAnnotator = AlertAnnotator()
 
-    /// - Parameter listed: `Delivery.listed`.
+    /// - Parameter listed: the alerts that cannot be derived from a view, from `Delivery.listed`.
     /// - Complexity: O(targets × log targets)
     public init(_ view: ClusterHealthView, sender: AlertSender, listed: [Alert] = []) {
         var immediate: AlertSender = sender
@@ -42,7 +42,7 @@ public struct DueAlerts: Sendable {
 
     public func alerts(in scope: SilenceScope) -> [Alert] { all.filter { scope.includes($0.subject) } }
 
-    /// The subject may have the present name of a renamed target, as the alerts of the rules do.
+    /// The alert about `subject`. For a renamed target, `subject` may have the current name, as the alerts of the Prometheus rules do.
     func alert(about subject: Alert.Subject) -> Alert? {
         if let position = all.position(of: subject, by: \.subject) { return all[position] }
         guard let page = annotator.position(named: subject.member).flatMap(annotator.outages.details)?.page else { return nil }
@@ -54,7 +54,8 @@ public struct DueAlerts: Sendable {
         annotator.renamedPosition(of: member).map { annotator.view.roster.targets[$0].name } ?? member
     }
 
-    /// Whether an alert of the rules, or of an earlier version, may have such a `since` or `incident` for this outage.
+    /// Whether an alert about this outage could have `time` as its label `since` or `incident`, if it came from the Prometheus rules or
+    /// from an earlier version.
     func mayHaveKept(_ time: String, as label: String, _ alert: Alert) -> Bool {
         guard let outage = annotator.presentOutage(of: alert) else { return time == alert.labels["incident"] }
         if time == outage.since.alertLabel || time == outage.verdictWall.alertLabel { return true }
@@ -62,14 +63,14 @@ public struct DueAlerts: Sendable {
         return (time == alert.labels["incident"] || outage.isAssumed) && annotator.hasNotRecovered(alert, since: time)
     }
 
-    /// Whether it is about an outage that had begun by then.
+    /// Whether `alert` is about an outage that had begun by `time`.
     func began(_ alert: Alert, by time: WallTime) -> Bool {
         alert.start.map { $0 <= time.alertLabel } ?? false
     }
 }
 
 extension AlertSender {
-    /// Prometheus does not know the cluster's ID.
+    /// The alert as the Prometheus rules would send it. It lacks the label `sender`, and the cluster's ID, which Prometheus does not know.
     fileprivate func fromRules(_ name: String, like alert: Alert) -> Alert {
         let kept: [Target.Label] = alert.labels.filter { !["alertname", "sender", ownOrRules.name].contains($0.name) }
         return Alert(labels: kept + [Target.Label(name: "alertname", value: name)], annotations: [])

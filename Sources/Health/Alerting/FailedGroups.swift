@@ -1,25 +1,26 @@
 import ClusterHealth
 
-/// The labels that explain an outage, such as a rack without power: more than half of their targets are down.
+/// Finds the labels that explain an outage, such as a rack without power. A label qualifies if more than half of its targets are down.
 struct FailedGroups: Sendable {
-    /// Ascending by label.
+    /// One group for each label and value, sorted by label.
     private var groups: [Group] = []
-    /// Positions in `groups`, at the positions of the targets.
+    /// For each target, the indexes of its groups in `groups`.
     private var memberships: [[Int]]
 
     struct Group: Sendable {
-        /// Such as `rack r7`.
+        /// The label's name and value, such as `rack r7`.
         let name: String
         let size: Int
         fileprivate var down: Int = 0
 
         var isAllDown: Bool { down == size }
 
-        /// As on the page: a group that is down as a whole beats a larger one around it.
+        /// How well the group explains an outage. As on the status page, a group that is completely down beats a larger group that contains
+        /// it.
         fileprivate var weight: Double { Double((down - 1) * down) / Double(size) }
     }
 
-    /// Two that are down may share a label by chance.
+    /// The minimum size of a group. Two targets that are down may share a label by chance.
     static let fewest: Int = 3
 
     /// - Complexity: O(n log n) for n labels of all targets, so keep the value while the list stays.
@@ -43,7 +44,7 @@ struct FailedGroups: Sendable {
         }
     }
 
-    /// - Parameter states: at the positions of the targets.
+    /// - Parameter states: the state of each target, by position.
     mutating func count(_ states: [TargetState]) {
         for group in groups.indices { groups[group].down = 0 }
         for position in states.indices where states[position] == .down {
@@ -51,7 +52,7 @@ struct FailedGroups: Sendable {
         }
     }
 
-    /// The one that explains best why a target is down, if any does.
+    /// The group that best explains why a target is down, if there is one.
     func group(ofTargetAt position: Int) -> Group? {
         memberships[position].lazy.map { groups[$0] }.filter { $0.down >= Self.fewest && 2 * $0.down > $0.size }.max {
             $0.weight < $1.weight

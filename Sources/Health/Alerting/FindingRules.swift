@@ -19,7 +19,7 @@ struct FindingRules: Sendable {
         if sender.isImmediate { return present.compactMap(sender.alert) }
         return tracker.due.filter { $0.row.isPosted(in: view) }.compactMap { finding in
             let former: Alert? = held.first { $0.finding.key == finding.key }?.alert
-            // Beside version 0.4, the rules send the failures of followers.
+            // While a member runs version 0.4, the Prometheus rules send the alert about a follower that cannot post.
             let isLeftToRules: Bool =
                 finding.kind == .alertmanagerFailing && !finding.names.contains(sender.member)
                 && view.member(below: FeatureLevel.findings) != nil
@@ -29,7 +29,7 @@ struct FindingRules: Sendable {
 }
 
 extension AlertSender {
-    /// Nil for a finding that is only shown.
+    /// The alert about a finding. Nil for a finding that is only shown and never alerts.
     fileprivate func alert(about finding: Finding) -> Alert? {
         guard let due = DueAlert(finding), let name = finding.row.alert else { return nil }
         let own: [Target.Label] =
@@ -45,7 +45,7 @@ extension AlertSender {
 }
 
 extension Alert {
-    /// The kind and the subject of the finding that it is about, if this version knows the kind.
+    /// The finding that this alert is about, with only its kind and subject. Nil if this version does not know the kind.
     var finding: Finding? {
         guard name != .serverDown else { return nil }
         if subject.name == FindingRow.sharedAlert {

@@ -6,12 +6,12 @@ public struct OwnProbes: Sendable {
     let recent: RecentProbes
     let certificates: ShownCertificates?
     let thresholds: WarningThresholds
-    /// Nil unless the latest probe has failed.
+    /// Why the latest probe failed, or nil if it did not fail.
     let cause: PresentCause?
-    /// Such as `fails at 10.0.2.4 (status 503); 1 of 2 addresses works`.
+    /// The text for the warning `fallback`, such as `fails at 10.0.2.4 (status 503); 1 of 2 addresses works`.
     let fallback: String?
 
-    /// Nil for a target of which no probe has ended.
+    /// Looks up the leader's own probes of a target. It returns nil if no probe of the target has finished yet.
     public typealias Lookup = @Sendable (TargetID, Target) -> OwnProbes?
 
     public init(

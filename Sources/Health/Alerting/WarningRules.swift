@@ -5,20 +5,22 @@ import StatusDocuments
 
 /// The part of `AlertRules` about the warnings of targets, and about targets that have no data.
 ///
-/// Each finding has to last before it alerts, as with `for` in a Prometheus rule. A new leader waits anew, unless the alert fires already.
+/// Each condition must last for some time before it alerts, as with `for` in a Prometheus rule. A new leader restarts the wait, unless the
+/// alert already fires.
 struct WarningRules: Sendable {
     private let sender: AlertSender
-    /// Ascending by subject.
+    /// The conditions that currently hold, pending or firing, sorted by subject.
     private var findings: [Finding] = []
 
     private struct Finding {
         let subject: Alert.Subject
         var since: ClusterTime
-        /// What the alert of a target was made from. Its figures change once a minute, because each change is posted.
+        /// The inputs from which a target's alert was made. They include the minute, so that the alert's figures change only once a minute,
+        /// because each change is posted.
         var source: (target: Target, title: String, parent: String?, minute: UInt64)?
     }
 
-    /// What one evaluation works on.
+    /// The inputs of one evaluation.
     private struct Moment {
         let view: ClusterHealthView
         let time: ClusterTime
@@ -43,7 +45,8 @@ struct WarningRules: Sendable {
 
     private typealias Result = (finding: Finding, alert: Alert?)
 
-    /// Those of the rules, unless the operator wants quicker alerts. A start of all probers must not page, so that wait has a floor.
+    /// How long a warning waits before it alerts. The waits match those of the Prometheus rules, unless the operator has set a shorter
+    /// hold. `unwatchedWait` has a minimum, because a restart of all probers must not page.
     private var targetWait: Duration { min(sender.hold * 2, .seconds(60)) }
     private var unwatchedWait: Duration { max(targetWait * 2, .seconds(30)) }
 
@@ -77,7 +80,8 @@ struct WarningRules: Sendable {
         sender.isImmediate || .milliseconds(moment.time.millisecondsSince(finding.since)) >= wait || moment.held(finding.subject) != nil
     }
 
-    /// The label that tells a page from an earlier one about the same. Only the leader that made the finding knows it.
+    /// The label `since`, which distinguishes this page from an earlier one about the same subject. Only the leader that first saw the
+    /// condition knows the time, so an adopted alert keeps its label.
     private func since(_ finding: Finding, at moment: Moment) -> String {
         if let held = moment.held(finding.subject) { return held.labels["since"] }
         guard moment.view.identifiesOutages, !sender.isImmediate else { return "" }
@@ -87,7 +91,8 @@ struct WarningRules: Sendable {
     private func unwatched(_ due: DueAlert, at moment: Moment) -> Result {
         let roster: Roster = moment.view.roster
         var finding: Finding = finding(due.name, "", at: moment)
-        // So that leader changes do not put the page off. Where all targets name probers, a loss may have explained that time.
+        // Count from when too few probers were first ready, so that changes of leader do not postpone the page. This is skipped if all
+        // targets name their probers, because `QuorumProbersMissing` may have covered that time.
         if roster.isBlind, roster.proberGroups.contains(where: { $0.names == nil }),
             let event = roster.events.last(where: { $0.kind == .blind })
         {
@@ -105,7 +110,7 @@ struct WarningRules: Sendable {
         let (held, minute): (Alert?, UInt64) = (moment.held(finding.subject), moment.time.milliseconds / 60_000)
         if let held, let source = finding.source, source == (target, warning.title, warning.parent, minute) { return (finding, held) }
         finding.source = (target, warning.title, warning.parent, minute)
-        // The view has only the time of a target's latest warning.
+        // The view has only the time of a target's newest warning, so use this node's own start time if that is earlier.
         let raisedAt: ClusterTime = min(finding.since, moment.view.roster.warnings.item(of: id)?.raisedAt ?? finding.since)
         let age: Int64 = Int64(clamping: moment.time.millisecondsSince(raisedAt))
         let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(
@@ -117,6 +122,7 @@ struct WarningRules: Sendable {
 }
 
 extension ClusterHealthView {
-    /// Whether every member would continue and resolve the alerts about warnings. Version 0.2.0 ignores them until they expire.
+    /// Whether every member, as leader, would keep firing and then resolve the alerts about warnings. Version 0.2.0 ignores them until they
+    /// expire.
     public var supportsWarningAlerts: Bool { member(below: FeatureLevel.warningAlerts) == nil }
 }

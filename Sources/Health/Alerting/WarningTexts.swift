@@ -10,11 +10,11 @@ extension AlertSender {
         let now: WallTime
         let probes: OwnProbes?
         let losses: [(prober: String, reason: String)]
-        /// Of a target that waits for its parent.
+        /// When the target went down. Set only for a target whose page waits for its parent.
         let downSince: WallTime?
     }
 
-    /// - Parameter held: the alert so far, whose start and settings stay.
+    /// - Parameter held: the alert that already fires. Its start and its `quorum_` labels are kept.
     func warning(_ warning: DueList.Warning, _ facts: WarningFacts, continuing held: Alert?) -> Alert {
         let due: DueAlert = DueAlert(warning)
         let row: WarningRow = warning.row
@@ -71,7 +71,7 @@ extension AlertSender {
 }
 
 extension TargetWarnings {
-    /// The summary of each warning's alert, in the order of `labels`, without its start.
+    /// The summary of each warning's alert, in the order of `labels`. The summaries omit since when the warning has lasted.
     public func summaries(of title: String, probes: OwnProbes?, at now: WallTime) -> [String] {
         labels.compactMap(WarningRow.of).map { probes?.summary($0, of: title, at: now) ?? $0.summary(of: title) }
     }
@@ -81,7 +81,8 @@ extension ProberTrouble {
     fileprivate var words: String { self == .notReady ? "not ready" : label }
 }
 
-// A majority raises a warning, and the leader may be outside it. So each figure is nil unless it supports the warning.
+// A majority of the probers raises a warning, and the leader's own probes may disagree. So each figure is nil unless it supports the
+// warning.
 extension OwnProbes {
     fileprivate func summary(_ row: WarningRow, of title: String, at now: WallTime) -> String? {
         switch row.kind {
@@ -95,7 +96,7 @@ extension OwnProbes {
 
     private var slowness: String? {
         guard let median = recent.latency, let limit = thresholds.slowAbove, median > limit else { return nil }
-        // Rounded up, so that it stays above the limit.
+        // Round up, so that the shown median stays above the limit.
         let unit: Int64 = median < .seconds(1) ? 1 : 100
         let milliseconds: Int64 = (median.wholeNanoseconds - 1) / (unit * 1_000_000) * unit + unit
         return "median \(Self.text(milliseconds: milliseconds)), above \(Self.text(milliseconds: limit.wholeNanoseconds / 1_000_000))"
