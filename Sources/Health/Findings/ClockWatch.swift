@@ -3,7 +3,7 @@ public import RaftCore
 
 /// Compares the members' wall clocks by the times in their samples.
 ///
-/// An old sample looks like a clock that is behind. So a sample counts only when this node sees it replace another one.
+/// An old sample looks like a clock that is behind. So a sample counts only if this node sees it replace the member's previous sample.
 public struct ClockWatch: Sendable {
     private let limit: Duration
     private let lifetime: Duration
@@ -16,18 +16,19 @@ public struct ClockWatch: Sendable {
         /// How far the last two samples were ahead of this node's monotonic clock when they appeared.
         var offsets: [Duration] = []
 
-        /// A delay only lowers an offset, so one late sample has no effect.
+        /// The clock's offset, once two samples are known. A delay can only lower an offset, so taking the maximum ignores one late sample.
         var offset: Duration? { offsets.count == 2 ? offsets.max() : nil }
     }
 
-    /// - Parameter interval: `--health.interval`. A sample can wait that long for a round, and the round for the next call of `findings`.
+    /// - Parameter interval: `--health.interval`. A sample can wait that long for a round, and the round can wait as long for the next call
+    ///   of `findings`.
     public init(interval: Duration) {
         limit = .seconds(60) + interval * 2
         lifetime = .milliseconds(2 * HealthSample.maximumAgeMilliseconds) + interval * 3
     }
 
-    /// Names each member whose clock is over a minute from those of most other members. A member without recent samples differs from none.
-    /// But its absence does not clear a member that is named already.
+    /// Reports each member whose clock is over a minute away from those of most other members. A member without recent samples counts as
+    /// agreeing with all. But its absence does not clear a member that is already reported.
     public mutating func findings(in view: ClusterHealthView, at now: MonotonicInstant) -> [Finding] {
         clocks.keep { id, _ in view.rows[id] != nil }
         for (id, row) in view.rows {

@@ -5,18 +5,20 @@ import Remarks
 // Joins the findings of all members, and decides which of them another alert explains.
 
 extension ClusterHealthView {
-    /// A member that restarts keeps its findings about the cluster alive. One that stays down must not outvote those that see a repair.
+    /// How long a silent member's findings about the cluster still count. They survive a restart, but a member that stays down must not
+    /// contradict the members that see the problem fixed.
     private static let lastWordMilliseconds: UInt64 = 300_000
-    /// Of one member. Joining and explaining compare each finding with each other one.
+    /// The most findings that are read from one member. The limit is needed because merging and explaining compare each finding with every
+    /// other.
     private static let maximumReported: Int = 100
 
-    /// One for each kind and subject, in the order of the table.
+    /// The cluster's findings, one for each kind and subject, in the order of `FindingKind`.
     ///
-    /// - Parameter own: this node's findings, which are newer than its sample and have their lines.
+    /// - Parameter own: this node's findings. They are newer than its sample, and include their log lines.
     func findings(own: (id: NodeID, findings: [Finding])?) -> [Finding] {
         var all: [Finding] = (own?.findings ?? []).filter { $0.row.level != .advice }
         for position in all.indices { all[position].isOwn = true }
-        // The node knows better than its last sample whether its list is held.
+        // Ignore what the view says about this node's held list, because the node itself knows better than its last sample.
         let ownName: String? = own.flatMap { rows[$0.id]?.name }
         all += evidentFindings.filter { $0.kind != .listHeld || $0.subject != ownName }
         for (id, row) in rows.sorted(by: { $0.value.name < $1.value.name }) where id != own?.id { all += reported(by: id, row) }
@@ -46,13 +48,13 @@ extension ClusterHealthView {
         }
     }
 
-    /// How many targets are unknown for want of a token. They page by themselves if that lasts.
+    /// How many targets are unknown because a prober cannot get a token. These targets page on their own if that lasts.
     var targetsWithoutToken: Int {
         rows.flatMap { reported(by: $0, $1) }
             .filter { $0.kind == .targetsUnknown && $0.subject == UnknownCause.token.rawValue && !$0.isOutdated }.map(\.count).max() ?? 0
     }
 
-    /// The name of the only member that has the host of a URL.
+    /// The name of the member that runs on the host of `url`. Nil unless there is exactly one.
     public func machine(at url: String) -> String? {
         guard let authority = url.split(separator: "/").dropFirst().first else { return nil }
         let there: [MemberRow] = rows.values.filter { row in
@@ -76,18 +78,19 @@ extension ClusterHealthView {
 
     private var lacksAVoter: Bool { rows.values.contains { $0.role == .voter && $0.isExcused } }
 
-    /// False for what only looks like a problem from one node.
+    /// Whether a finding is real. It is not if it only looks like a problem from one node's point of view.
     private func isProblem(_ finding: Finding, among all: [Finding]) -> Bool {
         switch finding.kind {
         case .noTolerance: !lacksAVoter
         case .entryIgnored: !all.contains { $0.kind == .listSuperseded && $0.subject == finding.subject }
         case .memberBehind: row(named: finding.subject)?.isExcused == false
-        // When no prober reaches the targets, they are down.
+        // If no prober that is up reaches the targets, the targets are down and the probers are not at fault.
         case .proberNotReady:
             rows.values.contains { row in
                 row.role == .voter && row.isUp == true && !all.contains { $0.kind == .proberNotReady && $0.subject == row.name }
             }
-        // A prober that has results cannot tell why the others have none.
+        // A prober that has results cannot tell why the others have none. So this cause counts only for unknown targets that no other cause
+        // explains.
         case .targetsUnknown where finding.subject == UnknownCause.votes.rawValue:
             (clusterTime.map { RosterOverview(roster, at: $0).count(.unknown) } ?? 0)
                 > all.filter { $0.kind == finding.kind && $0.subject != finding.subject }.reduce(0) { $0 + $1.count }
@@ -95,14 +98,15 @@ extension ClusterHealthView {
         }
     }
 
-    /// Whether the alert about a member, about missing probers or about missing data says it, or the targets' own alerts will.
+    /// Whether another alert already reports the problem: one about a member, missing probers or missing data, or soon the targets' own
+    /// alerts.
     private func isExplainedByOutage(_ finding: Finding) -> Bool {
         let machine: MemberRow? = row(named: member(behind: finding))
         let comesWithMaintenance: Bool =
             finding.row.scope == .alertmanager || finding.kind == .nodeNotReady || finding.kind == .proberNotReady
         if machine?.isUp == false || machine?.state == .maintenance && comesWithMaintenance { return true }
         return switch finding.kind {
-        // It would arrive only once it is over.
+        // If no member reaches an Alertmanager, this alert would arrive only after the problem is over.
         case .alertmanagerFailing: !rows.values.contains { $0.isUp == true && $0.sample?.reachesAlertmanager == true }
         // The Alertmanager of a machine in maintenance is expected to be gone.
         case .alertmanagerPeers: lacksAVoter
@@ -119,8 +123,8 @@ extension ClusterHealthView {
     /// Whether `QuorumNodeDown` is due for a voter. A voter in maintenance has no alert.
     private var alertsAboutAVoter: Bool { rows.values.contains { $0.role == .voter && $0.state == .down } }
 
-    /// Whether `QuorumServersUnwatched` is due, whichever voter leads. Every leader probes a target without named probers within its
-    /// interval, so a finding waits no longer than that for an alert that does not come.
+    /// Whether `QuorumServersUnwatched` is due, whichever voter leads. This assumes that the leader has probed every target without named
+    /// probers. That is true within one interval, so a finding is not held back for longer than that.
     var isUnwatched: Bool {
         guard let time = clusterTime else { return false }
         return lacksMostData(
@@ -128,7 +132,7 @@ extension ClusterHealthView {
             isProbed: { roster.proberNames(at: $0) == nil })
     }
 
-    /// The member on whose machine the subject is, or empty.
+    /// The member on whose machine the finding's subject is. Empty if there is none.
     private func member(behind finding: Finding) -> String {
         finding.row.scope == .alertmanager ? machine(at: finding.subject) ?? "" : finding.member
     }
@@ -149,11 +153,11 @@ extension ProberLoss {
 }
 
 extension Finding {
-    /// Takes another detector's or member's word about the same kind and subject.
+    /// Merges a finding of the same kind and subject from another detector or member.
     fileprivate mutating func add(_ other: Finding) {
         remarks += other.remarks.filter { !remarks.contains($0) }
         if position.isEmpty { position = other.position }
-        // Each member compares the others with itself, so only one member's list makes sense.
+        // Do not merge the names of these kinds. Each member lists those that differ from itself, so only one member's list makes sense.
         guard kind != .modulesDiffer, kind != .maintenanceFilesDiffer else { return }
         names += other.names.filter { !names.contains($0) }
         count = max(count, other.count)

@@ -3,28 +3,30 @@ import RaftCore
 import Redaction
 public import StatusDocuments
 
-/// What an alert is, whichever way it leaves. Each outlet adds the labels that only it has.
+/// The content of an alert, whether the cluster posts it or Prometheus reads it from a metric. Each of these paths adds its own further
+/// labels.
 public struct DueAlert: Sendable {
     public let name: String
     public let severity: String
     public var member: String = ""
-    /// Its further labels, which no label of a target replaces.
+    /// The alert's further labels. A target's labels never replace them.
     public var own: [Target.Label] = []
-    /// The labels of its target.
+    /// The labels of the alert's target.
     public var listed: [Target.Label] = []
-    /// Of its target.
+    /// The title of the alert's target.
     public var title: String = ""
     /// Why a target or member is down now. The label `reason` keeps the first cause.
     public var cause: String = ""
-    /// It has no figures, because each change begins another series. About a target it is a sentence, and otherwise a phrase.
+    /// The alert's summary. It has no figures, because each change would begin another time series. It is a sentence for a target, and a
+    /// phrase otherwise.
     public let summary: String
     public var posting: Posting = Posting()
 
-    /// When a cluster that delivers alerts posts this one.
+    /// The conditions under which a cluster that delivers alerts posts this alert.
     public struct Posting: Sendable {
-        /// Whether it takes `--alert.warnings`.
+        /// Whether the alert is posted only with `--alert.warnings`.
         var isOptional: Bool = false
-        /// The `FeatureLevel` from which a leader continues and resolves the alert.
+        /// The `FeatureLevel` from which a new leader keeps the alert firing, and later resolves it.
         var level: UInt32 = 0
 
         public func applies(in view: ClusterHealthView, sendsWarnings: Bool) -> Bool {
@@ -34,18 +36,20 @@ public struct DueAlert: Sendable {
 
     public static let nodeDown: String = "QuorumNodeDown"
     public static let serverDown: String = "QuorumServerDown"
-    /// Of a warning that stands in for a page: the page's severity, unless that is critical. Routes keep the warning as quiet as the page.
+    /// The label that gives the page's severity on a warning that stands in for a page, unless that severity is critical. With it, routes
+    /// keep the warning as quiet as the page would be.
     public static let outageSeverityLabel: String = "quorum_outage_severity"
     static let unwatched: DueAlert = DueAlert(name: "QuorumServersUnwatched", severity: "critical", summary: "no data about its targets")
 
-    /// - Parameter written: the target's present address. The label keeps the one that the outage began at.
+    /// - Parameter written: the target's current address. The label `address` keeps the address that the target had when the page became
+    ///   due.
     public static func summary(_ title: String, at written: String, cause: String) -> String {
         let address: String = Redaction.text(written)
         let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
         return "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)"
     }
 
-    /// Such as `2026-03-01 12:30:05 UTC`. Later times sort later.
+    /// Formats a time as a label value, such as `2026-03-01 12:30:05 UTC`. These texts sort in chronological order.
     public static func label(_ time: WallTime) -> String {
         let text: String = Timestamp(milliseconds: time.milliseconds).description
         return "\(text.prefix(10)) \(text.dropFirst(11).prefix(8)) UTC"
@@ -53,7 +57,7 @@ public struct DueAlert: Sendable {
 }
 
 extension DueAlert {
-    /// - Parameter isBack: as in `DueList.MemberDown`.
+    /// - Parameter isBack: whether the member is flapping and responds again.
     public init(member: String, _ outage: Outage.Details, isBack: Bool) {
         let failure: String = CauseRow.ofMembers.first { $0.reason == outage.lastReason ?? outage.reason }?.clause ?? ""
         let cause: String = isBack ? CauseRow.ofReturn(isFlapping: true) : failure
@@ -62,7 +66,7 @@ extension DueAlert {
             summary: "member \(member) is down\(cause.isEmpty ? "" : ": ")\(cause)")
     }
 
-    /// - Parameter target: as it is now, for the texts.
+    /// - Parameter target: the target as it is now, which is used for the texts.
     public init(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page) {
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: nil)
         let cause: String = present?.text(first: outage.reason) ?? CauseRow.ofTarget(outage.reason).clause
@@ -75,14 +79,15 @@ extension DueAlert {
             title: title, cause: cause, summary: Self.summary(title, at: target.address, cause: cause))
     }
 
-    /// It has no `member`, so the alerts about one site share a notification.
+    /// Creates `QuorumProbersMissing`. It has no label `member`, so that the alerts about one site share a notification.
     init(_ loss: ProberLoss, titles: [String]) {
         self.init(
             name: "QuorumProbersMissing", severity: "critical", own: [Target.Label(name: "probers", value: loss.probers)],
             summary: "no data on \(loss.titles { titles[$0] }): \(loss.missing)")
     }
 
-    /// Without the target's settings: the view does not keep those that a warning began with, and an edited one would restart the alert.
+    /// Creates the alert of a warning. The target's `quorum_` labels are left out, because the view does not keep their values from the
+    /// warning's start, and editing one would restart the alert.
     public init(_ warning: DueList.Warning) {
         let severity: String = warning.target.severity
         self.init(
@@ -94,7 +99,7 @@ extension DueAlert {
         }
     }
 
-    /// Under the name that all kinds share. Nil for a finding that is only shown.
+    /// Creates the alert of a finding, under the name that all kinds share. Returns nil for a finding that is only shown and never alerts.
     public init?(_ finding: Finding) {
         let row: FindingRow = finding.row
         guard row.alert != nil else { return nil }

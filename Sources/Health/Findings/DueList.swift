@@ -2,34 +2,36 @@ public import ClusterHealth
 import RaftCore
 public import StatusDocuments
 
-/// All that a view makes due about members and targets. The cluster's posts and `quorum_alert_due` both render this list.
+/// All alerts about members and targets that are due in a view. The cluster's posts and the metric `quorum_alert_due` both render this
+/// list.
 ///
 ///     let due = DueList(view, overview, outages, titles: titles, isProbed: { _ in true })
-///     for alert in due.alerts { print(alert.name, alert.summary) }
+///     for alert in due.alerts(in: view) { print(alert.name, alert.summary) }
 ///
-/// Outages have outlasted their holds. The other items are listed from their start, and each outlet waits for them.
-/// An item makes its labels and texts only when asked, because the leader lists thousands of outages each second.
+/// An outage is listed once its hold has passed. All other items are listed from their start, and the consumer applies its own wait. An
+/// item builds its labels and texts only on demand, because the leader may list thousands of outages each second.
 public struct DueList: Sendable {
-    /// Ascending by name.
+    /// The members that are down, sorted by name.
     public private(set) var members: [MemberDown] = []
-    /// Ascending by position, as are the warnings.
+    /// The targets that are down. They are sorted by position, as are `warnings`.
     public private(set) var targets: [TargetDown] = []
     public private(set) var losses: [DueAlert] = []
-    /// `QuorumServersUnwatched`.
+    /// The alert `QuorumServersUnwatched`, if it is due.
     public private(set) var unwatched: DueAlert?
     public private(set) var warnings: [Warning] = []
 
     public struct MemberDown: Sendable {
         public let member: Target
         public let outage: Outage.Details
-        /// It is flapping, and responds again. Any other member that responds is up in a moment, so its alert does not change.
+        /// Whether the member is flapping and responds again. Any other member that responds will be up in a moment, so its alert need not
+        /// change.
         public let isBack: Bool
     }
 
     public struct TargetDown: Sendable {
         public let item: OpenOutages.Item
         public let title: String
-        /// The outage's, or the one that it would get now.
+        /// The outage's page, or the page that it would get if it were due now.
         public let page: Outage.Page
     }
 
@@ -38,15 +40,15 @@ public struct DueList: Sendable {
         public let position: Int
         public let target: Target
         public let title: String
-        /// Of a target that waits, such as `gateway, which is down too`.
+        /// For a target that waits for its parent, a description of that parent, such as `gateway, which is down too`.
         public let parent: String?
     }
 
-    /// Decides by the name of the alert and by its label `member`.
+    /// A test of an outage, given the name of its alert and that alert's label `member`.
     public typealias OutageTest = (_ alert: String, _ member: String, Outage.Details) -> Bool
 
     /// - Parameters:
-    ///   - titles: at the positions of the targets.
+    ///   - titles: the title of each target, by position.
     ///   - isProbed: whether a probe of the target at a position has ended on this node.
     ///   - firesAlready: whether an earlier version has sent the alert of an outage that has no page. Such an outage is due.
     ///   - listsWaitingPages: also lists the outages whose pages are not due yet.
@@ -80,7 +82,7 @@ public struct DueList: Sendable {
         warnings = Self.warnings(view, overview, open, titles: titles, pages: pages)
     }
 
-    /// - Parameter view: the one that the list was made of.
+    /// - Parameter view: the view from which this list was made.
     public func alerts(in view: ClusterHealthView) -> [DueAlert] {
         let outages: [DueAlert] =
             members.map { DueAlert(member: $0.member.name, $0.outage, isBack: $0.isBack) }
@@ -109,7 +111,7 @@ public struct DueList: Sendable {
         return found
     }
 
-    /// A parent that has just recovered, or that is being probed, is only named.
+    /// Describes the parent that a target waits for. A parent that has just recovered, or is being probed, is named without its state.
     private static func parent(of position: Int, _ view: ClusterHealthView, _ open: OpenOutages, _ titles: [String]) -> String {
         guard let awaited = open.awaitedParent(of: position, in: view) else {
             return view.roster.dependencies.parent(of: position).map { titles[$0] } ?? "its former parent"

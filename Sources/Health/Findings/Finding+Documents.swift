@@ -2,7 +2,7 @@ import Remarks
 public import StatusDocuments
 
 extension StatusDocument {
-    /// Adds the findings, and the headline from which `status` and the page show them.
+    /// Adds the findings to the status, and builds the headline, through which `status` and the status page show them.
     public mutating func conclude(_ tracker: FindingTracker, view: ViewDocument, isStarting: Bool) {
         let shown: [Finding] = view.isStale == true ? tracker.shownWithoutView : tracker.shown
         findings = shown.isEmpty ? nil : shown.map(\.document)
@@ -18,7 +18,8 @@ extension StatusDocument {
 }
 
 extension Finding {
-    /// Nil for a kind that the members' states and connections never show.
+    /// The headline topic that reports the same problem. Nil for a kind that the headline cannot see in the members' states and
+    /// connections.
     fileprivate var topic: HeadlineTopic? {
         switch kind {
         case .memberUnknown: .unknown(subject)
@@ -43,7 +44,8 @@ extension Finding {
 }
 
 extension [Finding] {
-    /// For the headline. Members with the same problem share a row, but this node's own cause stays apart from the others'.
+    /// The findings as rows of the headline. Members with the same problem share a row, but this node gets its own row if it knows the
+    /// cause.
     fileprivate var headlineRows: [FindingDocument] {
         func isAlike(_ one: Finding, _ other: Finding) -> Bool {
             let hasOwnCause: Bool = [one, other].contains { $0.isOwn && !$0.lines.isEmpty && $0.kind != .certificateExpiring }

@@ -3,30 +3,31 @@ import Redaction
 public import Remarks
 import StatusDocuments
 
-/// A lasting problem of the monitoring itself. Its `row` in the table decides how people hear of it.
+/// A lasting problem of the monitoring itself. Its `row` in the table of findings decides how people are told about it.
 ///
 ///     board.report([Finding(.listRefused, of: member, remarks: errors)], from: "target list")
 public struct Finding: Equatable, Sendable {
     public let kind: FindingKind
-    /// What the row's `scope` says. A cluster has one finding for each kind and subject.
+    /// What the finding is about, such as a member's name. `FindingRow.scope` says what kind of thing that is. A cluster has one finding
+    /// for each kind and subject.
     public internal(set) var subject: String
-    /// How many targets, entries or errors it stands for.
+    /// How many targets, entries or errors the finding stands for.
     public var count: Int
-    /// `file:line:column` of the first one, or empty.
+    /// Where the first error is, as `file:line:column`. Empty if there is no such position.
     public var position: String = ""
-    /// Of targets or members. They are replicated, so they must be names that the view has already. They are masked here,
-    /// because a secret cannot be recognised any more in a name that was shortened.
+    /// The names of the targets or members concerned. They are replicated, so they must be names that the view already has. They are
+    /// redacted here, because a secret can no longer be recognised once a name has been shortened.
     public var names: [String] { didSet { names = names.map(Redaction.text) } }
-    /// Phrases with the cause. They can quote secrets, so those of a detector never leave its node.
+    /// Phrases that give the cause. They can quote secrets, so a detector's remarks never leave its node.
     public internal(set) var remarks: [Remark] = []
-    /// Whether another alert tells people of it.
+    /// Whether another alert already tells people about the problem.
     var isExplained: Bool = false
-    /// Whether it is only the last word of a member that is down or cut off.
+    /// Whether the finding is only the last report of a member that is now down or cut off.
     var isOutdated: Bool = false
-    /// Whether this node has detected it.
+    /// Whether this node has detected the finding itself.
     public internal(set) var isOwn: Bool = false
 
-    /// A sample is replicated every few seconds, and has at most 64 KiB.
+    /// The limit for one node's reported findings. They travel in its sample, which is replicated every few seconds and has at most 64 KiB.
     private static let maximumReportBytes: Int = 16_384
     private static let maximumNames: Int = 7
     private static let maximumScalars: Int = 200
@@ -36,12 +37,13 @@ public struct Finding: Equatable, Sendable {
         remarks = cause.map { [Remark(kind == .advice ? .advice : .finding, $0)] } ?? []
     }
 
-    /// Nil without lines.
+    /// Creates a finding from lines of text. Returns nil if there are none.
     public init?(_ kind: FindingKind, of subject: String = "", lines: [String], count: Int? = nil, names: [String] = []) {
         self.init(kind, of: subject, remarks: lines.map { Remark(kind == .advice ? .advice : .finding, $0) }, count: count, names: names)
     }
 
-    /// Takes a parser's advice for the kind `advice`, and its findings for any other. Nil if there are none.
+    /// Creates a finding from a parser's remarks. The kind `advice` takes the advice among them, and any other kind takes the findings.
+    /// Returns nil if none is left.
     public init?(_ kind: FindingKind, of subject: String = "", remarks: [Remark], count: Int? = nil, names: [String] = []) {
         let own: [Remark] = remarks.filter { ($0.level == .finding) == (kind != .advice) }
         guard !own.isEmpty else { return nil }
@@ -58,10 +60,10 @@ public struct Finding: Equatable, Sendable {
 
     public var lines: [String] { remarks.map(\.description) }
 
-    /// Tells it from the cluster's other findings, such as `disk_low:b`.
+    /// The finding's unique key within the cluster, such as `disk_low:b`.
     public var key: String { subject.isEmpty ? kind.rawValue : "\(kind.rawValue):\(subject)" }
 
-    /// The member that it is about, or empty.
+    /// The member that the finding is about. Empty if it is not about one member.
     public var member: String { row.scope == .member ? subject : "" }
 
     /// The row's title without its capital and its full stop, for a log line or a summary.
@@ -70,7 +72,7 @@ public struct Finding: Equatable, Sendable {
         return title.prefix(1).lowercased() + title.dropFirst()
     }
 
-    /// The cause as far as this node knows it, and what to do.
+    /// The cause, as far as this node knows it, followed by what to do.
     public var detail: String {
         let shown: ArraySlice<String> = lines.prefix(row.isAboutFiles ? 1 : Self.maximumNames)
         var parts: [String] = shown.map { $0.hasSuffix("?") || $0.hasSuffix(".") ? $0 : $0 + "." }
@@ -80,7 +82,7 @@ public struct Finding: Equatable, Sendable {
         return (parts + [row.advice].filter { !$0.isEmpty }).joined(separator: " ")
     }
 
-    /// What a node tells the others of its own findings.
+    /// Converts a node's own findings into the form that its sample carries to the other nodes.
     public static func report(_ findings: [Finding]) -> [ReportedFinding] {
         func cut(_ text: String) -> String { String(text.unicodeScalars.prefix(maximumScalars)) }
         var room: Int = maximumReportBytes

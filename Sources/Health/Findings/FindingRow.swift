@@ -1,53 +1,54 @@
 public import ClusterHealth
 
-/// All that the log, `status`, the page, the API, `check-config`, the metrics and the alerts need to know of a finding.
+/// Everything that the log, `status`, the status page, the API, `check-config`, the metrics and the alerts need to know about a finding.
 public struct FindingRow: Sendable {
     public let scope: Scope
     public var level: Level = .warning
-    /// One sentence. The subjects of several members may be joined, so it has to read well with `a and b` too.
+    /// The finding in one sentence. Several members may be joined into one subject, so the sentence must also read well with `a and b`.
     public let title: String
-    /// What follows from it, or what to do.
+    /// The finding's consequence, or what to do about it.
     var advice: String = ""
-    /// Where to learn the cause, for a reader who lacks the finding's lines.
+    /// Where to learn the cause. This is shown when the finding's own lines are not available, as on another node.
     var inquiry: String = ""
-    /// Nil for a finding that is only shown.
+    /// The name of the finding's alert. Nil for a finding that is only shown and never alerts.
     public var alert: String? = FindingRow.sharedAlert
-    /// The `FeatureLevel` from which a leader continues the alert. The cluster posts it once all members have that level.
+    /// The `FeatureLevel` from which a new leader keeps the alert firing. The cluster posts the alert once all members have that level.
     var postedFrom: UInt32 = FeatureLevel.findings
-    /// How long it lasts before anybody is told, for what is normal for a moment.
+    /// How long the finding must last before it is shown or logged. This is for conditions that are normal for a moment.
     var settlingSeconds: UInt64 = 0
-    /// How long it lasts before it alerts. An `--alert.for` below 30 s shortens this and the next in proportion.
+    /// How long the finding must last before it alerts. An `--alert.for` below 30 s shortens this and `lingeringSeconds` in proportion.
     public var holdSeconds: UInt64 = 300
-    /// How long it is gone before its alert resolves, for what comes and goes.
+    /// How long the finding must be gone before its alert resolves. This is for conditions that come and go.
     var lingeringSeconds: UInt64 = 0
-    /// It does not begin to alert beside one of these, about the same subject if they have the same scope.
+    /// The kinds that explain this finding. It does not begin to alert while one of them is present. If both kinds have the same scope,
+    /// they must also have the same subject.
     var explainedBy: [FindingKind] = []
-    /// Whether an edit of a target, module or maintenance file cures it. Then it fails `check-config --strict`.
+    /// Whether editing a target, module or maintenance file fixes the finding. Such a finding fails `check-config --strict`.
     public var isAboutFiles: Bool = false
-    /// Whether it is still shown while its member is down, because it may be the reason.
+    /// Whether the finding is still shown while its member is down, because it may be why the member is down.
     var outlastsMember: Bool = false
 
-    /// The alert of all kinds that have none of their own.
+    /// The name of the alert for all kinds that have no alert of their own.
     public static let sharedAlert: String = "QuorumFinding"
 
-    /// What the subject of a finding is. A kind's own alert has it in the label of this name.
+    /// What kind of thing a finding's subject is. If a kind has its own alert, the subject is in the label that is named after the scope.
     public enum Scope: String, Sendable {
-        /// The subject is empty.
+        /// The finding is about the whole cluster, and its subject is empty.
         case cluster
         case member
-        /// Two members, which are also the finding's names.
+        /// The subject is two members, which are also the finding's `names`.
         case link
-        /// The URL of a Prometheus server, or of an Alertmanager.
+        /// The subject is the URL of a Prometheus server or of an Alertmanager.
         case source, alertmanager
-        /// An `UnknownCause`.
+        /// The subject is an `UnknownCause`.
         case cause
     }
 
     public enum Level: String, Sendable {
-        /// It may be deliberate. Only the node's log and the commands that read files have it.
+        /// Something that may be deliberate. It appears only in the node's log, and in the output of commands that read files.
         case advice
         case notice, warning
-        /// A warning that the log has as an error.
+        /// A warning that is logged as an error.
         case error
     }
 
@@ -55,10 +56,10 @@ public struct FindingRow: Sendable {
 }
 
 extension FindingKind {
-    /// For what does not depend on the subject.
+    /// The kind's row. Use it only for the fields that do not depend on the subject.
     public var row: FindingRow { Finding(self).row }
 
-    /// Its heading in the runbooks.
+    /// The kind's heading in the runbooks.
     public var runbook: String { row.alert.flatMap { $0 == FindingRow.sharedAlert ? nil : $0 } ?? rawValue }
 
     /// The kinds that have an alert of their own.

@@ -56,7 +56,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
 }
 
 extension Finding {
-    /// The table. A kind with an alert of its own has the hold and the labels of that alert in `rules/quorum.rules.yml`.
+    /// The table of all findings. If a kind has its own alert, its hold and labels must match that alert in `rules/quorum.rules.yml`.
     public var row: FindingRow {
         switch kind {
         // Members
@@ -248,7 +248,7 @@ extension Finding {
                 advice: "Before you edit the file, update it with 'quorum-exporter watch export --output FILE'.", alert: nil,
                 settlingSeconds: 60)
 
-        // What the user has asked for, and does not get
+        // Settings that do not have the effect that the user asked for
         case .sourceStale:
             FindingRow(
                 scope: .source, title: "The target source \(subject) is stale.",
@@ -300,7 +300,7 @@ extension Finding {
             inquiry: "The last good content stays active. " + askThere, alert: alert, explainedBy: explainedBy, isAboutFiles: true)
     }
 
-    /// The first name is the member that has compared.
+    /// The row for a file that differs between members. The first of `names` is the member that made the comparison.
     private func difference(of content: String, flag: String, alert: String, explainedBy: FindingKind) -> FindingRow {
         FindingRow(
             scope: .cluster, title: "The \(content) of \(names.first ?? "") differ from those of \(Words.list(Array(names.dropFirst()))).",

@@ -1,24 +1,25 @@
 public import ClusterHealth
 public import RaftCore
 
-/// Follows the cluster's findings over time: when each is shown, when it alerts, and when it is over.
+/// Tracks the cluster's findings over time, and decides when each is shown, when it alerts, and when it is over.
 ///
 ///     let changes = tracker.update(view, own: (id, detected), atMilliseconds: now)
 ///     tracker.shown
 ///     tracker.due
 public struct FindingTracker: Sendable {
-    /// `--alert.for`, up to `usualHoldMilliseconds`.
+    /// The value of `--alert.for`, capped at `usualHoldMilliseconds`.
     private let holdMilliseconds: UInt64
     private var entries: [Entry] = []
 
     private struct Entry {
         var finding: Finding
-        /// Since when it is there without a break, and since when nothing explains it. Nil while that does not hold.
+        /// Since when the finding has been present without a break, since when nothing has explained it, and since when something has. Each
+        /// is nil while its condition does not hold.
         var since: UInt64?
         var unexplainedSince: UInt64?
         var explainedSince: UInt64?
         var seenAt: UInt64
-        /// These two stay true until the finding is over.
+        /// `hasSettled` and `isDue` stay true until the finding is over.
         var hasSettled: Bool = false
         var isDue: Bool = false
     }
@@ -35,28 +36,28 @@ public struct FindingTracker: Sendable {
     /// - Parameter hold: the value of `--alert.for`.
     public init(hold: Duration) { holdMilliseconds = min(Self.usualHoldMilliseconds, UInt64(clamping: hold.wholeNanoseconds / 1_000_000)) }
 
-    /// All that are there now, however briefly.
+    /// All findings that are present now, however briefly.
     public var present: [Finding] { entries.filter { $0.since != nil }.map(\.finding) }
 
     public var shown: [Finding] {
         entries.filter { $0.since != nil && $0.hasSettled && (!$0.finding.isOutdated || $0.finding.row.outlastsMember) }.map(\.finding)
     }
 
-    /// Those that a node may claim while its view is stale.
+    /// The findings that a node may still show while its view is stale.
     public var shownWithoutView: [Finding] { shown.filter { $0.isOwn || $0.row.outlastsMember } }
 
-    /// Those that alert. One that has just gone stays among them for as long as it may return.
+    /// The findings that alert. A finding that has just disappeared stays in this list while it may still return.
     public var due: [Finding] { entries.filter(\.isDue).map(\.finding) }
 
-    /// Takes a finding whose alert fires already, such as a former leader's.
+    /// Adopts a finding whose alert already fires, such as one from a former leader.
     public mutating func adopt(_ finding: Finding, atMilliseconds now: UInt64) {
         if let known = entries.firstIndex(where: { $0.finding.key == finding.key }) { return entries[known].isDue = true }
         entries.append(Entry(finding: finding, seenAt: now, isDue: true))
     }
 
     /// - Parameters:
-    ///   - own: what this node has detected. Without it, the result has only what is replicated.
-    ///   - now: by any clock that never goes back.
+    ///   - own: the findings that this node has detected. Without them, only the replicated findings are tracked.
+    ///   - now: the time, by any clock that never goes back.
     @discardableResult
     public mutating func update(_ view: ClusterHealthView, own: (id: NodeID, findings: [Finding])? = nil, atMilliseconds now: UInt64)
         -> Changes
@@ -71,7 +72,8 @@ public struct FindingTracker: Sendable {
             (entry.finding, entry.since, entry.seenAt) = (finding, entry.since ?? now, now)
             entry.explainedSince = finding.isExplained ? entry.explainedSince ?? now : nil
             if let start = entry.explainedSince {
-                // A consequence outlasts its cause by a moment, so its hold begins again. A cause too short to alert must not put it off.
+                // A consequence outlasts its cause by a moment, so an explained finding restarts its hold. But a cause that is too brief to
+                // alert itself must not postpone this alert.
                 if age(start) >= scaled(Self.briefCauseSeconds) { entry.unexplainedSince = nil }
             } else if entry.unexplainedSince == nil {
                 entry.unexplainedSince = now

@@ -1,12 +1,13 @@
-/// What decides about a shortage, beside the figures that a sample exports. It stays on its node.
+/// The figures that are needed to detect a shortage of memory or disk, beyond those in a sample. They are not sent to other nodes.
 public struct Headroom: Equatable, Sendable {
-    /// What ZFS gives back on demand, which the kernel does not count as available.
+    /// The cache that ZFS frees on demand. The kernel does not count it as available.
     public var droppableBytes: UInt64 = 0
-    /// In bytes, of each cgroup around this process that limits its memory.
+    /// The available and total bytes of each cgroup that limits this process's memory.
     public var cgroups: [Supply] = []
-    /// Of the store's filesystem. One without a fixed number has a total of 0.
+    /// The inodes of the store's filesystem. The total is 0 if the filesystem has no fixed number of inodes.
     public var inodes: Supply = Supply(available: 0, total: 0)
-    /// Whether that filesystem reports as its size only what it uses and what its pool has left.
+    /// Whether the store's filesystem is part of a pool, as with ZFS. Its reported size is then only what it uses plus what the pool has
+    /// left.
     public var isPooled: Bool = false
 
     public struct Supply: Equatable, Sendable {

@@ -3,7 +3,8 @@ import ClusterHealth
 extension ClusterHealthView {
     /// Whether `QuorumServersUnwatched` is due: too few probers are ready, or most targets are unknown.
     ///
-    /// Targets that alert as down do not count, nor do those that have lost their probers, or wait for their first probe or a token.
+    /// Some unknown targets do not count: those that alert as down, those that have lost their named probers, and those that wait for their
+    /// first probe or for a token.
     ///
     /// - Parameters:
     ///   - losses: the view's `proberLosses`.

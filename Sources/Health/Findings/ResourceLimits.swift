@@ -1,14 +1,14 @@
 public import ClusterHealth
 import StatusDocuments
 
-/// Below these, a member's machine is about to fail. A limit of 0 is never reached.
+/// The thresholds below which a member's disk or memory counts as low. A threshold of 0 turns its check off.
 public struct ResourceLimits: Equatable, Sendable {
-    /// The store's disk is low when it is under both.
+    /// The store's disk is low when its free space is below both `diskPercent` and `diskMebibytes`.
     public var diskPercent: Int = 0
     public var diskMebibytes: Int = 0
     public var memoryPercent: Int = 0
 
-    /// With more, a node has room for its few files, however small a share that is.
+    /// With this many free inodes, a node has room for its few files, however small a share of all inodes that is.
     private static let ampleInodes: UInt64 = 10_000
     private static let smallestPoolBytes: UInt64 = 1 << 30
 
@@ -20,8 +20,8 @@ public struct ResourceLimits: Equatable, Sendable {
     }
 
     private func finding(about disk: HealthSample.Filesystem, _ headroom: Headroom, of member: String) -> Finding? {
-        // A small dataset shrinks with its pool, and so looks almost empty to the end. The limit in MiB cannot apply alone, because a
-        // dataset with a small quota would always be under it.
+        // Assume a minimum size for a pooled filesystem. A small dataset shrinks with its pool, and so looks almost empty until the pool is
+        // full. The limit in MiB cannot apply alone, because a dataset with a small quota would always be under it.
         let size: UInt64 = max(disk.sizeBytes, headroom.isPooled ? Self.smallestPoolBytes : 0)
         let space: Headroom.Supply = Headroom.Supply(available: disk.availableBytes, total: size)
         if space.isUnder(percent: diskPercent), disk.availableBytes >> 20 < diskMebibytes {

@@ -3,14 +3,15 @@ public import RaftCore
 public import StatusDocuments
 
 extension SetupDocument {
-    /// What follows from the members' reports. Programs before version 0.4.0 make none.
+    /// Compares the set-ups that the members report. Versions before 0.4.0 report none.
     public init(comparing view: ClusterHealthView, own: NodeID?, now: WallTime) {
         self.init()
         func some<Item>(_ items: [Item]) -> [Item]? { items.isEmpty ? nil : items }
         let all: [(id: NodeID, row: MemberRow, sample: HealthSample)] = view.rows.compactMap { id, row in
             row.sample.flatMap { $0.setup.isReported ? (id, row, $0) : nil }
         }.sorted { $0.row.name < $1.row.name }
-        // An expired certificate may be the reason why a member is down. All else that it last said may have changed.
+        // Include members that are down, because an expired certificate may be why they are down. The checks below skip them, because
+        // everything else that they last reported may have changed.
         expiringCertificates = some(
             all.compactMap { member in
                 member.sample.setup.certificateExpiry.map {
@@ -33,7 +34,7 @@ extension SetupDocument {
             })
     }
 
-    /// By the first two numbers, because a release that only fixes bugs generates the same files.
+    /// Whether version `one` is older than `other`. Only the first two numbers count, because a bug-fix release generates the same files.
     private static func precedes(_ one: String, _ other: String) -> Bool {
         func numbers(_ version: String) -> [Int] { version.split(separator: ".").prefix(2).compactMap { Int($0) } }
         return numbers(one).lexicographicallyPrecedes(numbers(other))

@@ -1,8 +1,8 @@
-/// Why targets stay unknown. It is the subject of their finding, so that the cause reaches all nodes without an error text.
+/// Why targets stay unknown. The cause is the subject of their finding, so that it reaches all nodes without any error text.
 public enum UnknownCause: String, CaseIterable, Sendable {
     case module, ping, resolver, overload, token, other
     case certificates = "ca_certificates"
-    /// This prober has results, but no majority agrees on one.
+    /// This prober has results for the targets, but no majority agrees on a verdict.
     case votes
 
     var words: String {

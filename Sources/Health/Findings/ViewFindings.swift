@@ -7,7 +7,7 @@ public import StatusDocuments
 extension ClusterHealthView {
     var evidentFindings: [Finding] { brokenLinks + memberFindings + setupFindings + waitingLabels }
 
-    /// Those that cost failure tolerance, and that no outage or maintenance explains.
+    /// The broken links between voters that no outage or maintenance explains. Such links reduce the failure tolerance.
     private var brokenLinks: [Finding] {
         let voters: [String] = rows.values.filter { $0.role == .voter && !$0.isExcused }.map(\.name)
         var observed: [LinkDocument] = []
@@ -48,7 +48,8 @@ extension ClusterHealthView {
         found += (setup.outdatedFiles ?? []).map {
             Finding(.filesOutdated, of: $0.member, cause: "Version \($0.version) wrote them, with Alertmanager's routes and template")
         }
-        // Version 0.4 has one alert for all of a member's certificates.
+        // Version 0.4 has one alert for all of a member's certificates, so the web certificate gets its own only once all members are
+        // newer.
         let knowsWeb: Bool = FindingKind.webCertificateExpiring.row.isPosted(in: self)
         return found + (setup.expiringCertificates ?? []).map { Finding($0, tellsWebApart: knowsWeb) }
     }
@@ -61,7 +62,7 @@ extension ClusterHealthView {
 }
 
 extension Finding {
-    /// The member is among the names once the certificate has expired.
+    /// Creates the finding for an expiring certificate. Once the certificate has expired, `names` has the member, which changes the title.
     public init(_ expiring: SetupDocument.Certificate, tellsWebApart: Bool = true) {
         self.init(
             tellsWebApart && expiring.certificate == MemberSetup.webCertificate ? .webCertificateExpiring : .certificateExpiring,
@@ -70,6 +71,6 @@ extension Finding {
 }
 
 extension MemberRow {
-    /// Whether `QuorumNodeDown` or a maintenance covers whatever else is wrong with it.
+    /// Whether the member is down or in maintenance, so that `QuorumNodeDown` or the maintenance covers whatever else is wrong with it.
     var isExcused: Bool { isUp == false || state == .maintenance }
 }
