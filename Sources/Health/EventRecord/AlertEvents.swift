@@ -2,15 +2,18 @@ package import Alerting
 import ClusterHealth
 import StatusDocuments
 
-/// Tells once that an alert or its resolve was accepted, however often it is renewed, and at however many Alertmanagers.
+/// Records one event when Alertmanager accepts an alert, and one when it accepts its resolution. Renewals and further Alertmanagers add no
+/// events.
 package struct AlertEvents: Sendable {
-    /// By the hash of an alert's labels.
+    /// The alerts that were accepted recently, keyed by the hash of their labels.
     private var known: [Int: Posted] = [:]
     /// Accepted alerts whose event waits for the next read, which names their receivers.
     private var unread: [Int: (alert: Alert, at: Int64)] = [:]
-    /// What was last told of a firing alert. Only one Alertmanager counts, because its peers learn of a silence at different times.
+    /// The last recorded state of each firing alert. Only one Alertmanager is followed per alert, because its peers learn of a silence at
+    /// different times.
     private var states: [Int: (state: State, alertmanager: Int)] = [:]
-    /// The last that could be read. Alertmanagers that differ are a finding.
+    /// The routes of the last Alertmanager that could be read. One is enough, because Alertmanagers with different configurations raise a
+    /// finding.
     private var routing: Routing?
     private var waits: GroupWaits = GroupWaits()
     private var prunedAt: Int64 = 0
@@ -28,7 +31,8 @@ package struct AlertEvents: Sendable {
     }
 
     private static let readWaitMilliseconds: Int64 = 15_000
-    /// Longer than the time between two renewals, and than a resolve is repeated.
+    /// How long an accepted alert is remembered. This is longer than the time between two renewals, and longer than a resolved alert is
+    /// repeated.
     private static let memoryMilliseconds: Int64 = 900_000
 
     package init() {}
@@ -52,7 +56,7 @@ package struct AlertEvents: Sendable {
         return events + release(acceptedBefore: now - Self.readWaitMilliseconds)
     }
 
-    /// Stops waiting for the receivers of these alerts.
+    /// Returns the waiting events of the alerts that were accepted before `time`, without their receivers.
     package mutating func release(acceptedBefore time: Int64) -> [RecordedEvent] {
         unread.filter { $0.value.at < time }.flatMap { told($0.key, listed: nil) }
     }
@@ -100,7 +104,7 @@ package struct AlertEvents: Sendable {
             fields: ["alert": name, "alert_id": id, "state": state?.rawValue], at: time)
     }
 
-    /// FNV-1a, because all nodes must come to the same one.
+    /// The hash of an alert's labels. It uses FNV-1a, because all nodes must compute the same value.
     private static func identity(_ alert: Alert) -> Int {
         var hash: UInt64 = 0xcbf2_9ce4_8422_2325
         for label in alert.labels {

@@ -1,15 +1,15 @@
 import FoundationEssentials
 import Zlib
 
-/// The newest of one node's events that fit a query.
+/// One page of a node's events that match a query, starting from the newest.
 public struct EventPage: Codable, Equatable, Sendable {
-    /// Newest first.
+    /// The events, newest first.
     public var events: [RecordedEvent] = []
-    /// The page is complete from this time on, and there may be events before it. Nil if it is complete.
+    /// The page is complete from this time on, and older events may exist. Nil if the page has all matching events.
     public var older: Int64?
     /// Why events may be missing.
     public var absence: Absence?
-    /// Where the record begins, if the query reaches further back.
+    /// The time at which the record begins, if the query reaches further back.
     public var begins: Int64?
     /// The time of the newest event that was deleted for lack of room, if the query reaches back to it.
     public var thinned: Int64?
@@ -19,7 +19,7 @@ public struct EventPage: Codable, Equatable, Sendable {
         case tooOld = "too_old"
         case noRecord = "no_record"
 
-        /// Follows the node's name.
+        /// The predicate of a sentence that begins with the node's name.
         var words: String {
             switch self {
             case .silent: "does not respond, so its events are missing"
@@ -31,7 +31,7 @@ public struct EventPage: Codable, Equatable, Sendable {
     }
 
     static let maximumEvents: Int = 200
-    /// A heartbeat may have to wait behind a reply. This takes 0.13 s at 1 Mbit/s.
+    /// The size limit of a reply, because a Raft heartbeat may have to wait behind it. Sending this much takes 0.13 s at 1 Mbit/s.
     public static let maximumPackedBytes: Int = 16 << 10
     private static let maximumUnpackedBytes: Int = 1 << 20
 
@@ -44,7 +44,7 @@ public struct EventPage: Codable, Equatable, Sendable {
         (begins, thinned) = (begins?.plausible, thinned?.plausible)
     }
 
-    /// As many of the newest events as fit into `maximumPackedBytes`.
+    /// The page as gzipped JSON. Older events are dropped until it fits into `maximumPackedBytes`.
     public func packed() throws -> [UInt8] {
         var page: EventPage = self
         while true {
@@ -56,7 +56,7 @@ public struct EventPage: Codable, Equatable, Sendable {
         }
     }
 
-    /// Adds those of some events that fit the query, although the file does not have them yet.
+    /// Adds the events that match the query but have not been written to the file yet.
     mutating func add(unwritten: [RecordedEvent], _ query: EventQuery, of lineage: Lineage?) {
         let start: Int64 = older ?? query.since
         let wanted: [RecordedEvent] = unwritten.filter { event in
@@ -66,7 +66,8 @@ public struct EventPage: Codable, Equatable, Sendable {
         cut(to: Self.maximumEvents)
     }
 
-    /// The next page begins before a time, so the events of one millisecond stay together, unless they alone overfill a page.
+    /// Truncates the page to at most `count` events. Pages are split by time, so the events of one millisecond stay together, unless they
+    /// alone exceed a page.
     mutating func cut(to count: Int) {
         guard events.count > count else { return }
         let edge: Int64 = events[count].at
@@ -76,11 +77,11 @@ public struct EventPage: Codable, Equatable, Sendable {
 }
 
 extension Int64 {
-    /// Nil for a number from a file or a peer that can be no time.
+    /// This number, or nil if it is out of range for a time. Use it for numbers from a file or a peer.
     var plausible: Int64? { (0..<1 << 48).contains(self) ? self : nil }
 }
 
 extension RecordedEvent {
-    /// Numbers from a file or a peer must not overflow the sums and differences that are made of them.
+    /// Whether the time and the count are in range. Numbers from a file or a peer must not overflow later sums and differences.
     var isPlausible: Bool { at.plausible != nil && (0..<1 << 32).contains(count) }
 }

@@ -4,15 +4,15 @@ public import ClusterHealth
 public struct EventQuery: Codable, Equatable, Sendable {
     /// The name of a target or member, which may have been removed.
     public var subject: String?
-    /// Each has a label's name and value. They select among the targets that are listed now.
+    /// Pairs of a label's name and value. They select among the targets that are currently listed.
     public var labels: [[String]] = []
-    /// Milliseconds since 1970. `until` is excluded.
+    /// The period, in milliseconds since 1970. `until` is exclusive.
     public var since: Int64 = 0
     public var until: Int64 = .max
 
     public init() {}
 
-    /// The subjects that it asks for; nil for all events.
+    /// The names of the subjects that the query selects. Nil if it selects all events.
     public func names(in roster: Roster) -> Set<String>? {
         guard !labels.isEmpty else { return subject.map { [RecordedEvent.key($0)] } }
         let selector: TargetSelector = TargetSelector(labels.map { Target.Label(name: $0.first ?? "", value: $0.last ?? "") })

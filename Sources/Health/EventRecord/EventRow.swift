@@ -1,21 +1,23 @@
 /// One row of the record, and one line of the log: an event, or the same event of many subjects.
 public struct EventRow: Sendable {
-    /// With only its first subjects.
+    /// The event. For many subjects, it names only the first few.
     public let event: RecordedEvent
-    /// Whose share of the record it uses: its one subject, nobody, or `sharedPrefix` with its kind and size.
+    /// Whose share of the record the row counts against. This is the event's one subject, or empty if it has none. A shared row has
+    /// `sharedPrefix`, followed by its kind and size class.
     let owner: String
-    /// Of a shared row. Each subject has a line feed, its name, a tab and its detail, so that its own timeline stays whole.
+    /// All subjects of a shared row, so that each subject's own timeline stays complete. Each is written as a line feed, its name, a tab
+    /// and its detail.
     let subjects: String
     let renames: [(name: String, former: String)]
 
-    /// No name has a tab.
+    /// Marks the owner of a shared row. It cannot collide with a name, because no name contains a tab.
     static let sharedPrefix: String = "\t"
-    /// So many events of one batch that are alike share a row.
+    /// Similar events in one batch share a row if they are about at least this many subjects.
     private static let crowd: Int = 20
 
-    /// Summarises a mass outage. The rows keep the order of their first events.
+    /// Turns a batch of events into rows, so that a mass outage takes only one. The rows are in the order of their first events.
     public static func rows(of batch: [RecordedEvent]) -> [EventRow] {
-        // An event that was held back can be minutes older than its batch.
+        // Group by time too, because an event that was held back can be minutes older than its batch.
         let groups: [String: [Int]] = Dictionary(grouping: batch.indices) { "\(batch[$0].at / 2_000) \(batch[$0].crowdLikeness)" }
         let parts: [[Int]] = groups.values.flatMap { positions in
             let isCrowd: Bool = Set(positions.map { batch[$0].subjects }).count >= crowd
@@ -26,9 +28,11 @@ public struct EventRow: Sendable {
 
     private init(_ events: [RecordedEvent]) {
         event = events[0].joined(with: events.dropFirst())
-        // Service discovery can add new names without end, and each would get a share of its own.
+        // Changes of the list are always shared, because service discovery can add new names without end, and each name would get its own
+        // share.
         let isShared: Bool = event.count > 1 || event.kind == .list || event.kind == .gap
-        // Each power of two has its own share, so that thousands of targets that flap do not push out one rack's outage.
+        // Rows have a separate share for each power of two of their size, so that thousands of flapping targets do not push out one rack's
+        // outage.
         let size: String = event.kind == .gap ? "" : " \(Int.bitWidth - event.count.leadingZeroBitCount)"
         owner = isShared ? Self.sharedPrefix + event.kind.rawValue + size : event.subjects.first ?? ""
         var lines: String = ""
@@ -39,6 +43,6 @@ public struct EventRow: Sendable {
         renames = events.compactMap { one in one.formerName.map { (one.subjects[0], $0) } }
     }
 
-    /// About what it takes in memory.
+    /// An estimate of the row's size in memory.
     public var bytes: Int { 600 + subjects.utf8.count + (event.response?.reduce(0) { $0 + $1.utf8.count } ?? 0) }
 }

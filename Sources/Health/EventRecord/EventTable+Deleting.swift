@@ -15,24 +15,25 @@ extension EventTable {
     func expire(before time: Int64) throws {
         let sql: String = "SELECT rowid, at, bytes FROM events WHERE at < ? ORDER BY at LIMIT \(Self.rowsPerDeletion)"
         while case var rows = try database.rows(sql, [.integer(time)]).map(Self.doomed(_:))[...], !rows.isEmpty {
-            // An index that lists a missing row would keep this loop going.
+            // Treat a deletion without effect as damage. An index that lists a missing row would otherwise keep this loop going for ever.
             guard try deleteSome(&rows, raising: .expired, to: time) else { throw Damage() }
         }
     }
 
-    /// Deletes no more than the limit demands, and keeps the rest of an `Eviction` for the next call.
+    /// Deletes rows until the file is within `limit`. Rows that an `Eviction` has chosen but that need not go yet are kept for the next
+    /// call.
     func shrink(toBytes limit: Int64, now: Int64) throws {
         while case let size = try fileBytes(), size > limit {
             let isFresh: Bool = evicted.isEmpty
             if isFresh { evicted = try evict(excess: 1 - Double(limit) / Double(size), now: now)[...] }
             if evicted.isEmpty { return }
-            // The rows of an earlier eviction may have expired.
+            // Treat missing rows as damage only if they were chosen just now. Rows that an earlier call chose may have expired since.
             guard try deleteSome(&evicted, raising: .thinned, to: nil) || !isFresh else { throw Damage() }
         }
     }
 
     private func evict(excess: Double, now: Int64) throws -> [Doomed] {
-        // Quotes in a text are escaped, so these match only a whole value.
+        // JSON escapes the quotes inside a text, so these patterns match only a whole value.
         let sql: String = """
             SELECT rowid, at, bytes, owner, instr(event, '"probe_failed"') OR instr(event, '"probe_succeeded"') OR instr(event, '"flapping"')
                 OR instr(event, '"address_failed"') OR instr(event, '"address_succeeded"'),
@@ -57,9 +58,9 @@ extension EventTable {
         return rows
     }
 
-    /// Deletes the first few rows, and raises a mark to a time, or else to theirs.
+    /// Deletes the first few of `rows`. Raises `mark` to `time`, or to the time of the newest deleted row if `time` is nil.
     ///
-    /// - Returns: whether any of them was there.
+    /// - Returns: whether any of these rows existed.
     private func deleteSome(_ rows: inout ArraySlice<Doomed>, raising mark: Mark, to time: Int64?) throws -> Bool {
         try write {
             var (freed, latest): (Int64, Int64) = (0, try value(of: mark) ?? 0)

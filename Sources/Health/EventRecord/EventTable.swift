@@ -6,36 +6,36 @@ import SQLite
 final class EventTable {
     let database: SQLiteConnection
     let pageBytes: Int64
-    /// Whether the file had no record when it was opened.
+    /// Whether the database was empty when it was opened.
     let isNew: Bool
     /// Whether SQLite has dropped the end of a damaged write-ahead log, which it does without an error.
     let hasLostWrites: Bool
-    /// The rows that go next when room is needed.
+    /// The rows that are deleted next when space is needed.
     var evicted: ArraySlice<Doomed> = []
     private let logPath: String
 
-    /// What the record knows about itself. The raw values are stored.
+    /// The names of the values that the record stores about itself. The raw values are stored.
     enum Mark: String {
-        /// As `ViewStory.toldThrough`.
+        /// The last log index whose events are recorded. See `ViewStory.toldThrough`.
         case told
-        /// The clock at the last write, and after its last jump.
+        /// The wall-clock time of the last write, and the time just after the clock last jumped.
         case written, jumped
-        /// As `EventPage.begins` and `EventPage.thinned`.
+        /// The times up to which events were deleted because of their age, and for lack of space.
         case expired, thinned
     }
 
-    /// A row that SQLite returns, and that is no event.
+    /// SQLite has returned a row that is not a valid event.
     struct Damage: Error, CustomStringConvertible {
         let description: String = "a row is damaged"
     }
 
-    /// Unlike the store, the record may lose its last seconds. So it has a write-ahead log, whose commits cost Raft's disk no sync. With an
-    /// exclusive lock SQLite maps no file, which would kill the process at an I/O error.
+    /// Unlike the store, the record may lose its last seconds. So it uses a write-ahead log, whose commits cause no sync on the disk that
+    /// Raft uses. The exclusive lock keeps SQLite from memory-mapping a file, which would kill the process on an I/O error.
     private static let settings: [String] = [
         "locking_mode=EXCLUSIVE", "auto_vacuum=FULL", "journal_mode=WAL", "synchronous=NORMAL", "wal_autocheckpoint=0",
         "cache_size=-256", "cell_size_check=ON",
     ]
-    /// The triggers also hold for version 0.5.0, which knows only the table `events`.
+    /// The triggers keep the other tables consistent even under version 0.5.0, which knows only the table `events`.
     private static let schema: String = """
         CREATE TABLE IF NOT EXISTS events (
             at INTEGER NOT NULL, owner TEXT NOT NULL, bytes INTEGER NOT NULL, event TEXT NOT NULL, response TEXT, subjects TEXT NOT NULL);
@@ -49,9 +49,9 @@ final class EventTable {
         CREATE TRIGGER IF NOT EXISTS event_deleted AFTER DELETE ON events BEGIN DELETE FROM renames WHERE event = old.rowid; END;
         """
     private static let maximumLogBytes: Int64 = 256 << 10
-    /// Up to so many names are looked up one by one.
+    /// A query with at most this many names looks up each name separately.
     private static let fewNames: Int = 8
-    /// A longer search ends with what it has, and says where to go on.
+    /// The time limit of a search. A longer search returns what it has found, and says where to continue.
     private static let searchTime: Duration = .milliseconds(700)
 
     init(path: String) throws {
@@ -59,7 +59,8 @@ final class EventTable {
         let foundBytes: Int64 = Self.size(of: logPath)
         database = try SQLiteConnection(path: path, settings: Self.settings)
         pageBytes = try database.value("PRAGMA page_size")?.integer ?? 0
-        // Each checkpoint empties the log, so all of it should be valid. It has a header of 32 bytes, and each frame one of 24.
+        // Each checkpoint empties the write-ahead log, so the whole file should consist of valid frames. The file has a header of 32 bytes,
+        // and each frame has one of 24.
         let frames: Int64 = try database.rows("PRAGMA wal_checkpoint(PASSIVE)").first?[1].integer ?? 0
         hasLostWrites = foundBytes > 32 + max(0, frames) * (24 + pageBytes)
         isNew = try database.value("SELECT 1 FROM sqlite_master") == nil
@@ -67,12 +68,12 @@ final class EventTable {
         try write { try database.run(script: Self.schema) }
     }
 
-    /// Of the writes that only the write-ahead log has.
+    /// The size of the write-ahead log, which holds the writes since the last checkpoint.
     var logBytes: Int64 { Self.size(of: logPath) }
 
     func checkpoint() throws { try database.run(script: "PRAGMA wal_checkpoint(TRUNCATE)") }
 
-    /// One transaction.
+    /// Runs `body` in one write transaction.
     func write<Value>(_ body: () throws -> Value) throws -> Value {
         let value: Value = try database.transaction(.write, body)
         if logBytes > Self.maximumLogBytes { try checkpoint() }
@@ -124,7 +125,7 @@ final class EventTable {
         try database.rows("SELECT former, at FROM renames WHERE name = ?", [.text(name)]).map { ($0[0].text ?? "", $0[1].integer ?? 0) }
     }
 
-    /// - Parameter lineage: nil for all events.
+    /// - Parameter lineage: the names whose events are wanted, or nil for all events.
     func page(_ query: EventQuery, of lineage: Lineage?) throws -> EventPage {
         struct Enough: Error {}
         let (decoder, deadline): (JSONDecoder, ContinuousClock.Instant) = (JSONDecoder(), .now + Self.searchTime)
@@ -156,7 +157,7 @@ final class EventTable {
         }
         let places: [String] = (0..<names.count).map { "?\($0 + 4)" }
         let searches: [String] = places.map { "instr(CAST(subjects AS BLOB), CAST(char(10) || \($0) || char(9) AS BLOB))" }
-        // A large row is searched only once, when it is read.
+        // Select large shared rows without searching them here, because they are searched anyway when they are read.
         let sql: String = """
             \(rows(by: "events_by_owner")) AND owner IN (?3, \(places.joined(separator: ", "))) UNION
             \(rows(by: "events_by_owner")) AND owner > char(9) AND owner < char(10)
@@ -165,7 +166,7 @@ final class EventTable {
         return (sql, period + ([gapOwner] + names).map(SQLiteValue.text))
     }
 
-    /// A row as far as it is about these names; nil if it is about none of them.
+    /// Reads a row's event, reduced to the subjects in `lineage`. Nil if the row is about none of them.
     private func event(_ id: SQLiteValue, owner: String, of lineage: Lineage?, _ decoder: JSONDecoder) throws -> RecordedEvent? {
         var matches: [(name: String, detail: String)] = []
         let lineage: Lineage? = owner == Self.gapOwner ? nil : lineage

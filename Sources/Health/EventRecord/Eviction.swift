@@ -1,25 +1,29 @@
-/// Chooses the rows that a full record loses next. It sees all rows twice, oldest first, so that it need not hold them.
+/// Chooses the rows to delete when the record is full. The caller passes all rows twice, oldest first, so that they need not be held in
+/// memory.
 ///
 ///     for row in rows { eviction.count(row) }
 ///     eviction.decide(excess: 0.01)
 ///     let doomed = rows.filter { eviction.takes($0) }
 ///
-/// The least valuable tier that has more than its reserve gives way. Within it, the owners with the most rows lose their oldest ones.
-/// Rows count and not bytes, because a mass outage is only one event for each of its targets.
+/// Rows are deleted from the least valuable tier that exceeds its reserve. Within that tier, the owners with the most rows lose their
+/// oldest ones. Owners are compared by rows and not by bytes, because a mass outage's large row is still only one event for each of its
+/// targets.
 struct Eviction {
     private var shares: [Tier: [String: Share]] = [:]
     private var chosen: Tier = .loneProbes
-    /// So many rows may each owner keep.
+    /// How many rows each owner may keep in the chosen tier.
     private var level: Int64 = 0
     private var bytesToFree: Int64 = 0
 
-    /// Ascending by value.
+    /// The classes of rows, from the least to the most valuable.
     enum Tier: CaseIterable {
         case loneProbes, crowdProbes, oldDecisions, recentDecisions
-        /// Recent commands and mass outages. They have few owners, who would lose first among thousands of noisy targets.
+        /// Recent commands and mass outages. They need their own tier, because their few owners have many rows each, and would otherwise
+        /// lose rows before thousands of noisy targets do.
         case landmarks
 
-        /// Eighths of the record that no higher tier can take. Without them, noisy targets' verdicts would push out a quiet one's past.
+        /// How many eighths of the record this tier keeps against higher tiers. Without a reserve, the verdicts of noisy targets would push
+        /// out the history of a quiet one.
         fileprivate var reserve: Int64 {
             switch self {
             case .loneProbes, .oldDecisions: 2
@@ -51,7 +55,7 @@ struct Eviction {
         mutating func add(_ row: Row) { (rows, bytes) = (rows + 1, bytes + row.bytes) }
     }
 
-    /// Friday night is still recent on Monday.
+    /// How long a row counts as recent. With three days, Friday night is still recent on Monday.
     static let recentMilliseconds: Int64 = 3 * 86_400_000
 
     mutating func count(_ row: Row) { shares[row.tier, default: [:]][row.owner, default: Share()].add(row) }
@@ -60,7 +64,7 @@ struct Eviction {
     mutating func decide(excess: Double) {
         let sizes: [Tier: Int64] = shares.mapValues { $0.values.reduce(0) { $0 + $1.bytes } }
         let total: Int64 = sizes.values.reduce(0, +)
-        // At least a twentieth at a time, so that the rows are rarely read.
+        // Free at least a twentieth of the record at a time, so that all rows rarely need to be read.
         let goal: Int64 = Int64(Double(total) * max(0.05, excess / 2)) + 1
         func surplus(_ tier: Tier) -> Int64 { sizes[tier, default: 0] - (total - goal) / 8 * tier.reserve }
         chosen = Tier.allCases.first { surplus($0) > goal / 2 } ?? Tier.allCases.max { surplus($0) < surplus($1) } ?? chosen

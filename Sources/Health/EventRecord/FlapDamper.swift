@@ -2,8 +2,8 @@ import StatusDocuments
 
 /// Summarises the events of a subject that changes all the time.
 ///
-/// After a burst, a subject gets two events every five minutes: one that counts what was left out, and the latest. Probes, states,
-/// warnings and alerts are counted apart, so that lost packets hide no verdict.
+/// After a burst, a subject gets two events every five minutes: one that counts the omitted events, and the latest event. Probes, states,
+/// warnings and alerts are limited separately, so that a lossy link does not hide a verdict.
 public struct FlapDamper: Sendable {
     private var limits: [Key: RateLimit] = [:]
     private var held: [Key: Held] = [:]
@@ -41,11 +41,11 @@ public struct FlapDamper: Sendable {
 
     public init() {}
 
-    /// What `release` will give. A reader gets it at once, so that a timeline always ends with the present.
+    /// The events that `release` will return later. Readers get them at once, so that a timeline always ends with the current state.
     public var pending: [RecordedEvent] { held.values.flatMap(\.events) }
 
-    /// - Parameter now: milliseconds of a clock that never goes back.
-    /// - Returns: false if it holds the event back.
+    /// - Parameter now: the time in milliseconds, by a clock that never goes back.
+    /// - Returns: false if the event is held back.
     public mutating func admits(_ event: RecordedEvent, at now: Int64) -> Bool {
         guard event.count == 1, let topic = Self.topics[event.kind] else { return true }
         let key: Key = Key(subject: event.subjects[0], topic: topic)
@@ -55,7 +55,7 @@ public struct FlapDamper: Sendable {
         return false
     }
 
-    /// The summaries that are due. It also forgets the subjects that have calmed down.
+    /// Returns the summaries that are due, and forgets the subjects that have calmed down.
     public mutating func release(at now: Int64) -> [RecordedEvent] {
         let due: [Key] = held.keys.filter { limits[$0, default: Self.allowance].admits(at: now) }
         limits = limits.filter { !$0.value.isRested(at: now) }

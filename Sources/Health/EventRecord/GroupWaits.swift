@@ -1,7 +1,8 @@
 import Alerting
 import ClusterHealth
 
-/// Follows Alertmanager's groups, to tell whether an alert has ended before its group's first notification. In doubt it has not.
+/// Tracks Alertmanager's notification groups, to tell whether an alert ended before its group's first notification. In doubt, it assumes
+/// that the group has notified.
 ///
 /// Source: Alertmanager, `aggrGroup` in dispatch/dispatch.go. All times are milliseconds since 1970.
 struct GroupWaits: Sendable {
@@ -15,11 +16,12 @@ struct GroupWaits: Sendable {
         var changedAt: Int64
     }
 
-    /// Resolves are dated back by up to six seconds, and an alert that is older than `group_wait` makes its group notify at once.
+    /// With a shorter `group_wait`, another alert's resolution may make the group notify early. Resolved alerts are dated back by up to six
+    /// seconds, and an alert that is older than `group_wait` makes its group notify at once.
     private static let shortestSteadyWait: Duration = .seconds(7)
 
     mutating func join(_ own: [Routing.Group], with alert: Alert, at now: Int64) {
-        // A former leader may have posted it.
+        // Count from when the alert became due, because a former leader may already have posted it.
         let start: Int64 = min(now, alert.dueSince.map { $0.milliseconds + 1_000 } ?? now)
         for group in own {
             var state: State = groups[group.key] ?? State(start: start, changedAt: now)
@@ -32,7 +34,7 @@ struct GroupWaits: Sendable {
         }
     }
 
-    /// - Returns: whether none of these groups can have notified of the alert.
+    /// - Returns: true if none of these groups can have sent a notification about the alert.
     mutating func leave(_ own: [Routing.Group], with alert: Alert, at now: Int64) -> Bool {
         let areWaiting: Bool = own.allSatisfy { group in
             guard let state = groups[group.key] else { return false }

@@ -1,15 +1,15 @@
 import ClusterHealth
 
-/// The names that a reader has asked for, and those under which their targets had earlier events.
+/// The names that a reader has asked for, together with the former names of the same targets.
 struct Lineage {
-    /// For each name, the time of its last event that counts.
+    /// For each name, the time up to which its events belong to the requested targets.
     private(set) var ends: [String: Int64]
-    /// Former names that no target has now. An alert keeps its name through a rename, so their later alerts count too.
+    /// The former names that no target has now. Later alerts under such a name count too, because an alert keeps its name through a rename.
     private var vacant: Set<String> = []
 
     private static let maximumRenames: Int = 32
 
-    /// - Parameter renames: gives the names whose past a name has inherited, each with the time.
+    /// - Parameter renames: returns the former names whose history a name has inherited, each with the time of the rename.
     init(_ names: Set<String>, listed: [Target], renames: (String) throws -> [(former: String, at: Int64)]) rethrows {
         var (ends, open): ([String: Int64], Set<String>) = (Dictionary(uniqueKeysWithValues: names.map { ($0, .max) }), names)
         for _ in 0..<Self.maximumRenames {

@@ -1,6 +1,6 @@
 import ClusterHealth
 
-/// Why the targets that are down in one view do not page, where neither their state nor the usual hold says it.
+/// Why the down targets in one view do not page yet. It leaves out the reasons that are obvious from a target's state or the usual hold.
 struct PageWaits: Sendable {
     private var waits: [TargetID: Wait] = [:]
 
@@ -19,7 +19,7 @@ struct PageWaits: Sendable {
             switch reason {
             case .flapping, .duplicate: waits[id] = Wait(reason: reason)
             case .dependency:
-                // The wait for a probe, of the parent or after its recovery, is over in a moment.
+                // Skip a wait that is only for a probe, either of the parent or after the parent's recovery. It ends in a moment.
                 guard let parent = open.awaitedParent(of: item.position, in: view) else { continue }
                 waits[id] = Wait(
                     reason: reason, parent: view.roster.rows[parent.position].id, isParentInMaintenance: parent.isInMaintenance)
@@ -30,7 +30,7 @@ struct PageWaits: Sendable {
 
     /// An event for each wait that has begun.
     ///
-    /// - Parameter view: the one that this was made from.
+    /// - Parameter view: the view from which these waits were made.
     func events(since former: PageWaits, in view: ClusterHealthView, at time: Int64) -> [RecordedEvent] {
         func name(_ id: TargetID) -> String { view.roster.position(of: id).map { view.roster.targets[$0].name } ?? "" }
         return waits.filter { former.waits[$0.key] != $0.value }.sorted { $0.key < $1.key }.map { id, wait in

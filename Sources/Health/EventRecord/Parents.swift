@@ -1,6 +1,6 @@
 public import ClusterHealth
 
-/// Marks the events of the targets on which others depend, so that a timeline shows them first and apart.
+/// Marks the events of targets on which other targets depend, so that a timeline shows them first and on their own lines.
 public struct Parents: Sendable {
     private var targets: [Target] = []
     /// How many ancestors each parent has, by its name in the record.
@@ -11,7 +11,7 @@ public struct Parents: Sendable {
 
     public init() {}
 
-    /// The same events, with the parents' first.
+    /// Marks the events of parents, and moves them to the front.
     ///
     /// - Complexity: O(events), unless the list has changed.
     public mutating func marking(_ events: [RecordedEvent], in roster: Roster) -> [RecordedEvent] {

@@ -2,7 +2,7 @@
 public struct RateLimit: Sendable {
     private let spacing: Int64
     private let burst: Int64
-    /// When all that was taken has been earned back.
+    /// The time at which the full burst is available again.
     private var restedAt: Int64 = .min
 
     public init(burst: Int, thenEveryMilliseconds spacing: Int64) { (self.burst, self.spacing) = (Int64(burst), spacing) }
@@ -11,7 +11,7 @@ public struct RateLimit: Sendable {
 
     public mutating func admits(at now: Int64) -> Bool { reserve(1, waitingAtMost: 0, at: now) != nil }
 
-    /// - Returns: how long the caller has to wait. Nil if that is too long, and then nothing is taken.
+    /// - Returns: how long the caller must wait. Nil if that exceeds `limit`, in which case nothing is reserved.
     public mutating func reserve(_ units: Int, waitingAtMost limit: Int64, at now: Int64) -> Int64? {
         let next: Int64 = max(restedAt, now) + Int64(units) * spacing
         let wait: Int64 = max(0, next - burst * spacing - now)

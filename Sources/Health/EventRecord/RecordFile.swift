@@ -3,7 +3,8 @@ import Glibc
 public import RaftCore
 import SQLite
 
-/// A node's record on disk. No call fails: the node goes on without the file, and `problem` says why. Every call may wait for the disk.
+/// A node's record of events on disk. No method throws: after an error the node continues without the file, and `problem` says why. Every
+/// call may block on the disk.
 ///
 ///     var file = RecordFile(directory: storage, retentionMilliseconds: month, maximumBytes: 64 << 20, node: "a")
 ///     file.write(EventRow.rows(of: events), now: now)
@@ -11,7 +12,7 @@ import SQLite
 public struct RecordFile {
     /// Why nothing is recorded at present.
     public private(set) var problem: String?
-    /// As `ViewStory.toldThrough`, when the file was opened. Nil if another version or `recover` wrote the last event.
+    /// The stored `ViewStory.toldThrough` when the file was opened. Nil if another version or `recover` wrote the last event.
     public private(set) var toldThrough: LogIndex?
     private let node: String
     private var isExpected: Bool
@@ -20,22 +21,24 @@ public struct RecordFile {
     private let maximumBytes: Int64
     private var table: EventTable?
     private var openedInode: ino_t?
-    /// The inode and the time of change of a damaged file. It stays closed, for whoever wants to rescue it, until it is replaced.
+    /// The inode and modification time of a damaged file. Such a file stays closed until it is replaced, so that somebody can rescue it.
     private var damaged: [Int]?
-    /// Gaps that the next write records.
+    /// The events about lost data that the next write will add.
     private var losses: [RecordedEvent] = []
-    /// The clock at the last call of `write`.
+    /// The wall-clock time at the last call of `write`.
     private var lastTime: Int64?
-    /// Since when there are events that only the write-ahead log has.
+    /// Since when the write-ahead log has had events that no checkpoint has copied yet.
     private var loggedSince: Int64?
 
-    /// The last free space is left to the store, because a node that cannot write that exits.
+    /// Below this much free space, no events are written. The rest is left to the store, because a node that cannot write its store exits.
     private static let reservedBytes: UInt64 = 32 << 20
     private static let rowsPerTransaction: Int = 100
-    /// A clock that moves further between two writes may be wrong, and gets a day to be corrected.
+    /// A clock that moves by more than this between two writes may be wrong. Events then do not expire for a day, so that the clock can be
+    /// corrected.
     private static let jumpMilliseconds: Int64 = 3_600_000
     private static let distrustMilliseconds: Int64 = 86_400_000
-    /// One flipped bit costs the rest of the write-ahead log. With a write every 10 s, that is less than a minute.
+    /// The time between checkpoints. One flipped bit loses the rest of the write-ahead log, and with a write every 10 s this limits the
+    /// loss to under a minute.
     private static let checkpointMilliseconds: Int64 = 45_000
 
     /// - Parameter isExpected: whether a missing file means that a record was lost.
@@ -46,7 +49,8 @@ public struct RecordFile {
 
     public var path: String { directory + (directory.hasSuffix("/") ? "" : "/") + "events.sqlite" }
 
-    /// Also opens the file, and deletes what is too old or too much. Without rows, it usually writes nothing.
+    /// Writes `rows`, opening the file if needed, and deletes events that are too old or exceed the size limit. Without rows, it usually
+    /// writes nothing.
     ///
     /// - Returns: whether the rows are in the record.
     @discardableResult
@@ -57,7 +61,7 @@ public struct RecordFile {
             let hasRoom: Bool = hasRoom
             if table == nil, hasRoom || status != nil { try open(now: now) }
             if let table {
-                // The rest is for the write-ahead log, and for the next transaction.
+                // Leave room for the write-ahead log and for the next transaction.
                 let limit: Int64 = maximumBytes - max(1 << 20, maximumBytes / 16)
                 if try trustsClock(now, table) { try table.expire(before: now - retentionMilliseconds) }
                 try table.shrink(toBytes: limit, now: now)
@@ -78,8 +82,8 @@ public struct RecordFile {
     }
 
     /// - Parameters:
-    ///   - names: as `EventQuery.names`.
-    ///   - listed: the present targets.
+    ///   - names: the subjects that the query selects, from `EventQuery.names`.
+    ///   - listed: the current targets.
     ///   - unwritten: events that the file does not have yet.
     public mutating func page(_ query: EventQuery, names: Set<String>?, listed: [Target] = [], unwritten: [RecordedEvent] = []) -> EventPage
     {
@@ -98,7 +102,8 @@ public struct RecordFile {
     public mutating func close() { table = nil }
 
     private mutating func open(now: Int64) throws {
-        // Error responses are only for those who may use the admin socket. If this fails, SQLite says why.
+        // Create the file for its owner only, because recorded error responses are meant only for users of the admin socket. If this fails,
+        // SQLite reports why.
         let descriptor: Int32 = unsafe Glibc.open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor >= 0 { Glibc.close(descriptor) }
         let opened: EventTable = try EventTable(path: path)
@@ -110,7 +115,8 @@ public struct RecordFile {
         try opened.checkpoint()
     }
 
-    /// The file remembers a jump, because a node may restart while its clock is wrong.
+    /// Whether the clock can be trusted to expire events. A jump is stored in the file, because the node may restart while its clock is
+    /// wrong.
     private mutating func trustsClock(_ now: Int64, _ table: EventTable) throws -> Bool {
         let before: Int64? = try lastTime ?? [table.value(of: .written), table.newestTime()].compactMap(\.self).min()
         if let before, abs(now - before) > Self.jumpMilliseconds { try table.set(.jumped, to: now) }
@@ -118,7 +124,7 @@ public struct RecordFile {
         return try table.value(of: .jumped).map { now - $0 >= Self.distrustMilliseconds } ?? true
     }
 
-    /// - Parameter isUrgent: the file shrinks only at a checkpoint.
+    /// - Parameter isUrgent: whether the file is too large. That needs a checkpoint now, because the file shrinks only at a checkpoint.
     private mutating func checkpointIfDue(_ table: EventTable, isUrgent: Bool, now: Int64) throws {
         loggedSince = table.logBytes == 0 ? nil : loggedSince ?? now
         guard let since = loggedSince, isUrgent || abs(now - since) >= Self.checkpointMilliseconds else { return }
@@ -129,7 +135,7 @@ public struct RecordFile {
     private mutating func fail(_ error: any Error) {
         table = nil
         let isDamage: Bool = error is EventTable.Damage || (error as? SQLiteError)?.cause == .content
-        // SQLite's words about a damaged file can quote it.
+        // Leave out SQLite's message about a damaged file, because it can quote the file's content.
         (damaged, problem) = isDamage ? (version, "\(path) is damaged") : (nil, "\(path): \(error)")
     }
 
@@ -142,7 +148,7 @@ public struct RecordFile {
 
     private var hasRoom: Bool {
         var space: statvfs = statvfs()
-        // Some filesystems tell no size.
+        // Some filesystems report no size. Assume that they have room.
         guard unsafe statvfs(directory, &space) == 0, space.f_blocks > 0, space.f_frsize > 0 else { return true }
         return UInt64(space.f_bavail) >= Self.reservedBytes / UInt64(space.f_frsize)
     }

@@ -5,46 +5,46 @@ import StatusDocuments
 ///
 ///     RecordedEvent(.probeFailed, of: ["orders"], "status 503", detail: " from 10.0.2.3", at: now)
 public struct RecordedEvent: Codable, Equatable, Sendable {
-    /// Milliseconds since 1970.
+    /// When the event happened, in milliseconds since 1970.
     public var at: Int64
     public let kind: Kind
     /// The names of targets or members. An event that was read from a record has only the first `maximumNames`.
     public var subjects: [String]
     public var count: Int
-    /// What it has in common with the same event of another subject.
+    /// The part of the event's text that is the same for every subject.
     public let summary: String
-    /// Continues the summary with what is particular to its subject.
+    /// The part of the text that is specific to this subject. It follows the summary.
     public var detail: String
-    /// For programs; `docs/api.md` lists them.
+    /// Machine-readable values, which `docs/api.md` lists.
     public var fields: [String: String]
     /// The lines of an error response. They have no coding key, so that no encoded event can carry them off the node.
     public var response: [String]?
-    /// The name whose earlier events its subject inherits. The record keeps it apart, in full length.
+    /// The former name whose earlier events the subject inherits. The record stores it separately, and does not truncate it.
     var formerName: String?
 
     private enum CodingKeys: String, CodingKey { case at, kind, subjects, count, summary, detail, fields }
 
-    /// An open value, because a peer may run a later version.
+    /// The kind of an event. It is a string rather than an enum, because a peer may run a later version with more kinds.
     public struct Kind: RawRepresentable, Codable, Hashable, Sendable {
         public let rawValue: String
 
         public static let probeFailed: Kind = Kind(rawValue: "probe_failed")
         public static let probeSucceeded: Kind = Kind(rawValue: "probe_succeeded")
-        /// One address of a target that is up, or its requests for gzip.
+        /// One address of a target that is up has failed, or its requests for gzip have.
         public static let addressFailed: Kind = Kind(rawValue: "address_failed")
         public static let addressSucceeded: Kind = Kind(rawValue: "address_succeeded")
         public static let down: Kind = Kind(rawValue: "down")
         public static let up: Kind = Kind(rawValue: "up")
-        /// Any other state.
+        /// A change to a state other than up or down.
         public static let state: Kind = Kind(rawValue: "state")
-        /// Why the page of an outage is not due.
+        /// An event that says why the page of an outage is not due yet.
         public static let wait: Kind = Kind(rawValue: "wait")
         public static let warning: Kind = Kind(rawValue: "warning")
         public static let maintenance: Kind = Kind(rawValue: "maintenance")
         public static let member: Kind = Kind(rawValue: "member")
         public static let leader: Kind = Kind(rawValue: "leader")
         public static let list: Kind = Kind(rawValue: "list")
-        /// Nothing was monitored or recorded. It is part of every target's timeline.
+        /// A period in which nothing was monitored or recorded. Such an event is part of every target's timeline.
         public static let gap: Kind = Kind(rawValue: "gap")
         public static let finding: Kind = Kind(rawValue: "finding")
         public static let alert: Kind = Kind(rawValue: "alert")
@@ -56,13 +56,13 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
 
         public init(rawValue: String) { self.rawValue = rawValue }
 
-        /// Whether it matters which nodes have recorded it.
+        /// Whether the event is one node's own observation, so that it matters which nodes have recorded it.
         var isObservation: Bool { [.probeFailed, .probeSucceeded, .addressFailed, .addressSucceeded, .node, .flapping].contains(self) }
-        /// Whether its summary follows "is" or "are".
+        /// Whether the event's summary is worded to follow "is" or "are".
         var isPredicate: Bool { [.down, .up, .state, .warning, .maintenance, .member, .leader, .list].contains(self) }
     }
 
-    /// Words by which `markRoutine` knows an event, also one of an earlier version.
+    /// The phrases by which `markRoutine` recognises events, including those that an earlier version recorded.
     public static let noLeader: String = "no leader is known"
     public static let resolvedPrefix: String = "resolved: "
     public static let alertResolved: String = "resolved at Alertmanager"
@@ -70,7 +70,7 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     static let maximumNames: Int = 5
     private static let maximumScalars: Int = 400
 
-    /// The texts are shortened, and lose credentials and control characters.
+    /// Creates an event. Its texts are truncated, credentials are redacted, and control characters are escaped.
     public init(
         _ kind: Kind, of subjects: [String] = [], _ summary: String, detail: String = "", fields: [String: String?] = [:], at: Int64
     ) {
@@ -79,18 +79,19 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         self.fields = fields.compactMapValues { $0.map(Self.cleaned) }
     }
 
-    /// A name as the record has it: without the tabs and line feeds that separate names there.
+    /// A name in the form that the record stores. Control characters are escaped, because tabs and line feeds separate names there.
     static func key(_ name: String) -> String { name.utf8.allSatisfy { (32..<127).contains($0) } ? name : name.printable }
 
-    /// Events that have the same one can be told as one.
+    /// A key that is equal for events that can be merged into one.
     var likeness: String { "\(kind.rawValue) \(summary)" }
 
-    /// Events that have the same one can share a line. A parent shares none with the targets behind it, where its name would be lost.
+    /// A key that is equal for events that can share a line. A parent never shares a line with the targets behind it, because its name
+    /// would be lost among them.
     var crowdLikeness: String { fields[Parents.field].map { "\($0) \(likeness)" } ?? likeness }
 
-    /// This event and later ones that are like it, with what they have in common.
+    /// Merges this event with similar later ones, keeping what they have in common.
     ///
-    /// It keeps the names that sort first, so that probers which have met the same targets in another order keep the same ones.
+    /// The result keeps the names that sort first, so that probers keep the same names even if they saw the targets in a different order.
     func joined(with others: some Sequence<RecordedEvent>) -> RecordedEvent {
         var all: RecordedEvent = self
         all.subjects = Array(subjects.sorted().prefix(Self.maximumNames))

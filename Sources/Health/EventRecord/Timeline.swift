@@ -1,9 +1,10 @@
 public import StatusDocuments
 
-/// Merges the nodes' pages. What several nodes have recorded is one line, and so is what happened to many targets at once.
+/// Merges the event pages of all nodes. An event that several nodes have recorded becomes one line, and so does an event that hit many
+/// targets at once.
 public struct Timeline {
     private let pages: [(node: String, page: EventPage)]
-    /// Before this time some node's page is incomplete, and a line would seem to lack that node.
+    /// The start of the timeline. Before this time some node's page is incomplete, so a line would wrongly seem to lack that node.
     private let older: Int64?
 
     private struct Line {
@@ -11,10 +12,11 @@ public struct Timeline {
         var nodes: [String]
     }
 
-    /// So many subjects with the same event within `crowdMilliseconds` share a line. Fewer keep their own times.
+    /// At least this many subjects with the same event within `crowdMilliseconds` share a line. Fewer subjects keep their own lines and
+    /// times.
     private static let crowd: Int = 4
     private static let crowdMilliseconds: Int64 = 10_000
-    /// Probers take turns, so they see the same change at different times.
+    /// How far apart two nodes' records of the same event may be. Probers take turns, so they see the same change at different times.
     private static let agreementMilliseconds: Int64 = 60_000
 
     public init(_ pages: [(node: String, page: EventPage)]) {
@@ -23,8 +25,8 @@ public struct Timeline {
     }
 
     /// - Parameters:
-    ///   - isOfOneSubject: whether the reader knows whom the lines are about.
-    ///   - title: what people call a name.
+    ///   - isOfOneSubject: whether the timeline is about one subject, so that its lines need not repeat the name.
+    ///   - title: returns the display title for a name.
     public func document(isOfOneSubject: Bool, title: (String) -> String) -> TimelineDocument {
         let events: [TimelineDocument.Event] = lines.map { line in
             let event: RecordedEvent = line.event
@@ -52,12 +54,12 @@ public struct Timeline {
             Self.folded(page.events.reversed().filter { $0.at >= older ?? .min }).map { (node, $0) }
         }
         var lines: [Line] = []
-        // The latest line with each content, and each node's latest observation of each subject.
+        // `byContent` has the latest line with each content. `observed` has each node's latest observation of each subject.
         var (byContent, observed): ([[String]: Int], [[String]: Int]) = ([:], [:])
         for (node, event) in all.sorted(by: { $0.event.at < $1.event.at }) {
-            // Version 0.5.0 words the same decision with another detail.
+            // Ignore the detail of an "up" event, because version 0.5.0 words it differently.
             let detail: String = event.kind == .up ? "" : event.detail
-            // The probers of a crowd each meet its targets in another order.
+            // Ignore the subjects of a mass event, because each prober sees its targets in a different order.
             let content: [String] = event.count >= Self.crowd ? [event.crowdLikeness] : [event.likeness, detail] + event.subjects
             let track: [String] = [node] + event.subjects
             let known: Int? = byContent[content].flatMap { position in
@@ -78,17 +80,17 @@ public struct Timeline {
         return lines
     }
 
-    /// Within how many milliseconds another node's like event is the same one.
+    /// Within how many milliseconds a similar event from another node counts as the same event.
     private static func agreement(about event: RecordedEvent) -> Int64 {
         switch event.kind {
         case .node: event.summary == RecordedEvent.noLeader ? 1_000 : 0
-        // The log dates these, but nodes may divide a crowd differently.
+        // Verdicts get their time from the log, so all nodes agree on it. But nodes may split a mass event differently.
         case .down, .up: event.count >= crowd ? crowdMilliseconds : 1_000
         default: agreementMilliseconds
         }
     }
 
-    /// - Parameter events: of one node, oldest first.
+    /// - Parameter events: the events of one node, oldest first.
     private static func folded(_ events: [RecordedEvent]) -> [RecordedEvent] {
         var (groups, open): ([[Int]], [String: Int]) = ([], [:])
         for (position, event) in events.enumerated() {
@@ -112,7 +114,7 @@ public struct Timeline {
         let (phrase, more): (String, Int) = (event.summary + event.detail, event.count - event.subjects.count)
         let who: String = Words.list(event.subjects.map(title) + (more > 0 ? ["\(Words.number(more)) more"] : []))
         if event.kind.isPredicate { return "\(who) \(event.count == 1 ? "is" : "are") \(phrase)" }
-        // A finding names its member itself.
+        // A finding's text already names its member.
         return isOfOneSubject || who.isEmpty || event.kind == .finding ? phrase : "\(who): \(phrase)"
     }
 }

@@ -4,14 +4,15 @@ extension TimelineDocument {
     /// A leader that hands over has a successor within this time.
     private static let handoverMilliseconds: Int64 = 3_000
 
-    /// Marks the events that tell a reader nothing new. It goes by the other events, so call it again after joining pages.
+    /// Marks the events that tell a reader nothing new. That depends on the other events, so call this again after joining pages.
     public mutating func markRoutine() {
         for position in repeatedPosts + briefFindings + handoverMoments { events[position].routine = true }
     }
 
-    /// Each new leader posts the alerts and the recent resolves again.
+    /// The positions of alert events that repeat an earlier one. Each new leader posts the firing and the recently resolved alerts again.
     private var repeatedPosts: [Int] {
-        // The posts that are shown, by alert name and subject; and their targets, by alert name and whether they are resolves.
+        // `told` has the posts that are shown, by alert name and subject. `totals` counts their targets, by alert name and whether they are
+        // resolved.
         var (told, totals): ([[String]: [Event]], [String: Int]) = ([:], [:])
         var repeated: [Int] = []
         for (position, event) in events.enumerated() where event.has(.alert) {
@@ -23,7 +24,7 @@ extension TimelineDocument {
                 guard let former = told[key]?.last(where: { $0.agrees(with: event, in: "alert_id") }) else { return false }
                 return former.isResolve == event.isResolve && (event["state"] == nil || event["state"] == former["state"] ?? "active")
             }
-            // A crowd names only its first targets, so a larger one has news.
+            // A mass event names only its first targets, so one with more targets than were shown so far is not a repeat.
             if isKnown, event.count <= totals[sum, default: 0] {
                 repeated.append(position)
             } else {
@@ -34,8 +35,8 @@ extension TimelineDocument {
         return repeated
     }
 
-    /// All lines of a finding that has ended before any node could alert. Nodes word a finding by what each knows, and one that restarts
-    /// sees it begin again, so it can have several starts and several ends.
+    /// The positions of all lines about a finding that ended before any node could alert. One finding can have several start and end lines,
+    /// because each node words it by what it knows, and a node that restarts sees it begin again.
     private var briefFindings: [Int] {
         var episodes: [String: [[Int]]] = [:]
         for (position, event) in events.enumerated() where event.has(.finding) {
@@ -67,7 +68,7 @@ extension TimelineDocument {
 extension TimelineDocument.Event {
     fileprivate subscript(field: String) -> String? { fields.labels.first { $0.name == field }?.value }
 
-    /// By its text, because version 0.5.0 records no `state`.
+    /// Whether the event is about a resolved alert. This checks the text, because version 0.5.0 records no `state`.
     fileprivate var isResolve: Bool { text.hasSuffix(RecordedEvent.alertResolved) }
 
     fileprivate var endsFinding: Bool { text.hasPrefix(RecordedEvent.resolvedPrefix) }

@@ -5,11 +5,11 @@ import StatusDocuments
 /// The events of one log entry, from the views before and after it.
 struct ViewChanges {
     private(set) var events: [RecordedEvent] = []
-    /// Targets without a verdict, whose predecessors were down. In maintenance no outage remembers that.
+    /// The targets that have no verdict yet, and that replace a target that was down. During maintenance, no outage records this.
     private(set) var movedWhileDown: Set<TargetID>
     private let old: ClusterHealthView
     private let new: ClusterHealthView
-    /// By the leader's clock, so that all nodes record the same.
+    /// The time of the events. It is by the leader's clock, so that all nodes record the same time.
     private let time: Int64
 
     private static let ofMember: [String: String?] = ["of": "member"]
@@ -82,7 +82,7 @@ struct ViewChanges {
             case .degraded, .unknown: add(.state, [row.name], row.state.label)
             case .up where outage == nil && former != .suspect && former != .unknown:
                 add(.up, [row.name], former == .maintenance ? "up, and out of maintenance" : "up", fields: Self.ofMember)
-            // Most suspicions are over in a moment, and a member's first report is no event.
+            // Record no event for `suspect`, which usually ends in a moment, or for a member's first report.
             case .up, .down, .suspect: if former == .maintenance { add(.maintenance, [row.name], "out of maintenance") }
             }
         }
@@ -123,7 +123,7 @@ struct ViewChanges {
 
     private func wasDown(_ row: TargetRow) -> Bool { row.isUp.map { !$0 } ?? movedWhileDown.contains(row.id) }
 
-    /// Tells the verdicts that neither open nor close an outage.
+    /// Adds events for the verdicts that neither open nor close an outage.
     private mutating func compareStates(except told: Set<TargetID>) {
         if old.roster.isBlind != new.roster.isBlind {
             let summary: String = new.roster.isBlind ? "no target has data, for lack of probers" : "the targets have data again"
@@ -160,7 +160,8 @@ struct ViewChanges {
         }
     }
 
-    /// Maintenance also expires, which changes no roster.
+    /// Adds events for targets that enter or leave maintenance. This runs for every entry, because a maintenance can expire without a
+    /// change of the roster.
     private mutating func compareMaintenance() {
         guard let then = old.clusterTime, let now = new.clusterTime else { return }
         let before: [TargetID] = old.roster.targetsInMaintenance(at: then)

@@ -1,30 +1,32 @@
 public import ClusterHealth
 public import RaftCore
 
-/// Decides which events a node's applied entries give. It reads no clock, so a node that catches up tells the same as the others did.
+/// Derives events from the log entries that a node applies. It reads no clock, so a node that catches up records the same events as the
+/// others did.
 ///
 ///     var story = ViewStory(node: "a", toldThrough: file.toldThrough)
 ///     events += story.events(at: index, view, isReplay: false)
 public struct ViewStory: Sendable {
-    /// The last entry whose events are told. The record keeps it, so that the next process goes on from there.
+    /// The last log index whose events have been produced. The record stores it, so that the next process continues from there.
     public private(set) var toldThrough: LogIndex?
-    /// The last step that it has taken.
+    /// The index and view of the last call of `events`.
     public private(set) var last: (index: LogIndex, view: ClusterHealthView)?
     private let node: String
-    /// Only rounds have a time, so the events of a membership change wait for the next round.
+    /// The events of membership changes. They wait for the next round, because only rounds have a time.
     private var undated: [RecordedEvent] = []
-    /// As `ViewChanges.movedWhileDown`.
+    /// The `ViewChanges.movedWhileDown` of the last entry, for use with the next one.
     private var movedWhileDown: Set<TargetID> = []
-    /// Those of the last step, if that was news.
+    /// The page waits after the last entry. Nil if that entry was not examined for events.
     private var waits: PageWaits?
 
-    /// - Parameter toldThrough: that of the node's former process, if it is known.
+    /// - Parameter toldThrough: the index that the node's previous process had reached, if it is known.
     public init(node: String, toldThrough: LogIndex?) { (self.node, self.toldThrough) = (node, toldThrough) }
 
-    /// - Parameter isReplay: whether the node had not caught up since its start, so that a former process may have applied the entry.
+    /// - Parameter isReplay: whether the node has not caught up since its start, so that a previous process may have applied the entry.
     public func isNews(_ index: LogIndex, isReplay: Bool) -> Bool { !isReplay || toldThrough.map { index > $0 } == true }
 
-    /// Takes the view after an entry. The first view gives no events, and one that skips entries is a snapshot.
+    /// Returns the events of one entry, given the view after it. The first view gives no events. A view that skips entries comes from a
+    /// snapshot, and gives a gap.
     public mutating func events(at index: LogIndex, _ view: ClusterHealthView, isReplay: Bool) -> [RecordedEvent] {
         defer { self.last = (index, view) }
         let formerWaits: PageWaits? = waits.take()
