@@ -1,7 +1,7 @@
 /// How a node's alerts reach Alertmanager: part of its status, and the response to `POST /api/v1/alerts/test`.
 public struct AlertingDocument: Codable, Equatable, Sendable {
     public var alertmanagers: [Alertmanager]
-    /// Whether the leader's heartbeat shows other settings than this node's, or is missing.
+    /// Whether the leader's heartbeat is missing, or shows alert settings that differ from this node's.
     public var settingsDiffer: Bool
     /// True while every page fails at the receivers of every Alertmanager; otherwise absent.
     public var doPagesFail: Bool?
@@ -9,9 +9,9 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
     /// What has become of a test alert that an Alertmanager has accepted.
     public enum TestResult: String, Codable, Sendable {
         case sent, failed
-        /// It leaves the notification to a peer.
+        /// The Alertmanager leaves the notification to a peer.
         case peer
-        /// It has not tried in time.
+        /// The Alertmanager has not tried to notify in time.
         case missing
     }
 
@@ -19,22 +19,23 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
         public var url: String
         /// Why the heartbeat or a critical alert does not arrive.
         public var error: String?
-        /// What else is wrong, while pages still leave.
+        /// A lesser problem, despite which pages are still delivered.
         public var warning: String?
         public var failingReceivers: [FailingReceiver]?
-        /// Why its counters cannot be read, so that a failing receiver would not be noticed.
+        /// Why the Alertmanager's counters cannot be read, in which case a failing receiver goes unnoticed.
         public var countersError: String?
-        /// The other Alertmanagers that are not its peers, although both are set up for peers.
+        /// The other Alertmanagers that are not peers of this one, although both sides are set up for clustering.
         public var missingPeers: [String]?
-        /// Only after a test, and absent unless its counters and its configuration can be read.
+        /// The result of a test alert. Present only after a test, and only if the Alertmanager's counters and configuration can be read.
         public var testResult: TestResult?
-        /// Only after a test: its integrations whose counters count heartbeats too.
+        /// The integrations of the test alert whose counters also count heartbeats. Present only after a test.
         public var sharedIntegrations: [String]?
-        /// Only after a test.
+        /// The receivers of the test alert. Present only after a test.
         public var testReceivers: [String]?
-        /// Only after a test, and absent when it has no heartbeat.
+        /// The receivers of the heartbeat. Present only after a test, and only if the Alertmanager has a heartbeat.
         public var heartbeatReceivers: [String]?
-        /// Only after a test: those of both kinds that send nothing. Absent when its configuration cannot be read.
+        /// The receivers of the test alert or the heartbeat that send nothing. Present only after a test, and only if the configuration can
+        /// be read.
         public var emptyReceivers: [String]?
         /// Only after a test: whether the test alert is silenced or inhibited.
         public var isTestSuppressed: Bool?
@@ -70,13 +71,13 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
         self.settingsDiffer = settingsDiffer
     }
 
-    /// Names the Alertmanagers that are no peers; nil when there are none.
+    /// A message that names the Alertmanagers with missing peers. Nil if there are none.
     public var missingPeers: String? {
         let parts: [String] = alertmanagers.compactMap { one in one.missingPeers.map { "\(one.url) lacks \(Words.list($0))" } }
         return parts.isEmpty ? nil : parts.joined(separator: "; ") + ". Check --cluster.peer, and port 9094 for TCP and UDP."
     }
 
-    /// Names the Alertmanagers whose counters cannot be read.
+    /// One message for each Alertmanager whose counters cannot be read.
     public var notes: [String] {
         alertmanagers.compactMap { one in
             one.countersError.map { "The /metrics of \(one.url) cannot be read, so a failing receiver is not noticed: \($0)." }
@@ -84,16 +85,16 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// An integration of Alertmanager whose notifications fail. The counters do not tell which of its receivers that is.
+/// An Alertmanager integration whose notifications fail. The counters usually do not say which of its receivers is affected.
 public struct FailingReceiver: Codable, Equatable, Sendable {
-    /// Such as `slack`.
+    /// The integration's name, such as `slack`.
     public let integration: String
-    /// Empty when the configuration cannot be read.
+    /// The receivers that may be affected. Empty if they are not known, as when the configuration cannot be read.
     public let receivers: [String]
 
     public init(integration: String, receivers: [String]) { (self.integration, self.receivers) = (integration, receivers) }
 
-    /// Such as `to pager or tickets (slack)`.
+    /// A phrase for messages, such as `to pager or tickets (slack)`.
     public var words: String {
         let names: [String] = receivers.count > 4 ? receivers.prefix(3) + ["\(receivers.count - 3) others"] : receivers
         return names.isEmpty ? "by \(integration)" : "to \(Words.list(names, joinedBy: "or")) (\(integration))"
@@ -113,7 +114,8 @@ extension HeadlineDocument {
         guard alerting.doPagesFail == true else {
             return warning(what + ".", cause: "They fail at \(Words.list(urls)). \(advice)", runbook: "QuorumReceiverFailing")
         }
-        // The counters go by integration, so the failures may be those of warnings, or of one pager of two.
+        // The title says "may", because the counters are per integration. The failures could be those of warnings, or of only one of two
+        // pagers.
         return adding([
             FindingDocument(
                 level: "critical", title: "Pages may reach nobody.", detail: "\(what) at every Alertmanager. \(advice)",

@@ -1,14 +1,15 @@
-/// The words for one value of the label `reason`. `WordsTests` holds the rules, the status page and the dashboards to them.
+/// The texts for one value of the label `reason`. `WordsTests` checks that the rules, the status page and the dashboards use the same
+/// texts.
 public struct CauseRow: Sendable {
     public let reason: String
-    /// For lists and tables.
+    /// The short form, for lists and tables.
     public let phrase: String
     /// What follows "is down:" in a notification.
     public let clause: String
-    /// Nil where only the service's own log can tell more.
+    /// What to do. Nil if only the service's own log can tell more.
     public var advice: String?
 
-    /// Any other reason reads well as it is.
+    /// The reasons of targets that need their own wording. Any other reason is shown as it is.
     public static let ofTargets: [CauseRow] = [
         CauseRow(
             reason: "silent", phrase: "timed out", clause: "the probe timed out",
@@ -41,7 +42,8 @@ public struct CauseRow: Sendable {
         CauseRow(reason: "stopped", phrase: "shut down", clause: "it was shut down"),
     ]
 
-    /// Of a flapping member that responds again. It can count as down for a minute more, so its reason would mislead.
+    /// The text for a flapping member that responds again. Such a member can count as down for another minute, so showing its reason would
+    /// mislead.
     public static let flappingPredicate: String = "flapping, and responds again"
 
     /// What replaces the clause of a member's reason once the member responds again.
@@ -57,6 +59,6 @@ extension Words {
     /// A value of the label `reason`, in words that can stand alone.
     public static func failure(_ label: String) -> String { CauseRow.ofTarget(label).phrase }
 
-    /// The same for narrow columns: the label itself, unless it says "silent".
+    /// A value of the label `reason`, for narrow columns. The label is shown as it is, except that "silent" is reworded as a timeout.
     public static func reason(_ label: String) -> String { label.hasSuffix("silent") ? failure(label) : label }
 }

@@ -4,19 +4,19 @@
 ///     standing["c"]?.remedy    // .start
 ///     standing.tolerance       // 0
 ///
-/// It reads only documents, so a command gets the same result as the node that it asks.
+/// The inputs are only API documents, so a CLI command gets the same result as the node that it queries.
 public struct ClusterStanding: Sendable {
-    /// Ascending by name.
+    /// The standing of each member, sorted by name.
     public private(set) var members: [MemberStanding] = []
     /// The pairs of voters that run, and cannot reach each other.
     public let brokenLinks: [[String]]
     private let status: StatusDocument
     private let view: ViewDocument
 
-    /// The fewest voters that survive a failure.
+    /// The smallest number of voters that can survive a failure.
     private static let tolerantVoters: Int = 3
 
-    /// - Parameter view: of the same node as `status`, proven or not.
+    /// - Parameter view: the view of the same node as `status`, with or without a leadership check.
     public init(_ status: StatusDocument, _ view: ViewDocument) {
         self.status = status
         self.view = view
@@ -32,7 +32,8 @@ public struct ClusterStanding: Sendable {
     /// The members that do not respond to this node.
     public var unreached: [MemberStanding] { members.filter { !$0.responds } }
 
-    /// Their names, without those that still send to this node, as a member does whose new address is not known.
+    /// The names of the `unreached` members, except for those that still send to this node. A member whose new address is not known yet
+    /// does that.
     public var unheard: [String] {
         unreached.filter { member in !status.peers.contains { $0.id == member.id && $0.dialError != nil } }.map(\.name)
     }
@@ -52,11 +53,11 @@ public struct ClusterStanding: Sendable {
         min(max(0, voters.count(where: \.counts) - majority), status.tolerance?.quorum ?? status.failureTolerance ?? .max)
     }
 
-    /// The view for the status page, with the contact of each member whose verdict is not current.
+    /// The view for the status page. Each member without a current verdict gets its `contact` filled in.
     public var viewWithContacts: ViewDocument {
         var result: ViewDocument = view
         for (position, row) in view.members.enumerated() {
-            // The view keeps a member until its removal is committed.
+            // The member may be missing from the status, because the view keeps a member until its removal is committed.
             let member: MemberStanding? = members.first { $0.id == row.id }
             if currentVerdict(on: row.id) == nil { result.members[position].contact = (member?.contact ?? .disconnected).rawValue }
         }
@@ -70,7 +71,7 @@ public struct ClusterStanding: Sendable {
         member.state == "up" && LogLag.estimated(applied: member.sample?.raft?.appliedIndex ?? view.index, of: view.index).isBehind
     }
 
-    /// A leader before 0.5.0 does not name them.
+    /// Derives the broken links from the view, because a leader before 0.5.0 does not report them.
     private static func brokenLinks(in view: ViewDocument) -> [[String]] {
         let voters: [String] = view.members.filter { $0.role == "voter" }.map(\.member)
         let lost: [[String]] = BrokenLink.all(among: view.links).map(\.ends)
@@ -92,8 +93,9 @@ public struct ClusterStanding: Sendable {
 
     private func counts(_ voter: String, _ contact: MemberStanding.Contact, _ verdict: MemberStateDocument?) -> Bool {
         guard status.leader != nil else { return contact == .responds && !isHealing(voter) }
-        // The leader counts a voter for an election timeout after it has exited, and a script asks about the next one sooner.
-        // The leader names only the broken links between voters, so a learner cannot tell an exit from a fault of its own link.
+        // A voter stops counting as soon as it does not respond to this node. The leader still counts it for an election timeout after it
+        // has exited, and a script may ask about stopping the next voter sooner. A learner waits for the verdict instead. The leader
+        // reports only broken links between voters, so a learner cannot tell an exit from a fault of its own link.
         let own: String = status.node.member
         let canTell: Bool = status.members.contains { $0.member == own && $0.role == "voter" } || verdict?.isAway == true
         if contact != .responds, canTell, !brokenLinks.contains([own, voter].sorted()) { return false }

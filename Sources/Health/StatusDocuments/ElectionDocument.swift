@@ -2,7 +2,7 @@
 public struct ElectionDocument: Codable, Equatable, Sendable {
     /// `start`, `leader_exited`, `timeout`, `handover` or `slow_link`.
     public var cause: String
-    /// The same as a sentence.
+    /// The cause as a sentence.
     public var text: String
 
     public init(cause: String, text: String) { (self.cause, self.text) = (cause, text) }

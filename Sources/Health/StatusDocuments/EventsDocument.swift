@@ -1,12 +1,11 @@
-/// What `GET /api/v1/events` answers: the most recent transitions, oldest first.
+/// The response to `GET /api/v1/events`: the most recent transitions, oldest first.
 public struct EventsDocument: Codable, Equatable, Sendable {
     public var events: [TransitionDocument]
-    /// When no view existed, so that nothing could be seen; oldest first.
+    /// The periods in which no view existed, so that nothing was monitored. The oldest comes first.
     public var unwatched: [UnwatchedDocument]
-    /// What happened to watched servers, oldest first; absent while none was ever watched.
+    /// What happened to targets, oldest first. Absent if the cluster has never had targets.
     public var targets: [TargetEventDocument]?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case events, unwatched, targets }
 
     public init(events: [TransitionDocument], unwatched: [UnwatchedDocument] = [], targets: [TargetEventDocument]? = nil) {
@@ -16,21 +15,21 @@ public struct EventsDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// Something that happened to one or more watched servers at once, such as a rack that died.
+/// Something that happened to one or more targets at once, such as the failure of a rack.
 public struct TargetEventDocument: Codable, Equatable, Sendable {
-    /// `up`, `down`, `blind` (too few members can judge), `sighted` (enough of them can again) or `list` (another list is in force).
+    /// `up`, `down`, `blind` (too few probers can vote), `sighted` (enough can vote again) or `list` (another list has become active).
     public var event: String
-    /// How many servers it concerns.
+    /// How many targets the event concerns.
     public var count: Int
-    /// The first of them.
+    /// The names of the first few targets.
     public var names: [String]
-    /// One for each name; absent when they say the same.
+    /// The title for each of `names`. Absent if the titles equal the names.
     public var titles: [String]?
-    /// The labels that all of them have in common.
+    /// The labels that all targets of the event have in common.
     public var labels: LabelsDocument
-    /// Why the first one is down.
+    /// Why the first target is down.
     public var reason: String?
-    /// Why several are down, the most frequent first. The counts can add up to less than `count`.
+    /// The causes, if several targets went down, with the most frequent first. Their counts can add up to less than `count`.
     public var causes: [Cause]?
     public var at: Timestamp
     /// How many targets a list has removed; absent when none.
@@ -43,7 +42,6 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
         public init(reason: String, count: Int) { (self.reason, self.count) = (reason, count) }
     }
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, causes, at, removed }
 
     public init(
@@ -63,7 +61,6 @@ public struct UnwatchedDocument: Codable, Equatable, Sendable {
     public var from: Timestamp
     public var to: Timestamp
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case from, to }
 
     public init(from: Timestamp, to: Timestamp) {
@@ -76,16 +73,15 @@ public struct UnwatchedDocument: Codable, Equatable, Sendable {
 public struct TransitionDocument: Codable, Equatable, Sendable {
     public var member: String
     public var id: String
-    /// The state left; values as in `MemberStateDocument.state`.
+    /// The former state, with the values of `MemberStateDocument.state`.
     public var from: String
-    /// The state entered.
+    /// The new state.
     public var to: String
-    /// `silent`, `refused`, `closed` or `stopped`; present when it went down.
+    /// Why the member went down: `silent`, `refused`, `closed` or `stopped`. Absent unless it is down.
     public var reason: String?
-    /// When the round that decided it was proposed, by its leader's clock.
+    /// When the round that decided the transition was proposed, by the leader's clock.
     public var at: Timestamp
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case member, id, from, to, reason, at }
 
     public init(member: String, id: String, from: String, to: String, reason: String? = nil, at: Timestamp) {
@@ -98,16 +94,15 @@ public struct TransitionDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// What the API answers instead, with a status of 400 or above.
+/// The body of an API response with a status of 400 or above.
 public struct ErrorDocument: Codable, Equatable, Sendable {
-    /// A word for programs, such as `not_leader`, `stale`, `timeout`, `not_found`; never changed once published.
+    /// A machine-readable code, such as `not_leader`, `stale`, `timeout` or `not_found`. A published code never changes.
     public var error: String
-    /// One sentence for people.
+    /// The error in one sentence, for people.
     public var message: String
-    /// Who leads, when the answer is to be had there.
+    /// The leader, if the request should be sent there instead.
     public var leader: LeaderDocument?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case error, message, leader }
 
     public init(error: String, message: String, leader: LeaderDocument? = nil) {

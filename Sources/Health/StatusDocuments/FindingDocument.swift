@@ -1,11 +1,12 @@
-/// One thing to say about the cluster. The worst is the headline, and each other one is a row below it.
+/// One statement about the cluster's state. The worst one becomes the headline, and the others are rows below it.
 public struct FindingDocument: Codable, Equatable, Sendable {
-    /// These four are as in `HeadlineDocument`.
+    /// `level`, `title`, `detail` and `runbook` mean the same as in `HeadlineDocument`.
     public var level: String
     public var title: String
     public var detail: String?
     public var runbook: String?
-    /// These four are only present for a problem of the monitoring itself, and are as in `Finding`.
+    /// `kind`, `subject`, `count` and `position` mean the same as in `Finding`. They are present only for a problem of the monitoring
+    /// itself.
     public var kind: String?
     public var subject: String?
     public var count: Int?
@@ -26,14 +27,15 @@ extension HeadlineDocument {
         self.init(level: finding.level, title: finding.title, detail: finding.detail, concerns: concerns, runbook: finding.runbook)
     }
 
-    /// With its own part of `detail` only. A node of version 0.3.0 sends no more than that.
+    /// The headline's own finding, without the lines of `others` that are appended to `detail`. A node of version 0.3.0 sends only this
+    /// part.
     var worst: FindingDocument {
         var own: Substring = " \(detail ?? "")"
         for other in (others ?? []).reversed() where own.hasSuffix(" \(other.line)") { own.removeLast(" \(other.line)".count) }
         return FindingDocument(level: level, title: title, detail: own.count > 1 ? String(own.dropFirst()) : nil, runbook: runbook)
     }
 
-    /// The worst becomes the title. Of two with the same level, the earlier one comes first.
+    /// Adds findings, and makes the worst one the title. Among findings of the same level, the earlier one comes first.
     func adding(_ findings: [FindingDocument]) -> HeadlineDocument {
         let all: [FindingDocument] = ([worst] + (others ?? []) + findings).sorted { $0.rank > $1.rank }
         var headline: HeadlineDocument = HeadlineDocument(all[0], concerns: concerns)
@@ -45,9 +47,9 @@ extension HeadlineDocument {
         adding([FindingDocument(level: "warning", title: title, detail: cause, runbook: runbook)])
     }
 
-    /// Appends the other findings to `detail`, where scripts search for them. Good news then needs no rows.
+    /// Appends the other findings to `detail`, where scripts search for them. If all is well, `others` is then dropped.
     ///
-    /// - Parameter targets: the findings about targets. That they are all up is left out while the members are not well.
+    /// - Parameter targets: the findings about targets. That all targets are up is left out while the members have a problem.
     func withWholeDetail(targets: [FindingDocument]) -> HeadlineDocument {
         guard var appended: [FindingDocument] = others else { return self }
         if appended.filter({ $0.level == "ok" }) == targets { appended.removeAll { $0.level == "ok" } }

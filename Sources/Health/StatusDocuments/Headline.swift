@@ -1,4 +1,4 @@
-/// Finds the headline. It never calls a cluster well while this node cannot know that.
+/// Builds the headline of the status. It never reports a cluster as healthy while this node cannot know that.
 public struct Headline {
     private let status: StatusDocument
     private let view: ViewDocument
@@ -7,8 +7,8 @@ public struct Headline {
     private let reportedBehind: [String]
 
     /// - Parameters:
-    ///   - status: of the node that is asked.
-    ///   - view: the same node's view, proven or not.
+    ///   - status: the status of the node that is asked.
+    ///   - view: the same node's view, with or without a leadership check.
     ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
     ///   - reportedBehind: the members that are behind by the leader's `LogLag`.
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool, reportedBehind: [String] = []) {
@@ -16,7 +16,7 @@ public struct Headline {
         standing = ClusterStanding(status, view)
     }
 
-    /// What the members' states and connections show, so that no finding needs to repeat it.
+    /// The problems that the headline already reports from the members' states and connections, so that no finding repeats them.
     public var topics: [HeadlineTopic] {
         guard !status.members.isEmpty, view.isStale != true else { return [] }
         let isConfirmed: Bool = status.leader != nil && (!isLeader || status.isServing)
@@ -42,7 +42,7 @@ public struct Headline {
     private var missingConnections: MissingConnections { MissingConnections(status, view) }
     private var connections: [FindingDocument] { [missingConnections.finding].compactMap { $0 } }
 
-    /// The first situation that applies.
+    /// The headline for the first situation that applies, before failing receivers and findings are added.
     private var states: HeadlineDocument {
         if status.members.isEmpty { return waiting }
         if let healing = status.healing { return waitingToHeal(healing) }
@@ -50,7 +50,8 @@ public struct Headline {
         if view.isStale ?? false { return status.leader == nil ? noLeader : (isLeader ? leaderCutOff : behind).adding(connections) }
         if status.leader == nil { return unconfirmed("The members are electing a new leader.") }
         if isLeader, !status.isServing { return unconfirmed("\(own) leads, and waits for a majority to confirm it.") }
-        // Users notice a target that is down, and not a member. But a member's warning may explain those of the targets.
+        // Down targets come first, because users notice those and not a member that is down. But warnings about members come before
+        // warnings about targets, because they may explain them.
         let isFirst: (FindingDocument) -> Bool = { $0.level == "critical" || $0.level == "ok" }
         let (targets, members): ([FindingDocument], [FindingDocument]) = (targets, members)
         let all: [FindingDocument] = targets.filter(isFirst) + connections + members + promotions + targets.filter { !isFirst($0) }
@@ -59,7 +60,7 @@ public struct Headline {
 
     private var targets: [FindingDocument] { status.targets.map { TargetsHeadline(targets: $0).findings } ?? [] }
 
-    /// The view is still recent, so its problems stay. Nothing is called well.
+    /// The headline while no leader is confirmed. The view is still recent, so its problems are shown, but nothing is reported as healthy.
     private func unconfirmed(_ title: String) -> HeadlineDocument {
         HeadlineDocument(level: "warning", title: title, concerns: concerns)
             .adding(targets.filter { $0.level != "ok" } + connections + memberTroubles)
@@ -71,7 +72,7 @@ public struct Headline {
         HeadlineDocument(level: "unknown", title: "\(own) waits for \(waitedFor ?? "its cluster").", detail: waitingAdvice)
     }
 
-    /// A normal start passes through this, so it is no reason to worry yet.
+    /// The headline of a node that has just started. Every normal start passes through this state, so it is not a warning.
     private var starting: HeadlineDocument {
         HeadlineDocument(
             level: "unknown", title: "\(own) has started and waits for \(waitedFor ?? "the election of a leader").", detail: waitingAdvice)
@@ -79,14 +80,15 @@ public struct Headline {
 
     private var addressAdvice: String? { status.waitingFor?.compactMap(\.advice).first }
 
-    /// A reason's sentences after its first say what to do, and are too long for a title.
+    /// What to do while the node waits. It includes a reason's sentences after the first, which are too long for the title.
     private var waitingAdvice: String? {
         let rest: String? = status.waitingFor?.compactMap { Words.firstSentence(of: $0.reason).rest }.first
         let parts: [String] = [addressAdvice, rest].compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: " ")
     }
 
-    /// The nodes that this one waits for, with reasons; nil when there are none. A long reason would otherwise be repeated for each node.
+    /// The nodes that this node waits for, or nil if there are none. They are grouped by reason, so that a long reason is not repeated for
+    /// each node.
     private var waitedFor: String? {
         guard let nodes = status.waitingFor, !nodes.isEmpty else { return nil }
         var reasons: [String] = []
@@ -206,7 +208,8 @@ public struct Headline {
         }
     }
 
-    /// Only a notice, because a learner can be deliberate. It begins with no name, because scripts find a row of `members list` by that.
+    /// Suggests promoting learners. This is only a notice, because a learner can be deliberate. The title does not begin with a member's
+    /// name, because scripts find a row of `members list` by its leading name.
     private var promotions: [FindingDocument] {
         let names: [String] = standing.members.filter { $0.remedy == .promote }.map(\.name)
         guard !names.isEmpty else { return [] }
@@ -220,7 +223,7 @@ public struct Headline {
         ]
     }
 
-    /// At least one. The worst says how many more may fail.
+    /// The findings about members, of which there is at least one. The worst one says how many more voters may fail.
     private var members: [FindingDocument] {
         var found: [FindingDocument] = memberTroubles
         guard !found.isEmpty else { return [allUp(view.members.count)] }
@@ -228,7 +231,7 @@ public struct Headline {
         return found
     }
 
-    /// One for each kind, worst first.
+    /// One finding for each kind of `Trouble` that a member has, worst first.
     private var memberTroubles: [FindingDocument] {
         let count: Int = view.members.count
         let noun: String = count == 1 ? "member" : "members"
@@ -267,7 +270,8 @@ public struct Headline {
         return "\(count) more \(count == 1 ? "voter" : "voters") may fail" + (dependence.map { ", but \($0)." } ?? ".")
     }
 
-    /// What lowers the tolerance, without the voters that the headline calls down already. Nil under a leader that names no faults.
+    /// Describes what lowers the failure tolerance, except for voters that the headline already reports as down. Nil if the leader does not
+    /// report faults.
     private var faults: String? {
         guard status.tolerance?.lagging != nil else { return nil }
         let lagging: [String] = standing.voters.filter { !$0.counts && $0.verdict?.isUp != false }.map(\.name)
@@ -279,6 +283,6 @@ public struct Headline {
     /// How many voters may fail before the cluster or a target suffers.
     private var harmless: Int { min(spare, status.targets?.namedProbers?.failureTolerance ?? .max, status.tolerance?.targets ?? .max) }
 
-    /// How many voters may still fail, as voters and as probers.
+    /// How many voters may still fail while the cluster keeps both its quorum and enough probers for a verdict.
     private var spare: Int { max(0, min(standing.tolerance, ProberTolerance(status, view).spare())) }
 }

@@ -2,22 +2,21 @@
 ///
 ///     let headline = Headline(status, view, isStarting: false).document(adding: [])
 ///     headline.title    // "1 of 3 members is down: c."
-///     headline.detail   // "No spare left."
+///     headline.detail   // "No failure tolerance left."
 public struct HeadlineDocument: Codable, Equatable, Sendable {
-    /// The worst state found: `ok`, `notice` (maintenance), `warning`, `critical`, or `unknown` while this node cannot tell.
+    /// The level of the worst finding: `ok`, `notice` (maintenance), `warning`, `critical`, or `unknown` while this node cannot tell.
     public var level: String
     /// One sentence, about the worst finding.
     public var title: String
-    /// What follows from it or what to do, and then the lines of `others`; absent when there is nothing to add.
+    /// The consequence of the worst finding or what to do, followed by the lines of `others`. Absent if there is nothing to add.
     public var detail: String?
-    /// The members that are not simply up, worst first.
+    /// The members that have a problem or are in maintenance, worst first.
     public var concerns: [ConcernDocument]
     /// The alert whose section in the runbooks says what to do; absent when there is none.
     public var runbook: String?
     /// The other findings, worst first; absent when there is none.
     public var others: [FindingDocument]?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case level, title, detail, concerns, runbook, others }
 
     public init(level: String, title: String, detail: String? = nil, concerns: [ConcernDocument] = [], runbook: String? = nil) {
@@ -32,16 +31,15 @@ public struct HeadlineDocument: Codable, Equatable, Sendable {
     public var line: String { worst.line }
 }
 
-/// A member that is not simply up.
+/// A member that has a problem or is in maintenance.
 public struct ConcernDocument: Codable, Equatable, Sendable {
     public var member: String
     public var id: String
-    /// As in `HeadlineDocument.level`.
+    /// The severity, with the values of `HeadlineDocument.level`.
     public var level: String
-    /// One sentence; empty when the state says all there is.
+    /// An explanation in one sentence. Empty if the state needs none.
     public var text: String
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case member, id, level, text }
 
     public init(member: String, id: String, level: String, text: String) {

@@ -1,4 +1,4 @@
-/// A problem that both the headline and a finding can tell, with the member that it is about.
+/// A problem that both the headline and a finding can report, with the name of the member concerned.
 public enum HeadlineTopic: Equatable, Sendable {
     case unknown(String)
     case flapping(String)

@@ -1,14 +1,13 @@
-/// The voters whose stores went back, while they keep the cluster from electing a leader. The headline, the log and the alert share its
-/// words.
+/// The voters whose stores were rolled back, while they keep the cluster from electing a leader. The headline, the log and the alert all
+/// use these texts.
 public struct HealingDocument: Codable, Equatable, Sendable {
-    /// Ascending, and never empty.
+    /// The names of the voters that must heal, sorted. There is at least one.
     public var members: [String]
-    /// The voters that they wait for, ascending.
+    /// The voters that the healing members wait for, sorted.
     public var awaited: [String]
-    /// The running node with the newest data. Absent until this node has heard the logs of all voters that it reaches.
+    /// The running node with the newest data. Absent until this node has learnt the log position of every voter that it reaches.
     public var newest: String?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case members, awaited, newest }
 
     public init(members: [String], awaited: [String], newest: String?) {
@@ -17,7 +16,7 @@ public struct HealingDocument: Codable, Equatable, Sendable {
         self.newest = newest
     }
 
-    /// Such as `the store of b went back, and cannot heal without c`.
+    /// The problem as a phrase, such as `the store of b went back, and cannot heal without c`.
     public var cause: String {
         let loss: String = "the \(members.count == 1 ? "store" : "stores") of \(Words.list(members)) went back"
         return awaited.isEmpty ? loss : "\(loss), and cannot heal without \(Words.list(awaited))"

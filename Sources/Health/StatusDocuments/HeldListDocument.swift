@@ -1,7 +1,7 @@
 /// A node's own target list, which `--watch.protect` holds back.
 public struct HeldListDocument: Codable, Equatable, Sendable {
     public var files: [String]
-    /// How many active targets it lacks.
+    /// How many active targets are missing from the held list.
     public var wouldRemove: Int
 
     enum CodingKeys: String, CodingKey {
@@ -11,7 +11,7 @@ public struct HeldListDocument: Codable, Equatable, Sendable {
 
     public init(files: [String], wouldRemove: Int) { (self.files, self.wouldRemove) = (files, wouldRemove) }
 
-    /// Why it is held, and the two ways out.
+    /// Why the list is held, and the two ways to resolve that.
     public var explanation: String {
         let loss: String = wouldRemove == 0 ? "" : ", and would remove \(Words.number(wouldRemove)) target\(wouldRemove == 1 ? "" : "s")"
         let isPlain: Bool = files.count == 1 && files[0].allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }

@@ -1,14 +1,14 @@
-/// The past of one target or node.
+/// The uptime history of one target or node.
 public struct HistoryDocument: Codable, Equatable, Sendable {
-    /// Shortest first.
+    /// The uptime in each reporting period, shortest period first.
     public var windows: [Window]
-    /// 90 UTC days, today last.
+    /// The uptime on each of the last 90 UTC days, ending with today.
     public var days: [Day]
-    /// The latest ones, newest first.
+    /// The latest outages, newest first.
     public var outages: [Outage]
 
     public struct Window: Codable, Equatable, Sendable {
-        /// Such as `30d`.
+        /// The length of the period, such as `30d`.
         public var window: String
         public var uptime: UptimeTotalsDocument
 
@@ -19,7 +19,7 @@ public struct HistoryDocument: Codable, Equatable, Sendable {
     }
 
     public struct Day: Codable, Equatable, Sendable {
-        /// Such as `2026-03-01`.
+        /// The UTC day, such as `2026-03-01`.
         public var date: String
         public var uptime: UptimeTotalsDocument
 
@@ -31,9 +31,9 @@ public struct HistoryDocument: Codable, Equatable, Sendable {
 
     public struct Outage: Codable, Equatable, Sendable {
         public var start: Timestamp
-        /// Absent while it lasts.
+        /// When the outage ended. Absent while it lasts.
         public var end: Timestamp?
-        /// Without maintenance and time without data.
+        /// The downtime, not counting maintenance and time without data.
         public var downSeconds: Double
         public var reason: String
 

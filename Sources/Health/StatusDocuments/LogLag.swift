@@ -1,13 +1,13 @@
-/// How far a member's log trails the cluster's. The headline and the finding `member_behind` both ask it.
+/// How far a member's log trails the cluster's. Both the headline and the finding `member_behind` use this definition.
 public enum LogLag: Sendable {
     /// For how long the member has lacked an entry, which only the leader knows.
     case measured(Duration)
-    /// What every node sees at once: the last entry that the member has applied, and the last one of the view.
+    /// An estimate that any node can make, from the last index that the member has applied and the view's index.
     case estimated(applied: UInt64, of: UInt64)
 
-    /// As in `rules/quorum.rules.yml`.
+    /// The lag beyond which a member is behind. `rules/quorum.rules.yml` uses the same limit.
     private static let tolerated: Duration = .seconds(60)
-    /// A cluster at rest writes one or two entries a second, so the estimate is too low rather than too high.
+    /// The assumed time per log entry. An idle cluster writes one or two entries a second, so the estimated lag errs on the low side.
     private static let entryTime: Duration = .milliseconds(300)
 
     public var isBehind: Bool { duration > Self.tolerated }

@@ -1,12 +1,14 @@
-/// The connections that members which run cannot open, as behind NAT or a firewall. A member sends only on those that it has dialled.
+/// The connections that running members cannot open, for example because of NAT or a firewall. Both directions matter, because a member
+/// sends only on connections that it has dialled.
 struct MissingConnections {
     private let status: StatusDocument
-    /// By the names of the members.
+    /// The missing connections, as the names of the member that dials and the member that it cannot reach.
     private var pairs: [(from: String, to: String)] = []
-    /// Learners that run, and have never responded to the leader. They dial the leader only once it has reached them.
+    /// The learners that run, but have never responded to the leader. A learner dials the leader only once the leader has reached it.
     private var newcomers: [MemberStateDocument] = []
 
-    /// The observers notice a death one after the other. For this long, one that still hears the member proves nothing.
+    /// How long a member's state must have lasted before its links are judged. Observers notice a death one after another, so an observer
+    /// that still hears the member proves nothing at first.
     private static let settlingMilliseconds: Int64 = 3_000
 
     init(_ status: StatusDocument, _ view: ViewDocument) {
@@ -20,7 +22,7 @@ struct MissingConnections {
         }
         let voters: [String] = view.members.filter { $0.role == "voter" }.map(\.member)
         let broken: [BrokenLink] = BrokenLink.all(among: view.links)
-        // Maintenance hides since when a member is up or down.
+        // Skip members in maintenance, because their `since` does not say how long they have been up or down.
         for member in view.members where member.state != "maintenance" && member.downReason != "stopped" {
             guard let since = member.since, let now = view.roundAt,
                 now.milliseconds - since.milliseconds >= MissingConnections.settlingMilliseconds
@@ -39,7 +41,7 @@ struct MissingConnections {
         }
     }
 
-    /// Nil when none is missing.
+    /// A warning that lists the missing connections. Nil if none is missing.
     var finding: FindingDocument? {
         let all: [String] = sentences + newcomers.flatMap(sentences(about:))
         guard let first = all.first else { return nil }
@@ -48,13 +50,13 @@ struct MissingConnections {
             runbook: "link_broken")
     }
 
-    /// Whether this node has dialled all others, and none has dialled back. If only some have not, they more likely hang.
-    /// So does a process that has responded before.
+    /// Whether this node has dialled all other members, and none has ever dialled back. If only some have not, or if one has responded
+    /// before, a hanging process is the likelier cause.
     var isUndialled: Bool { status.peers.allSatisfy { $0.lacksInbound == true && $0.roundTripSeconds == nil } }
 
     var topics: [HeadlineTopic] { pairs.map { .brokenLink([$0.from, $0.to].sorted()) } }
 
-    /// The members that one cannot dial.
+    /// The members that `member` cannot dial.
     func unreached(from member: String) -> [String] {
         status.members.map(\.member).filter { other in pairs.contains { $0 == (member, other) } }
     }
@@ -66,7 +68,7 @@ struct MissingConnections {
         ]
     }
 
-    /// One for each member that cannot be reached.
+    /// One sentence for each member that cannot be reached.
     private var sentences: [String] {
         status.members.compactMap { member in
             let dialers: [String] = status.members.map(\.member).filter { other in pairs.contains { $0 == (other, member.member) } }

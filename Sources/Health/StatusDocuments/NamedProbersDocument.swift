@@ -1,22 +1,22 @@
-/// How the targets with the label `quorum_probers` stand, as a part of `TargetsSummaryDocument`.
+/// The state of the targets that have the label `quorum_probers`, as a part of `TargetsSummaryDocument`.
 public struct NamedProbersDocument: Codable, Equatable, Sendable {
-    /// How many nodes may fail before one more of them is unknown; absent when all lack probers already.
+    /// How many nodes may fail without another of these targets becoming unknown. Absent if all of them already lack probers.
     public var failureTolerance: Int?
-    /// How many of them the failure of a single node can make unknown.
+    /// How many of these targets can become unknown if a single node fails.
     public var dependent: Int = 0
-    /// Those nodes, ascending.
+    /// The nodes whose failure alone would make a target unknown, sorted by name.
     public var indispensable: [String] = []
-    /// How many are unknown because too few of their probers are left.
+    /// How many targets are unknown because too few of their probers are left.
     public var unknown: Int = 0
-    /// The first sets of probers that those have.
+    /// The first few prober sets that have too few probers left.
     public var losses: [Loss] = []
-    /// The first names in the label that no voter has, ascending.
+    /// The first few names in `quorum_probers` labels that belong to no voter, sorted.
     public var notVoters: [String] = []
     /// Whether the label has no effect yet, because a member runs an older version.
     public var isWaiting: Bool = false
 
     public struct Loss: Codable, Equatable, Sendable {
-        /// These four are the labels of `quorum_targets_without_probers`.
+        /// `probers`, `missing`, `titles` and `planned` are the labels of `quorum_targets_without_probers`.
         public var probers: String
         public var missing: String
         public var titles: String

@@ -2,10 +2,10 @@
 public struct NoticeDocument: Codable, Equatable, Sendable {
     public var id: UInt32
     public var text: String
-    /// The public title of the target that it is about.
+    /// The public title of the target that the notice is about.
     public var target: String?
     public var start: Timestamp
-    /// Absent while it lasts until an operator ends it.
+    /// When the notice ends. Absent if it lasts until an operator ends it.
     public var end: Timestamp?
     public var isActive: Bool
 

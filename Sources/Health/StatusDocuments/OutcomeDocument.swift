@@ -1,11 +1,10 @@
-/// What administration answers when it was done.
+/// The response to an administrative command that has succeeded.
 public struct OutcomeDocument: Codable, Equatable, Sendable {
-    /// One sentence for people.
+    /// The outcome in one sentence, for people.
     public var message: String
-    /// The log index at which it was committed; absent where no entry was needed.
+    /// The log index at which the change was committed. Absent if no entry was needed.
     public var index: UInt64?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case message, index }
 
     public init(message: String, index: UInt64? = nil) {

@@ -1,12 +1,12 @@
 /// Whether the page of an outage is due, and if not, why.
 public struct PageDocument: Codable, Equatable, Sendable {
-    /// Absent while it waits.
+    /// When the page became due. Absent while it waits.
     public var dueSince: Timestamp?
-    /// Why it waits, such as `hold` or `dependency`; absent once it is due.
+    /// Why the page waits, such as `hold` or `dependency`. Absent once it is due.
     public var reason: String?
-    /// How many targets wait behind its alert; absent for none.
+    /// How many targets wait behind this outage's alert. Absent if there are none.
     public var waitingTargets: Int?
-    /// A sentence about those two; absent when the state says it all.
+    /// A sentence about `reason` or `waitingTargets`. Absent if the state needs no explanation.
     public var text: String?
 
     enum CodingKeys: String, CodingKey {
@@ -19,7 +19,8 @@ public struct PageDocument: Codable, Equatable, Sendable {
         (self.dueSince, self.reason, self.waitingTargets, self.text) = (dueSince, reason, waitingTargets, text)
     }
 
-    /// For a stale view. It cannot say that there is no alert yet, because the outage has gone on, and a leader may have paged.
+    /// Removes the text about a wait, for use with a stale view. The text must not claim that there is no alert yet, because a leader may
+    /// have paged meanwhile.
     public mutating func outdate() {
         if waitingTargets == nil { text = nil }
     }

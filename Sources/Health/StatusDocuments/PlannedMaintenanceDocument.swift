@@ -1,15 +1,16 @@
-/// A plan, or an occurrence of a window, that is not over. It has one of `member`, `target` and `labels`.
+/// A planned maintenance, or an occurrence of a recurring window, that has not ended. Exactly one of `member`, `target` and `labels` is
+/// set.
 public struct PlannedMaintenanceDocument: Codable, Equatable, Sendable {
     public var member: String?
     public var target: String?
-    /// Empty for all targets.
+    /// The labels that select the targets. An empty set selects all targets.
     public var labels: LabelsDocument?
-    /// What people call the member, the target or the group.
+    /// The display name of the member, the target or the group.
     public var title: String
     public var start: Timestamp
     public var end: Timestamp
     public var reason: String
-    /// Whether it is an occurrence of a window in `--maintenance.file`.
+    /// Whether this is an occurrence of a window in `--maintenance.file`.
     public var isRecurring: Bool
     public var hasBegun: Bool = false
 

@@ -2,25 +2,26 @@
 public struct PresentCause: Equatable, Sendable {
     /// A value of the label `reason`.
     public let reason: String
-    /// The other server to which a redirect has led.
+    /// The host that failed, if the target redirected the probe to another server.
     public let host: String?
 
     public init(reason: String, host: String? = nil) { (self.reason, self.host) = (reason, host) }
 
-    /// The probers only confirm its recovery.
+    /// The target responds again, and the probers are only confirming its recovery.
     public static let responding: PresentCause = PresentCause(reason: "responds again")
 
     /// - Parameters:
-    ///   - agreed: the outage's last cause. Without one, this node's own counts.
-    ///   - own: this node's, which alone knows of a redirect.
+    ///   - agreed: the latest cause that most probers have reported. If it is nil, this node's own cause is used.
+    ///   - own: the cause that this node's own probe found. Only that one knows about a redirect.
     public init?(agreed: String?, respondsAgain: Bool, own: PresentCause?) {
         guard let reason = agreed ?? own?.reason else { return nil }
         self = respondsAgain ? .responding : PresentCause(reason: reason, host: own?.reason == reason ? own?.host : nil)
     }
 
-    /// The most frequent cause; nil without any. A tie goes to the first cause, so that one prober's trouble is not told as a change.
+    /// Picks the most frequent of `reasons`, or returns nil if there are none. A tie goes to the outage's first cause, so that one prober's
+    /// trouble is not reported as a change.
     ///
-    /// - Parameter own: this node's, which alone knows of a redirect.
+    /// - Parameter own: the cause that this node's own probe found. Only that one knows about a redirect.
     public init?(among reasons: [String], first: String, own: PresentCause?) {
         var counts: [(reason: String, count: Int)] = [(first, 0)]
         for reason in reasons.sorted() {
@@ -34,9 +35,9 @@ public struct PresentCause: Equatable, Sendable {
         self.init(reason: most.reason, host: own?.reason == most.reason ? own?.host : nil)
     }
 
-    /// Such as `first status 503, now times out`. Nil when the first cause says it all.
+    /// Describes how the cause has changed, such as `first status 503, now times out`. Nil if there is nothing to add to the first cause.
     ///
-    /// - Parameter isOver: for an alert that has ended: `first status 503, then timed out`.
+    /// - Parameter isOver: whether to use the past tense for an alert that has ended, as in `first status 503, then timed out`.
     public func text(first: String, isOver: Bool = false) -> String? {
         let place: String? = host.map { " at \($0), after a redirect" }
         guard reason != first else { return place.map { Words.failure(reason) + $0 } }

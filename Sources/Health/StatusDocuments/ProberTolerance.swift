@@ -1,16 +1,16 @@
-/// Which losses of probers the targets' verdicts survive. The headline and `members can-stop` both ask it.
+/// Works out which probers can be lost while all targets keep their verdicts. Both the headline and `members can-stop` use it.
 public struct ProberTolerance {
     private let status: StatusDocument
     private let voters: [MemberStateDocument]
 
-    /// For a verdict.
+    /// How many probers a verdict needs.
     private static let fewest: Int = 2
 
     public init(_ status: StatusDocument, _ view: ViewDocument) {
         (self.status, voters) = (status, view.members.filter { $0.role == "voter" })
     }
 
-    /// What stopping a member would cost; nil if every target keeps its verdict.
+    /// A warning about the targets that stopping `member` would make unknown. Nil if every target keeps its verdict.
     public func warning(stopping member: String) -> String? {
         let isProbing: Bool = voters.contains { $0.member == member && !$0.isAway }
         guard isProbing, let targets = status.targets, targets.counts.total > 0 else { return nil }

@@ -11,13 +11,13 @@ public struct ReportDays: Equatable, Sendable {
         public let text: String
     }
 
-    /// Nil when none of the three is given.
+    /// Returns nil if none of `month`, `from` and `to` is given.
     ///
     /// - Parameters:
     ///   - month: such as `2026-11`.
     ///   - from: the first day, such as `2026-11-01`.
     ///   - to: the last day, which is included.
-    ///   - prefix: stands before the three names in an error.
+    ///   - prefix: the text that error messages put before `month`, `from` and `to`.
     public init?(month: String?, from: String?, to: String?, prefix: String = "") throws(Mistake) {
         func midnight(_ name: String, _ text: String, suffix: String = "", example: String = "2026-11-30") throws(Mistake) -> Timestamp {
             if let time = Timestamp(text + suffix + "T00:00:00Z") { return time }

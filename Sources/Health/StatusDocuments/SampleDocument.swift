@@ -1,14 +1,14 @@
-/// What a member said of itself. A number it could not measure is absent.
+/// What a member has reported about itself. A number that it could not measure is absent.
 public struct SampleDocument: Codable, Equatable, Sendable {
-    /// By the member's own clock.
+    /// When the sample was measured, by the member's own clock.
     public var measuredAt: Timestamp
     /// The program's version.
     public var version: String
-    /// Whether it said that it was stopping in an orderly way.
+    /// Whether the member reported that it was shutting down cleanly.
     public var isStopping: Bool
-    /// Why it calls itself degraded; empty when it does not.
+    /// Why the member reports itself as degraded. Empty if it is not degraded.
     public var degradedReasons: [String]
-    /// 0 to 1.
+    /// The share of CPU time that was not idle, from 0 to 1.
     public var cpuUsageRatio: Double?
     public var load1: Double?
     public var memoryTotalBytes: UInt64?
@@ -16,10 +16,9 @@ public struct SampleDocument: Codable, Equatable, Sendable {
     /// When the machine booted.
     public var bootedAt: Timestamp?
     public var filesystems: [FilesystemDocument]
-    /// Absent for a member that holds no log.
+    /// The member's Raft counters. Absent for a member that has no log.
     public var raft: RaftCountersDocument?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case version, load1, filesystems, raft
         case measuredAt = "measured_at"
@@ -54,10 +53,9 @@ public struct SampleDocument: Codable, Equatable, Sendable {
 public struct FilesystemDocument: Codable, Equatable, Sendable {
     public var mountpoint: String
     public var sizeBytes: UInt64
-    /// For a user without privileges.
+    /// The free space that a user without privileges can use.
     public var availableBytes: UInt64
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case mountpoint
         case sizeBytes = "size_bytes"
@@ -78,7 +76,6 @@ public struct RaftCountersDocument: Codable, Equatable, Sendable {
     public var electionsWon: UInt64
     public var appliedIndex: UInt64
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case term
         case electionsStarted = "elections_started"

@@ -1,13 +1,13 @@
-/// How the machines of a cluster differ, and what expires on them. Each part is absent when it has nothing to say.
+/// How the machines of a cluster differ, and which of their certificates expire soon. Each field is absent if it would be empty.
 public struct SetupDocument: Codable, Equatable, Sendable {
     /// The other members whose target list is held.
     public var heldLists: [String]?
     public var outdatedFiles: [Files]?
     /// The members whose web port has no password, while another's has one.
     public var withoutPassword: [String]?
-    /// The Alertmanagers whose configuration is not that of most: each by its member, or else by its URL.
+    /// The Alertmanagers whose configuration differs from that of most. Each is named by the member on its machine, or else by its URL.
     public var differingAlertmanagers: [String]?
-    /// For each member, the first that expires soon.
+    /// For each member with a certificate that expires soon, the one that expires first.
     public var expiringCertificates: [Certificate]?
     /// Why this node cannot watch a file of `--setup.certificate`.
     public var certificateErrors: [String]?
@@ -22,7 +22,7 @@ public struct SetupDocument: Codable, Equatable, Sendable {
 
     public struct Certificate: Codable, Equatable, Sendable {
         public var member: String
-        /// Such as `the member certificate`.
+        /// Which certificate it is, such as `the member certificate`.
         public var certificate: String
         public var expires: Timestamp
         public var isExpired: Bool
@@ -37,7 +37,7 @@ public struct SetupDocument: Codable, Equatable, Sendable {
             isExpired = expires.milliseconds < now.milliseconds
         }
 
-        /// Such as `On a, the member certificate expires on 2027-03-01`.
+        /// The expiry as a phrase, such as `On a, the member certificate expires on 2027-03-01`.
         public var summary: String {
             "On \(member), \(certificate) \(isExpired ? "expired" : "expires") on \(expires.description.prefix(10))"
         }

@@ -1,17 +1,17 @@
-/// A silence in Alertmanager that covers alerts of this cluster. Copies in several Alertmanagers are one.
+/// A silence in Alertmanager that covers alerts of this cluster. Its copies in several Alertmanagers share one document.
 public struct SilenceDocument: Codable, Equatable, Sendable {
-    /// Alertmanager's ID of one copy.
+    /// Alertmanager's ID of one of the silence's copies.
     public var id: String
-    /// These two may come from anybody who reaches an Alertmanager.
+    /// `author` and `reason` are untrusted text, because anybody who reaches an Alertmanager can set them.
     public var author: String
     public var reason: String
     public var until: Timestamp
-    /// The names of the alerts that it covers.
+    /// The names of the alerts that the silence covers.
     public var alerts: [String] = []
-    /// How many targets and members it covers, and the titles of the first few.
+    /// How many targets and members the silence covers, and the titles of the first few.
     public var count: Int = 0
     public var titles: [String] = []
-    /// The Alertmanagers that respond and still notify; absent when there is none.
+    /// The reachable Alertmanagers that lack this silence, and so still notify. Absent if there are none.
     public var missingIn: [String]?
 
     enum CodingKeys: String, CodingKey {
@@ -23,7 +23,7 @@ public struct SilenceDocument: Codable, Equatable, Sendable {
         (self.id, self.author, self.reason, self.until) = (id, author, reason, until)
     }
 
-    /// Such as `db1, db2 and 18 more`.
+    /// What the silence covers, such as `db1, db2 and 18 more`.
     public var subject: String {
         guard count > 0 else { return Words.list(alerts) }
         return titles.joined(separator: ", ") + (count > titles.count ? " and \(Words.number(count - titles.count)) more" : "")
@@ -34,7 +34,7 @@ public struct SilenceDocument: Codable, Equatable, Sendable {
 public struct SilenceOutcomeDocument: Codable, Equatable, Sendable {
     /// What was done.
     public var message: String
-    /// What follows from it.
+    /// The consequences of what was done.
     public var notes: [String]
     /// What was not done.
     public var errors: [String]

@@ -1,8 +1,9 @@
-/// What `GET /api/v1/status` answers: this node as it sees itself and the cluster, proved to nobody.
+/// The response to `GET /api/v1/status`: how this node sees itself and the cluster, without a leadership check.
 ///
-/// In all documents: what is not known is left out; identities are hexadecimal strings; a name `member` is the operator's name.
+/// All API documents follow three conventions. Unknown values are left out, IDs are hexadecimal strings, and a key `member` has the name
+/// that the operator gave the member.
 public struct StatusDocument: Codable, Equatable, Sendable {
-    /// The cluster's state in one sentence. Filled in last, from all the rest.
+    /// The cluster's state in one sentence. It is derived from the other fields, so it is filled in last.
     public var headline: HeadlineDocument?
     /// This node.
     public var node: MemberDocument
@@ -11,35 +12,35 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var version: String
     /// When the process started.
     public var startedAt: Timestamp?
-    /// `follower`, `precandidate`, `candidate`, `leader` or `learner`.
+    /// The node's Raft role: `follower`, `precandidate`, `candidate`, `leader` or `learner`.
     public var role: String
     public var term: UInt64
-    /// Whom this node follows, or itself; absent while it knows of no leader.
+    /// The leader, which may be this node. Absent while this node knows of no leader.
     public var leader: LeaderDocument?
-    /// Absent without a leader, and under one before 0.5.0.
+    /// Why the leader last changed. Absent without a leader, or if the leader is older than 0.5.0.
     public var election: ElectionDocument?
     public var commitIndex: UInt64
     public var appliedIndex: UInt64
     public var lastLogIndex: UInt64
-    /// Voters that may still be lost before the quorum is; on the leader only.
+    /// How many more voters may fail without the loss of the quorum. Present only on the leader.
     public var failureTolerance: Int?
-    /// On every node; absent without a leader, and under one of an earlier version.
+    /// The failure tolerance, which every node reports. Absent without a leader, or if the leader is of an earlier version.
     public var tolerance: ToleranceDocument?
-    /// When the last health round applied here was proposed, by its leader's clock.
+    /// When the last round that this node has applied was proposed, by the leader's clock.
     public var roundAt: Timestamp?
-    /// Whether the node has caught up since it started; what `/-/ready` says.
+    /// Whether the node has caught up since it started, as `/-/ready` reports.
     public var isReady: Bool
-    /// Whether the node would serve the view: it leads, and its last round is fresh. Without the proof that a scrape asks for.
+    /// Whether the node would serve the view, because it leads and its last round is fresh. Unlike a scrape, this runs no leadership check.
     public var isServing: Bool
-    /// The other nodes as this one reaches them, by name.
+    /// This node's connections to the other nodes, sorted by name.
     public var peers: [PeerDocument]
-    /// All members as applied here, by name.
+    /// All members in the configuration that this node has applied, sorted by name.
     public var members: [MemberDocument]
     /// The nodes that this one waits for before there can be a leader; absent when it waits for none.
     public var waitingFor: [WaitingDocument]?
-    /// Present while there is no leader, and a store that went back waits to heal.
+    /// The voters whose stores were rolled back. Present only while they wait to heal and there is no leader.
     public var healing: HealingDocument?
-    /// The watched servers; absent while none was ever watched.
+    /// A summary of the targets. Absent if the cluster has never had any.
     public var targets: TargetsSummaryDocument?
     /// The Prometheus servers from which targets are imported; absent without any.
     public var targetSources: [TargetSourceDocument]?
@@ -47,25 +48,24 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var targetListErrors: [String]?
     /// Present while `--watch.protect` holds this node's own target list.
     public var targetListHeld: HeldListDocument?
-    /// How the machines differ, and what expires; absent when there is nothing to say.
+    /// How the machines differ, and which certificates expire soon. Absent if there is nothing to report.
     public var setup: SetupDocument?
     /// Why this node's module file is refused, each error with its file and line; absent when it is not.
     public var moduleFileErrors: [String]?
     /// The voters whose probe modules differ from this node's; absent when there is none.
     public var modulesDifferFrom: [String]?
-    /// The same two for `--maintenance.file`.
+    /// Why this node's `--maintenance.file` is refused, and the members whose maintenance windows differ from this node's.
     public var maintenanceFileErrors: [String]?
     public var maintenanceDiffersFrom: [String]?
-    /// Ascending by start; absent when nothing is planned.
+    /// The planned maintenance, sorted by start. Absent if nothing is planned.
     public var plannedMaintenance: [PlannedMaintenanceDocument]?
-    /// Absent without `--alert.alertmanager`.
+    /// The state of alert delivery. Absent without `--alert.alertmanager`.
     public var alerting: AlertingDocument?
-    /// Ascending by their end; absent when nothing is silenced.
+    /// The silences, sorted by their end. Absent if nothing is silenced.
     public var silences: [SilenceDocument]?
-    /// The problems of the monitoring itself, of all nodes; absent when there is none.
+    /// The problems of the monitoring itself, from all nodes. Absent if there are none.
     public var findings: [FindingDocument]?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case headline, node, cluster, version, role, term, leader, peers, members, targets, alerting, silences
         case tolerance, election, healing
@@ -116,13 +116,12 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// Which cluster.
+/// The name and ID of a cluster.
 public struct ClusterDocument: Codable, Equatable, Sendable {
     public var name: String
-    /// 32 hexadecimal digits; absent before the cluster's first entry arrived.
+    /// The cluster's ID, as 32 hexadecimal digits. Absent until the cluster's first entry has arrived.
     public var id: String?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case name, id }
 
     public init(name: String, id: String? = nil) {
@@ -134,20 +133,19 @@ public struct ClusterDocument: Codable, Equatable, Sendable {
 /// One member of the cluster.
 public struct MemberDocument: Codable, Equatable, Sendable {
     public var member: String
-    /// Up to 16 hexadecimal digits.
+    /// The member's ID, as up to 16 hexadecimal digits.
     public var id: String
-    /// `voter` or `learner`; of a node outside every configuration known to it, absent.
+    /// `voter` or `learner`. Absent for a node that is in no configuration that it knows.
     public var role: String?
-    /// Where other members dial it, `host:port`.
+    /// The `host:port` at which other members dial this member.
     public var address: String
-    /// Where its web endpoint is reached, such as `http://a.example:10310`.
+    /// The URL of the member's web port, such as `http://a.example:10310`.
     public var webURL: String
-    /// Present while an operator has put it aside.
+    /// The member's current maintenance, if any.
     public var maintenance: MaintenanceDocument?
-    /// Present during an outage.
+    /// Whether the member's outage pages. Present only during an outage.
     public var page: PageDocument?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case member, id, role, address, maintenance, page
         case webURL = "web_url"
@@ -165,15 +163,14 @@ public struct MemberDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// Who leads.
+/// The cluster's leader.
 public struct LeaderDocument: Codable, Equatable, Sendable {
-    /// Absent while the leader's name is not known here.
+    /// The leader's name. Absent while this node does not know it.
     public var member: String?
     public var id: String
-    /// Where its web endpoint is reached; absent while not known here.
+    /// The URL of the leader's web port. Absent while this node does not know it.
     public var webURL: String?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case member, id
         case webURL = "web_url"
@@ -186,27 +183,27 @@ public struct LeaderDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// Another node as this one reaches it.
+/// This node's connection to another node.
 public struct PeerDocument: Codable, Equatable, Sendable {
     public var member: String
     public var id: String
     public var isLinkUp: Bool
-    /// Whether this node hears it. The link of a frozen peer stays up. Absent before 1.2.0.
+    /// Whether this node hears from the peer. This differs from `isLinkUp`, because the link to a frozen peer stays up. Absent before
+    /// 1.2.0.
     public var responds: Bool?
-    /// The version of its program, while this node is connected to it.
+    /// The version of the peer's program, while this node is connected to it.
     public var version: String?
-    /// The latest round trip.
+    /// The latest round-trip time.
     public var roundTripSeconds: Double?
-    /// A node with another store answers in its place: its disk was emptied or replaced. Missing otherwise.
+    /// True if a node with a different store responds in the peer's place, because its disk was emptied or replaced. Absent otherwise.
     public var hasLostStore: Bool?
     /// It responds, and says that its store went back and it cannot take part yet. Missing otherwise.
     public var waitsToHeal: Bool?
-    /// Why this node cannot dial it, although it hears from it. Missing otherwise.
+    /// Why this node cannot dial the peer, although it hears from the peer. Absent otherwise.
     public var dialError: String?
-    /// This node has dialled it, and it has not dialled back. Missing otherwise.
+    /// True if this node has dialled the peer, but the peer has not dialled back. Absent otherwise.
     public var lacksInbound: Bool?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case member, id, version, responds
         case hasLostStore = "lost_store"

@@ -1,30 +1,30 @@
 /// What `GET /api/v1/target` returns: everything about one target or node.
 public struct TargetDetailDocument: Codable, Equatable, Sendable {
-    /// These three are as in `TargetsDocument`.
+    /// `ageSeconds`, `isStale` and `isBlind` mean the same as in `TargetsDocument`.
     public var ageSeconds: Double?
     public var isStale = false
     public var isBlind = false
-    /// `target` or `node`.
+    /// What the document is about: `target` or `node`.
     public var kind: String
     public var target: TargetDocument
     public var module: String?
-    /// The earliest that any prober has seen.
+    /// The earliest certificate expiry that any prober has seen.
     public var certificateExpires: Timestamp?
-    /// That prober's.
+    /// The `certificateNote` of the prober that saw the earliest expiry.
     public var certificateNote: String?
     /// A sentence with the cause of the warning `fallback`.
     public var fallback: String?
-    /// Those that its label names, or else every voter, ascending by name.
+    /// The target's probers, sorted by name. These are the probers that its label names, or else all voters.
     public var probers: [ProberDocument] = []
-    /// Absent until a prober has probed it.
+    /// The traffic that probing the target causes. Absent until a prober has probed it.
     public var traffic: TrafficDocument?
     /// The labels that say what a healthy response is, as `name: value`; absent without any.
     public var checks: [String]?
-    /// Says which of those have no effect, or suggests the label `quorum_probers` for a target that seems to be private.
+    /// A hint that says which of `checks` have no effect, or suggests the label `quorum_probers` for a target that seems to be private.
     public var hint: String?
-    /// Absent until all members support it.
+    /// The uptime history. Absent until all members support it.
     public var history: HistoryDocument?
-    /// The next plan or window that will cover it.
+    /// The next plan or recurring window that will cover the target or node.
     public var planned: PlannedMaintenanceDocument?
 
     enum CodingKeys: String, CodingKey {
@@ -59,31 +59,32 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
 /// One prober's latest probe of a target.
 public struct ProberDocument: Codable, Equatable, Sendable {
     public var name: String
-    /// `success`, `failure`, `no_result`, `no_response` when the prober did not respond in time, or `not_a_voter`.
+    /// The result: `success`, `failure` or `no_result`. It is `no_response` if the prober did not respond in time, and `not_a_voter` if no
+    /// voter has this name.
     public var result: String
     public var reason: String?
-    /// May contain text from the target.
+    /// The details of the result. They may contain text from the target.
     public var detail: String?
     public var ageSeconds: Double?
     public var latencySeconds: Double?
     public var phases: [PhaseDocument] = []
     public var certificateExpires: Timestamp?
-    /// Says so when a CA's certificate is the one that matters, or that of a server behind a redirect.
+    /// A note for when the certificate that matters belongs to a CA, or to a server behind a redirect.
     public var certificateNote: String?
     /// The last 60 regular probes, oldest first.
     public var recent: [Probe]?
-    /// Since the prober's start.
+    /// The last failed probe since the prober started.
     public var lastFailure: Failure?
     /// The lines of an error response. Only the command `probe` has them.
     public var response: [String]?
-    /// Only of a name that has several.
+    /// The result for each IP address. Present only if the target's name has several addresses.
     public var addresses: [Address]?
 
     public struct Address: Codable, Equatable, Sendable {
         public var address: String
-        /// The name to which a redirect has led; nil for the target's own.
+        /// The host name that a redirect has led to. Nil for the target's own host.
         public var host: String?
-        /// `success`, `failure`, or `no_result` before its first visit.
+        /// `success`, `failure`, or `no_result` before the first probe of this address.
         public var result: String
         public var reason: String?
         public var ageSeconds: Double?

@@ -1,19 +1,19 @@
 /// What `GET /api/v1/grid` returns: only the name and state of each target, so that thousands load quickly.
 public struct TargetGridDocument: Encodable, Equatable, Sendable {
-    /// These three are as in `TargetsDocument`.
+    /// `ageSeconds`, `isStale` and `isBlind` mean the same as in `TargetsDocument`.
     public var ageSeconds: Double?
     public var isStale = false
     public var isBlind = false
-    /// As in `TargetsSummaryDocument`.
+    /// A counter that increases with every change of a target or its state.
     public var revision: UInt64 = 0
     /// How many targets match.
     public var total = 0
     /// The label names of all targets, ascending.
     public var labels: [String] = []
-    /// Ascending by value. Targets without the label come last, with an empty value.
+    /// The targets, grouped and sorted by the value of a label. Targets without the label come last, with an empty value.
     public var groups: [Group] = []
 
-    /// The status page shows no more names than this.
+    /// The most targets for which `lastDays` is returned. The status page shows no more names than this.
     public static let mostLastDays: Int = 500
 
     public struct Group: Encodable, Equatable, Sendable {
@@ -21,11 +21,11 @@ public struct TargetGridDocument: Encodable, Equatable, Sendable {
         public var names: [String]
         /// A letter for each name: `u` up, `d` down, `f` flapping, `m` maintenance, `n` unknown.
         public var states: String
-        /// One for each name; absent when they say the same.
+        /// The title for each of `names`. Absent if the titles equal the names.
         public var titles: [String]?
         /// The positions of the names with a warning; absent when there are none.
         public var warned: [Int]?
-        /// One for each name. Only on request, and while at most `mostLastDays` targets match.
+        /// The last 24 hours for each of `names`. Present only on request, and only if at most `mostLastDays` targets match.
         public var lastDays: [LastDayDocument]?
 
         enum CodingKeys: String, CodingKey {

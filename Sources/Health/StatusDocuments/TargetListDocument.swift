@@ -1,14 +1,13 @@
-/// What `POST /api/v1/targets` takes: the servers to watch, instead of those before.
+/// The request body of `POST /api/v1/targets`: the target list that replaces the active one.
 public struct TargetListDocument: Codable, Equatable, Sendable {
     public var targets: [ListedTargetDocument]
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case targets }
 
     public init(targets: [ListedTargetDocument]) { self.targets = targets }
 }
 
-/// A server to watch.
+/// One target in a `TargetListDocument`.
 public struct ListedTargetDocument: Codable, Equatable, Sendable {
     public var name: String
     /// `host:port`, a URL for `http`, or a host for `icmp`.
@@ -16,13 +15,12 @@ public struct ListedTargetDocument: Codable, Equatable, Sendable {
     /// `tcp`, `http` or `icmp`.
     public var probe: String
     public var labels: LabelsDocument
-    /// Replaces `probe`: a module of the module file, `builtin:ssh_banner` or `builtin:tls_connect`.
+    /// The module that is used instead of `probe`. It is a module of the module file, `builtin:ssh_banner` or `builtin:tls_connect`.
     public var module: String?
     public var hostname: String?
     public var intervalMilliseconds: UInt32?
     public var timeoutMilliseconds: UInt32?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case name, address, probe, labels, module, hostname
         case intervalMilliseconds = "interval_milliseconds"
@@ -42,7 +40,8 @@ public struct ListSettingsDocument: Codable, Equatable, Sendable {
     public var hasModuleFile: Bool
     /// The absolute paths of the node's own target files. Absent before version 0.4.0.
     public var files: [String]?
-    /// The names in the module file. Absent before version 0.4.0, in which built-in modules first stay beside that file.
+    /// The names of the modules in the module file. Absent before version 0.4.0, which is the first to keep the built-in modules available
+    /// beside that file.
     public var modules: [String]?
 
     enum CodingKeys: String, CodingKey {
@@ -50,7 +49,7 @@ public struct ListSettingsDocument: Codable, Equatable, Sendable {
         case hasModuleFile = "module_file"
     }
 
-    /// - Parameter modules: nil without a module file.
+    /// - Parameter modules: the names in the module file, or nil if the node has no module file.
     public init(modules: [String]?, files: [String]? = nil) {
         (hasModuleFile, self.modules, self.files) = (modules != nil, modules ?? [], files)
     }
@@ -60,22 +59,22 @@ public struct ListSettingsDocument: Codable, Equatable, Sendable {
 public struct TargetChangesDocument: Codable, Equatable, Sendable {
     public var added: Int
     public var removed: Int
-    /// With the same name, and another address, probe or label.
+    /// How many targets keep their name, but get another address, probe or label.
     public var changed: Int
-    /// With another name, and the same probe. They keep their history and maintenance. Absent when there are none.
+    /// How many targets keep their probe under another name. They keep their history and maintenance. Absent if there are none.
     public var renamed: Int?
-    /// About targets that the node could not probe; absent when there are none.
+    /// Warnings about targets that the node would be unable to probe. Absent if there are none.
     public var warnings: [String]?
-    /// Absent from a node before 0.5.0.
+    /// The names of the affected targets. Absent if the node is older than 0.5.0.
     public var names: Names?
 
-    /// Each list is ascending. A renamed target has its former name in `removed`, and its new one in `added`.
+    /// The names of the added, removed and changed targets, each sorted. A renamed target has its former name in `removed`, and its new one
+    /// in `added`.
     public struct Names: Codable, Equatable, Sendable {
         public var added: [String]
         public var removed: [String]
         public var changed: [String]
 
-        /// The keys as written.
         enum CodingKeys: String, CodingKey { case added, removed, changed }
 
         public init(added: [String], removed: [String], changed: [String]) {
@@ -83,7 +82,6 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
         }
     }
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case added, removed, changed, renamed, warnings, names }
 
     public init(added: Int, removed: Int, changed: Int, renamed: Int = 0) {
@@ -95,7 +93,7 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
 
     public var isEmpty: Bool { added + removed + changed + (renamed ?? 0) == 0 }
 
-    /// Such as `adds 12, removes 3, changes 1`.
+    /// The changes as a phrase, such as `adds 12, removes 3, changes 1`.
     public var words: String {
         let parts = [("adds", added), ("removes", removed), ("changes", changed), ("renames", renamed ?? 0)].filter { $0.1 > 0 }
         return parts.isEmpty ? "changes nothing" : parts.map { "\($0) \(Words.number($1))" }.joined(separator: ", ")
@@ -111,7 +109,7 @@ public struct LabelsDocument: Codable, Equatable, Sendable {
 
     public private(set) var labels: [Label]
 
-    /// - Parameter labels: no name twice.
+    /// - Parameter labels: the labels, whose names must be distinct.
     public init(_ labels: [(name: String, value: String)]) {
         self.labels = labels.map { Label(name: $0.name, value: $0.value) }.sorted { $0.name < $1.name }
     }
@@ -135,6 +133,6 @@ public struct LabelsDocument: Codable, Equatable, Sendable {
         init?(intValue: Int) { return nil }
     }
 
-    /// Such as `rack=r7 job=web`, without the settings that start with `quorum_`.
+    /// The labels as text, such as `rack=r7 job=web`. Settings that start with `quorum_` are left out.
     public var text: String { labels.filter { !$0.name.hasPrefix("quorum_") }.map { "\($0.name)=\($0.value)" }.joined(separator: " ") }
 }

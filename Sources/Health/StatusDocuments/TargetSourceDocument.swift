@@ -1,17 +1,17 @@
 /// A Prometheus server from which the cluster imports targets.
 public struct TargetSourceDocument: Codable, Equatable, Sendable {
-    /// Its URL.
+    /// The server's URL.
     public var name: String
     public var isStale: Bool
-    /// Why it is stale.
+    /// Why the source is stale.
     public var error: String?
-    /// When it was added, became stale or recovered.
+    /// When the source was added, became stale or recovered.
     public var since: Timestamp?
-    /// The targets of its last good list.
+    /// How many targets the source's last good list has.
     public var listed = 0
-    /// Those that it no longer lists, and that wait for their removal.
+    /// How many targets the source no longer lists, and that wait for their removal.
     public var missing = 0
-    /// Those for which the target set has no room or no free name.
+    /// How many targets are left out, because the target set is full or their names are taken.
     public var skipped = 0
 
     enum CodingKeys: String, CodingKey {
@@ -21,7 +21,7 @@ public struct TargetSourceDocument: Codable, Equatable, Sendable {
 
     public init(name: String, error: String?) { (self.name, self.error, isStale) = (name, error, error != nil) }
 
-    /// Such as `http://prometheus:9090: 12 listed, 1 missing`.
+    /// The source's state in one line, such as `http://prometheus:9090: 12 listed, 1 missing`.
     public var line: String {
         let counts = [(listed, "listed")] + [(missing, "missing"), (skipped, "skipped")].filter { $0.0 > 0 }
         return "\(name): " + counts.map { "\(Words.number($0)) \($1)" }.joined(separator: ", ") + (error.map { "; stale: \($0)" } ?? "")

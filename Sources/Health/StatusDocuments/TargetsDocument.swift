@@ -1,21 +1,20 @@
-/// What `GET /api/v1/targets` answers: watched servers as the asked node has them, worst first.
+/// The response to `GET /api/v1/targets`: the targets in the responding node's view, worst first.
 public struct TargetsDocument: Codable, Equatable, Sendable {
     /// Time since the last round arrived at the node; absent before the first one.
     public var ageSeconds: Double?
-    /// Whether that is too old to be taken for the present.
+    /// Whether the last round is too old to describe the present.
     public var isStale: Bool
-    /// Whether too few members can judge, so that no state is known.
+    /// Whether too few probers can vote, so that the states of all targets are unknown.
     public var isBlind: Bool
-    /// How many match the question. The lists below may be shorter.
+    /// How many targets match the query. The lists below may be shorter.
     public var total: Int
-    /// Present when groups are asked for, worst first.
+    /// The groups of targets, worst first. Present only if the query asks for groups.
     public var groups: [TargetGroupDocument]?
     public var targets: [TargetDocument]
 
-    /// What a question may give as `state`.
+    /// The values that a query may give for `state`.
     public static let stateFilters: [String] = ["down", "unknown", "flapping", "warning", "maintenance", "up"]
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case total, groups, targets
         case ageSeconds = "age_seconds"
@@ -36,48 +35,47 @@ public struct TargetsDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// One watched server.
+/// One target and its state.
 public struct TargetDocument: Codable, Equatable, Sendable {
-    /// As in the metric label `member`.
+    /// The target's name, as in the metric label `member`.
     public var name: String
-    /// What people call it; absent when that is its name.
+    /// The target's display title. Absent if it equals the name.
     public var title: String?
     public var address: String
-    /// The kind of probe, such as `tcp` or `dns`; `unknown` when the asked node lacks the module.
+    /// The kind of probe, such as `tcp` or `dns`. It is `unknown` if the responding node lacks the module.
     public var probe: String
     public var module: String?
-    /// Why it is down or unknown, as the asked node sees it. It may hold text from the target.
+    /// Why the target is down or unknown, as the responding node sees it. This may contain text from the target.
     public var detail: String?
-    /// Of the probe that `detail` is about.
+    /// The phases of the probe that `detail` is about.
     public var phases: [PhaseDocument]?
     public var labels: LabelsDocument
-    /// `up`, `down`, `maintenance` or `unknown`.
+    /// The target's state: `up`, `down`, `maintenance` or `unknown`.
     public var state: String
-    /// The truth underneath, which maintenance does not hide; absent while unknown.
+    /// Whether the target is really up, also during maintenance. Absent while that is unknown.
     public var isUp: Bool?
-    /// When `up` last changed, or when its outage began; absent while unknown.
+    /// When `up` last changed, or when the target's outage began. Absent while the state is unknown.
     public var since: Timestamp?
-    /// Why it went down, such as `refused` or `status 503`.
+    /// Why the target went down, such as `refused` or `status 503`.
     public var reason: String?
-    /// Why it fails now, as `PresentCause.text`; absent when `reason` says it all.
+    /// Why the target fails now, as worded by `PresentCause.text`. Absent if that adds nothing to `reason`.
     public var cause: String?
-    /// Present during an outage.
+    /// Whether the target's outage pages. Present only during an outage.
     public var page: PageDocument?
     public var isFlapping: Bool
-    /// Of `unreliable`, `slow`, `partial`, `certificate` and `fallback`; absent when it has none.
+    /// The target's warnings, out of `unreliable`, `slow`, `partial`, `certificate` and `fallback`. Absent if it has none.
     public var warnings: [String]?
-    /// Those warnings in the words of their alerts, with the figures of the asked node.
+    /// The warnings in the words of their alerts, with the figures that the responding node has measured.
     public var warningText: String?
-    /// Only on request, and once the history has started.
+    /// The target's last 24 hours. Present only on request, and once the history has started.
     public var lastDay: LastDayDocument?
-    /// How often it went up and down.
+    /// How often the target has gone up and down.
     public var transitions: [TransitionCountDocument]
-    /// Present while an operator has put it aside.
+    /// The target's current maintenance, if any.
     public var maintenance: MaintenanceDocument?
-    /// The IDs of those in the status that cover its alerts; absent when there is none.
+    /// The IDs of the silences in `StatusDocument.silences` that cover the target's alerts. Absent if there are none.
     public var silences: [String]?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case name, title, address, probe, module, detail, phases, labels, state, since, reason, warnings, transitions, maintenance
         case silences, cause, page
@@ -106,20 +104,19 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// How many watched servers are in each state.
+/// How many targets are in each state.
 public struct TargetCountsDocument: Codable, Equatable, Sendable {
     public var total: Int
-    /// With those that keep going up and down.
+    /// How many targets are up, including those that are flapping.
     public var up: Int
     public var down: Int
     public var unknown: Int
     public var maintenance: Int
-    /// Of those that are up: how many keep going up and down.
+    /// How many of the targets that are up are flapping.
     public var flapping: Int
-    /// In any state: how many have a warning. Only in the summary, and absent for none.
+    /// How many targets have a warning, whatever their state. Present only in the summary, and only if there are any.
     public var warning: Int?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case total, up, down, unknown, maintenance, flapping, warning }
 
     public init(up: Int = 0, down: Int = 0, unknown: Int = 0, maintenance: Int = 0, flapping: Int = 0) {
@@ -132,33 +129,32 @@ public struct TargetCountsDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// The watched servers with the same value of a label.
+/// The targets that have the same value of a label.
 public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var label: String
     public var value: String
     public var counts: TargetCountsDocument
-    /// When those that are down went down, most of them.
+    /// The typical time at which the group's down targets went down.
     public var since: Timestamp?
-    /// Why they are down, most of them.
+    /// The typical reason why the group's targets are down.
     public var reason: String?
-    /// Only with `fold=true`, and when it stands for targets with several reasons. The most frequent is first.
+    /// All reasons of the targets that the group stands for, most frequent first. Present only with `fold=true`, and if there are several.
     public var reasons: [String]?
-    /// Only with `fold=true`: why most of them fail now, as in `TargetDocument`.
+    /// Why most of the group's targets fail now, as in `TargetDocument.cause`. Present only with `fold=true`.
     public var cause: String?
-    /// Only with `fold=true`, and when the pages of all of them wait for one reason.
+    /// Why the group's pages wait. Present only with `fold=true`, and if all of them wait for the same reason.
     public var page: PageDocument?
-    /// Only with `fold=true`, and when it stands for fewer than `counts.down`: for how many.
+    /// How many down targets the group stands for. Present only with `fold=true`, and if that is fewer than `counts.down`.
     public var together: Int?
-    /// Only with `fold=true`, and when all of them are in the same maintenance.
+    /// The maintenance of the group's targets. Present only with `fold=true`, and if all of them are in the same maintenance.
     public var maintenance: MaintenanceDocument?
 
-    /// Whether it stands for servers in maintenance, and not for some that are down.
+    /// Whether the group stands for targets in maintenance, rather than for targets that are down.
     public var isPutAside: Bool { counts.down == 0 && counts.maintenance > 0 }
 
-    /// For how many servers it stands in an answer with `fold=true`. The others are listed.
+    /// How many targets the group stands for in a response with `fold=true`. Its other targets are listed individually.
     public var folded: Int { isPutAside ? counts.maintenance : together ?? counts.down }
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, reasons, together, cause, page, maintenance }
 
     public init(
@@ -174,34 +170,33 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// The watched servers as a whole, as a part of `StatusDocument`.
+/// A summary of the targets, as a part of `StatusDocument`.
 public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
-    /// The labels of the targets that it is about, such as `env=prod, team=db`; absent when it is about all.
+    /// The labels that select the summarised targets, such as `env=prod, team=db`. Absent if the summary covers all targets.
     public var scope: String?
     public var counts: TargetCountsDocument
-    /// Whether too few members can judge, so that no state is known.
+    /// Whether too few probers can vote, so that the states of all targets are unknown.
     public var isBlind: Bool
-    /// Why the node that answers cannot probe some of those that are unknown; absent when it knows no reason.
+    /// Why the responding node cannot probe some of the unknown targets. Absent if it knows no reason.
     public var obstacle: String?
-    /// The first ones that are down.
+    /// The names of the first few targets that are down.
     public var down: [String]
-    /// One for each of those; absent when they say the same.
+    /// The title for each name in `down`. Absent if the titles equal the names.
     public var downTitles: [String]?
-    /// True while so many are down that a common cause is likely; otherwise absent.
+    /// True while so many targets are down that a common cause is likely. Absent otherwise.
     public var isMostDown: Bool?
-    /// One for each kind that a target has.
+    /// One entry for each kind of warning that some target has.
     public var warnings: [WarningDocument]?
-    /// Absent while no target has the label `quorum_probers`.
+    /// The state of the targets with named probers. Absent if no target has the label `quorum_probers`.
     public var namedProbers: NamedProbersDocument?
     /// True while labels such as `quorum_status` have no effect, because a member runs an older version; otherwise absent.
     public var hasWaitingChecks: Bool?
-    /// What those that are down have in common, such as a rack; worst first.
+    /// The groups that the down targets have in common, such as a rack. The worst comes first.
     public var groups: [TargetGroupDocument]
     public var list: TargetListMarkDocument?
-    /// Rises with every change of a server or its state.
+    /// A counter that increases with every change of a target or its state.
     public var revision: UInt64
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case scope, counts, obstacle, down, warnings, groups, list, revision
         case downTitles = "down_titles"
@@ -211,7 +206,7 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
         case isBlind = "blind"
     }
 
-    /// How many names and groups it has at most.
+    /// The most names, and the most groups, that a summary lists.
     public static let maximumItems = 5
 
     public init(
@@ -228,18 +223,17 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
 
 }
 
-/// The list of watched servers that is in force.
+/// Identifies the active target list, and says where and when it was applied.
 public struct TargetListMarkDocument: Codable, Equatable, Sendable {
-    /// 16 hexadecimal digits. Lists with the same servers have the same ones.
+    /// The list's checksum, as 16 hexadecimal digits. Lists with the same targets have the same checksum.
     public var digest: String
-    /// The member whose file it was, or to which an operator gave it.
+    /// The member whose file had the list, or through which an operator applied it.
     public var source: String
-    /// Whether an operator applied it, and no file.
+    /// Whether the list came from `watch apply` rather than from a file.
     public var isByHand: Bool
-    /// When it came into force.
+    /// When the list became active.
     public var at: Timestamp
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case digest, source, at
         case isByHand = "by_hand"

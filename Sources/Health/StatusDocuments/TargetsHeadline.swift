@@ -1,14 +1,14 @@
-/// What there is to say about the targets.
+/// Builds the part of the headline that is about targets.
 struct TargetsHeadline {
     let targets: TargetsSummaryDocument
 
     private var counts: TargetCountsDocument { targets.counts }
     private var servers: String { (counts.total == 1 ? "target" : "targets") + (targets.scope.map { " with \($0)" } ?? "") }
 
-    /// One for each kind of problem, or one that all are up. None without targets.
+    /// One finding for each kind of problem, or a single one that says that all targets are up. Empty if the cluster has no targets.
     var findings: [FindingDocument] {
         guard counts.total > 0 else {
-            // A mistyped label must not look well.
+            // A label filter that matches nothing may be a typo, so it must not look healthy.
             return targets.scope.map { [FindingDocument(level: "unknown", title: "No target has \($0).")] } ?? []
         }
         if targets.isBlind, targets.namedProbers?.unknown ?? 0 < max(1, counts.unknown) {
@@ -72,7 +72,8 @@ struct TargetsHeadline {
         return part(counts.down, "is down", "are down", place ?? names)
     }
 
-    /// The racks in which most of them stand. Those with far fewer than the first one are not named.
+    /// A phrase that names the groups, such as racks, that contain most of the down targets. Groups with far fewer down targets than the
+    /// first are left out.
     private var place: String? {
         guard let first = targets.groups.first else { return nil }
         let groups = targets.groups.prefix(3).filter { 2 * $0.counts.down >= first.counts.down }
@@ -82,7 +83,7 @@ struct TargetsHeadline {
         return ", \(share) of them in \(first.label) \(Words.list(groups.map(\.value)))"
     }
 
-    /// As many as fit on two lines of a phone.
+    /// The titles of the down targets, as many as fit on two lines of a phone's screen.
     private var names: String {
         guard counts.down <= targets.down.count else { return "" }
         let titles: [String] = (targets.downTitles ?? targets.down).map(Words.shortened)

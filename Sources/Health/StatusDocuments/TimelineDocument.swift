@@ -1,33 +1,33 @@
-/// `/api/v1/timeline`: the records of all nodes that have responded, as one.
+/// The response to `/api/v1/timeline`: the merged events of all nodes that have responded.
 public struct TimelineDocument: Codable, Equatable, Sendable {
-    /// Oldest first.
+    /// The events, oldest first.
     public var events: [Event]
     public var missing: [Missing]
-    /// The value of `until` that gives the events before these; absent when there are none.
+    /// The value of `until` that fetches the preceding events. Absent if there are none.
     public var older: Timestamp?
-    /// Advice about a name that no target or member has now.
+    /// Advice for a query about a name that no target or member has now.
     public var note: String?
-    /// Where the oldest record begins, if the period reaches further back.
+    /// The time at which the oldest record begins, if the requested period reaches further back.
     public var begins: Timestamp?
-    /// A full record has deleted some events up to this time; absent if the period begins later.
+    /// The time up to which a full record has deleted some events. Absent if the requested period begins later.
     public var thinned: Timestamp?
 
     public struct Event: Codable, Equatable, Sendable {
-        /// When the first node recorded it.
+        /// When the first node recorded the event.
         public var at: Timestamp
         public var kind: String
         public var text: String
         public var fields: LabelsDocument
-        /// The first of the `count` targets or members that it is about.
+        /// The first few names of the `count` targets or members that the event is about.
         public var names: [String] = []
         public var count: Int = 0
-        /// Those that have recorded it.
+        /// The nodes that have recorded the event.
         public var nodes: [String] = []
-        /// Whether it is what these nodes saw for themselves, and not a decision of the cluster or of a person.
+        /// Whether the event is these nodes' own observation, rather than a decision of the cluster or of a person.
         public var isObservation: Bool = false
         /// The lines of an error response. Only the admin socket gives them.
         public var response: [String]?
-        /// True for what `events` and the status page leave out at first, and otherwise absent.
+        /// True for an event that the command `events` and the status page hide by default. Absent otherwise.
         public var routine: Bool?
 
         enum CodingKeys: String, CodingKey {
@@ -43,7 +43,7 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
     /// A node whose events may be missing.
     public struct Missing: Codable, Equatable, Sendable {
         public var node: String
-        /// `silent`, `busy`, `too_old` or `no_record`.
+        /// Why the node's events may be missing: `silent`, `busy`, `too_old` or `no_record`.
         public var reason: String
         public var text: String
 

@@ -1,20 +1,20 @@
-/// A time of day in the API's documents: RFC 3339 in UTC with milliseconds, such as `2026-03-01T12:30:05.250Z`.
+/// A point in time in the API's documents: RFC 3339 in UTC with milliseconds, such as `2026-03-01T12:30:05.250Z`.
 ///
-/// Every time in every document is written this way; every span is a number of seconds.
+/// All documents write times in this form, and durations as a number of seconds.
 public struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// Since 1970-01-01T00:00:00Z, within `range`.
+    /// Milliseconds since 1970-01-01T00:00:00Z, within `range`.
     public let milliseconds: Int64
 
-    /// The years 0 to 9999, which is what four digits can say.
+    /// The years 0 to 9999, which are all that four digits can represent.
     public static let range: ClosedRange<Int64> = -62_167_219_200_000...253_402_300_799_999
 
-    /// - Parameter milliseconds: Since 1970 UTC; moved to the nearest end of `range` when outside.
+    /// - Parameter milliseconds: the time since 1970 UTC. It is clamped to `range`.
     public init(milliseconds: Int64) {
         self.milliseconds = min(max(milliseconds, Timestamp.range.lowerBound), Timestamp.range.upperBound)
     }
 
-    /// Reads what `description` writes; a fraction may be absent or have up to nine digits, of which three count. Nil for anything
-    /// else, including other offsets than `Z`.
+    /// Parses the form that `description` writes. The fraction may be absent or have up to nine digits, of which three are used. Returns
+    /// nil for any other text, including offsets other than `Z`.
     public init?(_ text: String) {
         var scanner = DigitScanner(text)
         guard let year = scanner.number(4), scanner.take("-"), let month = scanner.number(2), scanner.take("-"),
@@ -57,7 +57,7 @@ extension Timestamp: Codable {
     }
 }
 
-/// A day of the Gregorian calendar, reckoned before its introduction too.
+/// A day in the proleptic Gregorian calendar.
 public struct CivilDate {
     public let year: Int64
     public let month: Int64
@@ -69,7 +69,7 @@ public struct CivilDate {
         self.day = day
     }
 
-    /// Years are counted from March, so that the leap day is the last; 400 of them, an era, have 146,097 days.
+    /// The calculation counts years from March, so that the leap day comes last. An era is 400 such years, or 146,097 days.
     public init(daysSince1970 days: Int64) {
         let (era, dayOfEra) = flooredDivision(days + 719_468, 146_097)
         let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
@@ -86,7 +86,7 @@ public struct CivilDate {
         return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
     }
 
-    /// 0 is Sunday.
+    /// The day of the week, where 0 is Sunday.
     public var weekday: Int64 { flooredDivision(daysSince1970 + 4, 7).remainder }
 
     public static func days(ofMonth month: Int64, year: Int64) -> Int64 {
@@ -119,7 +119,8 @@ private struct DigitScanner {
         return digits.reduce(0) { $0 * 10 + Int64($1 - 0x30) }
     }
 
-    /// Zero when there is no fraction; nil when a point is followed by no digit or by more than nine.
+    /// Reads a fraction of a second, in milliseconds. Returns 0 if there is no fraction, and nil if the point is followed by no digit or by
+    /// more than nine.
     mutating func fractionMilliseconds() -> Int64? {
         guard take(".") else { return 0 }
         let width = rest.prefix { $0 >= 0x30 && $0 <= 0x39 }.count

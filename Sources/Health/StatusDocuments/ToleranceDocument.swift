@@ -1,19 +1,19 @@
 /// How many voters may fail, as the leader has last told this node.
 public struct ToleranceDocument: Codable, Equatable, Sendable {
-    /// Before the quorum is lost.
+    /// How many voters may fail without the loss of the quorum.
     public var quorum: Int
-    /// Before a target is unknown for which some prober has no results; absent without such targets.
+    /// How many voters may fail without a target becoming unknown, among the targets for which some prober has no results. Absent if there
+    /// are no such targets.
     public var targets: Int?
-    /// How many of those the failure of a single node makes unknown.
+    /// How many of the targets that lack a prober's results would become unknown if a single node failed.
     public var dependent: Int
-    /// Those nodes, ascending.
+    /// The nodes whose failure alone would make such a target unknown, sorted by name.
     public var indispensable: [String]
     /// The voters that do not keep up, ascending. Absent under a leader before 0.5.0.
     public var lagging: [String]?
     /// The pairs of voters that cannot reach each other, ascending. Absent under a leader before 0.5.0.
     public var brokenLinks: [[String]]?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case quorum, targets, dependent, indispensable, lagging
         case brokenLinks = "broken_links"
@@ -25,7 +25,7 @@ public struct ToleranceDocument: Codable, Equatable, Sendable {
 }
 
 extension Words {
-    /// Such as `d does not keep up, and b and c cannot reach each other`; nil without any fault.
+    /// Describes the faults, such as `d does not keep up, and b and c cannot reach each other`. Nil if there are none.
     public static func faults(lagging: [String], unreached: [String], brokenLinks: [[String]]) -> String? {
         func clause(_ names: [String], _ verb: String) -> [String] {
             names.isEmpty ? [] : ["\(list(names)) \(names.count == 1 ? "does" : "do") not \(verb)"]
@@ -45,7 +45,8 @@ extension StatusDocument {
         return all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
     }
 
-    /// Such as `3 targets depend on one node: a or b`; nil when none does. Both causes may concern the same targets.
+    /// Describes the targets that depend on a single node, such as `3 targets depend on one node: a or b`. Nil if there are none. Named
+    /// probers and missing results may concern the same targets, so their counts are not added.
     var dependence: String? {
         let counts: [Int] = [targets?.namedProbers?.dependent ?? 0, tolerance?.dependent ?? 0].filter { $0 > 0 }
         guard let most = counts.max() else { return nil }

@@ -1,11 +1,11 @@
 /// What probing costs one target, estimated from each prober's latest probe.
 public struct TrafficDocument: Codable, Equatable, Sendable {
     public var requestsPerDay: Int
-    /// In both directions.
+    /// The bytes in both directions together.
     public var bytesPerDay: Int
     /// How many probers the sums include.
     public var probers: Int
-    /// The same for people, as in `about 17,280 requests and 460 MB a day, from 3 probers`.
+    /// The estimate as a phrase, such as `about 17,280 requests and 460 MB a day, from 3 probers`.
     public var summary: String
 
     enum CodingKeys: String, CodingKey {
@@ -14,12 +14,12 @@ public struct TrafficDocument: Codable, Equatable, Sendable {
         case bytesPerDay = "bytes_per_day"
     }
 
-    /// Keeps the sums from overflowing, whatever a prober reports.
+    /// The cap on one prober's estimate, so that the sums cannot overflow.
     private static let largestEstimate: UInt64 = 1 << 50
 
-    /// Nil without an estimate.
+    /// Sums the probers' estimates. Returns nil if there are none.
     ///
-    /// - Parameter all: the number of the target's probers, with those that have given no estimate.
+    /// - Parameter all: the number of the target's probers, including those that have given no estimate.
     public init?(_ estimates: [(requests: UInt64, bytes: UInt64)], of all: Int) {
         guard !estimates.isEmpty else { return nil }
         requestsPerDay = estimates.reduce(0) { $0 + Int(min($1.requests, Self.largestEstimate)) }
@@ -30,7 +30,7 @@ public struct TrafficDocument: Codable, Equatable, Sendable {
         summary = "about \(Words.number(requestsPerDay)) requests\(volume) a day, from \(origin)"
     }
 
-    /// In decimal units, as providers bill traffic.
+    /// Formats a size in decimal units, which is how providers bill traffic.
     private static func size(_ bytes: Int) -> String {
         let units: [(name: String, bytes: Double)] = [("TB", 1e12), ("GB", 1e9), ("MB", 1e6), ("kB", 1e3)]
         guard let unit = units.first(where: { Double(bytes) >= $0.bytes }) else { return "\(bytes) bytes" }

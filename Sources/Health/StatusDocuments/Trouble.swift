@@ -4,14 +4,14 @@ enum Trouble: Int, CaseIterable {
     case unknown
     case suspect
     case flapping
-    /// It is up, and no full prober.
+    /// The member is up, but does not fully work as a prober.
     case isolated, overloaded, notReady
     case degraded
-    /// It is up and lacks much of the log, so it could not take over.
+    /// The member is up but lacks much of the log, so it could not take over as leader.
     case behind
     case maintenance
 
-    /// - Returns: nil for a member that is simply up.
+    /// - Returns: nil for a member that is up and has no problem.
     init?(of member: MemberStateDocument, isBehind: Bool) {
         switch member.state {
         case "down": self = .down
@@ -32,7 +32,7 @@ enum Trouble: Int, CaseIterable {
         }
     }
 
-    /// Nil for those that no finding tells.
+    /// The topic under which a finding reports the same problem. Nil if no finding does.
     func topic(of member: String) -> HeadlineTopic? {
         switch self {
         case .unknown: .unknown(member)
@@ -52,7 +52,7 @@ enum Trouble: Int, CaseIterable {
         }
     }
 
-    /// The alert that belongs to it.
+    /// The alert whose runbook covers this problem.
     var runbook: String? {
         switch self {
         case .down: "QuorumNodeDown"
@@ -65,7 +65,7 @@ enum Trouble: Int, CaseIterable {
         }
     }
 
-    /// Follows "1 of 3 members" and "2 of 3 members".
+    /// The rest of a sentence that begins with "1 of 3 members" or "2 of 3 members".
     func predicate(isPlural: Bool) -> String {
         let be = isPlural ? "are" : "is"
         return switch self {
@@ -114,7 +114,7 @@ enum Trouble: Int, CaseIterable {
 
     private static func explanation(ofDegradation reasons: [String]) -> String {
         if reasons.isEmpty { return "" }
-        // Two causes have this name, and both may hold.
+        // The reason `storage` has two causes, and may be listed once for each.
         let isStorage = reasons.allSatisfy { $0 == "storage" }
         return isStorage
             ? "Its disk does not finish writing in time, or its data was deleted. Its log says which."

@@ -1,39 +1,39 @@
 /// What `GET /api/v1/uptime` returns.
 public struct UptimeDocument: Codable, Equatable, Sendable {
-    /// These three are as in `TargetsDocument`.
+    /// `ageSeconds`, `isStale` and `isBlind` mean the same as in `TargetsDocument`.
     public var ageSeconds: Double?
     public var isStale = false
     public var isBlind = false
-    /// Such as `30d`. For whole days, how many they are.
+    /// The length of the period, such as `30d`. A report over whole days gives their number in the same form.
     public var window: String
     /// The first and the last UTC day, such as `2026-11-30`; absent for a period that ends now.
     public var from: String?
     public var to: String?
     /// The length of the period. Absent from version 0.1.0.
     public var periodSeconds: Double?
-    /// How much of the period the longest history covers; present only when that is not all of it.
+    /// How much of the period the longest history covers. Present only if that is less than the whole period.
     public var coveredSeconds: Double?
     /// How many targets match. The lists may be shorter.
     public var total: Int
-    /// Of all of those together.
+    /// The totals of all matching targets together.
     public var uptime: UptimeTotalsDocument
-    /// Worst first, as are the groups and the nodes. Empty when groups are asked for.
+    /// The matching targets, worst first, as are `groups` and `nodes`. Empty if the query asks for groups.
     public var targets: [Row] = []
     /// The label whose values name the groups.
     public var group: String?
     public var groups: [Row]?
     public var nodes: [Row] = []
-    /// Of the targets that match, longest first. These two are present only on request.
+    /// The longest outages of the matching targets, longest first. This and `targetsWithLostOutages` are present only on request.
     public var longestOutages: [Outage]?
-    /// How many targets had outages in the period that are no longer stored.
+    /// How many targets had outages in the period that the history no longer lists.
     public var targetsWithLostOutages: Int?
 
-    /// Targets that were down together.
+    /// One outage of several targets that were down together.
     public struct Outage: Codable, Equatable, Sendable {
-        /// Of the one that was down longest.
+        /// The outage of the target that was down longest.
         public var outage: HistoryDocument.Outage
         public var targets: Int
-        /// Of the first few.
+        /// The titles of the first few targets.
         public var titles: [String]
 
         public init(outage: HistoryDocument.Outage, targets: Int, titles: [String]) {
@@ -43,16 +43,16 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
 
     /// A target, a node or a group.
     public struct Row: Codable, Equatable, Sendable {
-        /// Empty for the group of targets without the label.
+        /// The name of the target, node or group. Empty for the group of targets without the label.
         public var name: String
-        /// How many a group has.
+        /// How many targets a group has.
         public var targets: Int?
         public var uptime: UptimeTotalsDocument
-        /// As in `TargetDocument`.
+        /// The target's display title. Absent if it equals the name.
         public var title: String?
-        /// The median of the asked node's last successful probes of a target.
+        /// The median duration of the responding node's last successful probes of a target.
         public var latencySeconds: Double?
-        /// As in `TargetDocument`.
+        /// The target's last 24 hours. Present only on request.
         public var lastDay: LastDayDocument?
 
         enum CodingKeys: String, CodingKey {
@@ -86,15 +86,15 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// How a period divides. The time before a target was added is in none of the parts.
+/// How a period divides into up, down, maintenance and no data. The time before a target was added is not counted.
 public struct UptimeTotalsDocument: Codable, Equatable, Sendable {
-    /// The share of up in up and down; absent when there was neither.
+    /// The uptime as a share of uptime plus downtime. Absent if both are zero.
     public var ratio: Double?
     public var upSeconds = 0.0
     public var downSeconds = 0.0
     public var maintenanceSeconds = 0.0
     public var noDataSeconds = 0.0
-    /// How many began in the period.
+    /// How many outages began in the period.
     public var outages = 0
 
     enum CodingKeys: String, CodingKey {

@@ -1,27 +1,26 @@
-/// What `GET /api/v1/view` answers on the leader that has just proved its leadership: the view as committed.
+/// The response to `GET /api/v1/view`: the committed view, from a leader that has just passed a leadership check.
 ///
-/// With `?proven=false` every node answers, without a proof, from its own replica. It then also says how old that is.
+/// With `?proven=false`, any node responds from its own replica without a leadership check, and also says how old that view is.
 public struct ViewDocument: Codable, Equatable, Sendable {
     public var cluster: ClusterDocument
-    /// Always present in a proven view; otherwise absent while the node knows of no leader.
+    /// The leader. It is always present after a leadership check, and otherwise absent while the node knows of no leader.
     public var leader: LeaderDocument?
-    /// Of the last entry applied.
+    /// The term and index of the last applied entry.
     public var term: UInt64
     public var index: UInt64
     /// When the last round was proposed, by its leader's clock.
     public var roundAt: Timestamp?
-    /// By name.
+    /// The members, sorted by name.
     public var members: [MemberStateDocument]
     /// Who reaches whom; a pair of which the observer has no opinion is absent.
     public var links: [LinkDocument]
-    /// False when the node answered without a proof; absent otherwise.
+    /// False if the node responded without a leadership check. Absent otherwise.
     public var isProven: Bool?
-    /// Time since the last round was current; absent before the first one, and in a proven view.
+    /// The time since the last round was current. Absent before the first round, and after a leadership check.
     public var ageSeconds: Double?
-    /// Whether the view is too old to be taken for the present; absent in a proven view, which never is.
+    /// Whether the view is too old to describe the present. Absent after a leadership check, because such a view is never stale.
     public var isStale: Bool?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case cluster, leader, term, index, members, links
         case roundAt = "round_at"
@@ -52,38 +51,38 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var role: String
     public var address: String
     public var webURL: String
-    /// `up`, `suspect`, `degraded`, `down`, `maintenance` or `unknown`.
+    /// The member's state: `up`, `suspect`, `degraded`, `down`, `maintenance` or `unknown`.
     public var state: String
-    /// The truth underneath, which maintenance does not hide; absent while unknown.
+    /// Whether the member is really up, also during maintenance. Absent while that is unknown.
     public var isUp: Bool?
     /// When the state was entered.
     public var since: Timestamp?
-    /// `silent`, `refused`, `closed` or `stopped`; absent unless down.
+    /// Why the member is down: `silent`, `refused`, `closed` or `stopped`. Absent unless it is down.
     public var downReason: String?
-    /// True while it counts as down only because it has not responded for long enough; absent otherwise.
+    /// True while the member responds again, and counts as down only until `up-after` has passed. Absent otherwise.
     public var respondsAgain: Bool?
-    /// A `MemberStanding.Contact`. Present only while the verdict is not current, because a node can then tell nothing else.
+    /// Whether the member responds to this node, as a `MemberStanding.Contact`. Present only while the verdict is not current, because the
+    /// node then knows nothing else.
     public var contact: String?
     public var isFlapping: Bool
-    /// Other observers that had contact with it in the last round.
+    /// How many other observers were in contact with the member in the last round.
     public var observersReaching: UInt32
-    /// How often it entered each state.
+    /// How often the member has entered each state.
     public var transitions: [TransitionCountDocument]
-    /// What it last reported of itself; absent while it is down.
+    /// What the member last reported about itself. Absent while it is down.
     public var sample: SampleDocument?
-    /// How far the member's log equals the leader's, as the leader knows it now; absent while it is down.
+    /// The index up to which the member's log matches the leader's, as far as the leader knows. Absent while the member is down.
     public var matchIndex: UInt64?
-    /// As in the metrics, and 0 for the leader itself. Only the leader knows them.
+    /// The member's replication lag in entries and in seconds, as in the metrics. Only the leader knows the lag, and its own is 0.
     public var lagEntries: UInt64?
     public var lagSeconds: Double?
-    /// Present while an operator has put it aside.
+    /// The member's current maintenance, if any.
     public var maintenance: MaintenanceDocument?
-    /// `isolated`, `overloaded` or `not_ready`, while it is up and no full prober.
+    /// Why a member that is up does not fully work as a prober: `isolated`, `overloaded` or `not_ready`.
     public var proberTrouble: String?
-    /// Present during an outage.
+    /// Whether the member's outage pages. Present only during an outage.
     public var page: PageDocument?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case member, id, role, address, state, since, transitions, sample, maintenance, page, contact
         case matchIndex = "match_index"
@@ -121,13 +120,12 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// Until when a member is put aside, and what for.
+/// The end and the reason of a maintenance.
 public struct MaintenanceDocument: Codable, Equatable, Sendable {
     public var until: Timestamp
-    /// The operator's own words.
+    /// The reason that the operator gave.
     public var reason: String
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case until, reason }
 
     public init(until: Timestamp, reason: String) {
@@ -141,7 +139,6 @@ public struct TransitionCountDocument: Codable, Equatable, Sendable {
     public var to: String
     public var count: UInt64
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey { case to, count }
 
     public init(to: String, count: UInt64) {
@@ -157,10 +154,9 @@ public struct LinkDocument: Codable, Equatable, Sendable {
     /// The member's name.
     public var to: String
     public var isUp: Bool
-    /// `silent`, `refused` or `closed`; absent while up.
+    /// Why the link is down: `silent`, `refused` or `closed`. Absent while it is up.
     public var reason: String?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case from, to, reason
         case isUp = "up"

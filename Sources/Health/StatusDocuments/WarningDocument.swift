@@ -3,7 +3,7 @@ public struct WarningDocument: Codable, Equatable, Sendable {
     /// `unreliable`, `slow`, `partial`, `certificate` or `fallback`.
     public var kind: String
     public var count: Int
-    /// Of the first few.
+    /// The titles of the first few targets.
     public var titles: [String]
 
     public init(kind: String, count: Int, titles: [String]) {
@@ -12,10 +12,11 @@ public struct WarningDocument: Codable, Equatable, Sendable {
         self.titles = titles
     }
 
-    /// A kind in words, which follow a target's title.
+    /// The phrase for a kind of warning, as it is shown after a target's title.
     public static func words(_ kind: String) -> String { WarningRow.of(kind: kind)?.phrase ?? kind }
 
-    /// Such as `Slow: shop, api and 4 more.` Long titles lose their middle, so that all kinds fit on a phone.
+    /// The warning as a sentence, such as `Slow: shop, api and 4 more.` Long titles are shortened in the middle, so that all kinds fit on a
+    /// phone's screen.
     var sentence: String {
         let shown: [String] = titles.prefix(3).map(Words.shortened)
         let more: String = count > shown.count ? " and \(Words.number(count - shown.count)) more" : ""

@@ -1,16 +1,16 @@
-/// The alert and the words of one warning about a target. `WordsTests` holds the rules and the dashboards to them.
+/// The alert and the texts of one kind of warning about a target. `WordsTests` checks that the rules and the dashboards use the same texts.
 public struct WarningRow: Sendable {
-    /// The label `kind` of a warning that the probers vote on.
+    /// The kind of warning. For a warning that the probers vote on, this is the value of the label `kind`.
     public let kind: String
     public let alert: String
-    /// It follows "TITLE is", or stands alone in a list.
+    /// The warning as a phrase, which follows "TITLE is" or stands alone in a list.
     public let phrase: String
     public let advice: String
-    /// What the target is when the warning has ended.
+    /// The text that follows the target's title when the warning has ended, such as `is no longer slow`.
     public var relief: String?
-    /// In place of "TITLE is PHRASE".
+    /// Builds the summary, for a warning that does not fit the pattern "TITLE is PHRASE".
     var sentence: (@Sendable (_ title: String) -> String)?
-    /// The cluster posts such a warning at once, and also without `--alert.warnings`.
+    /// Whether the warning takes the place of a page. The cluster posts such a warning at once, even without `--alert.warnings`.
     public var standsInForPage: Bool = false
 
     public static let flapping: WarningRow = WarningRow(
@@ -20,7 +20,8 @@ public struct WarningRow: Sendable {
             QuorumServerDown waits until it has been down for five minutes.
             """)
 
-    /// `rules/alertmanager.tmpl` finds the parent in the summary by this phrase.
+    /// The warning for a target that waits for its parent. `rules/alertmanager.tmpl` relies on its phrase to find the parent in the
+    /// summary.
     public static let waiting: WarningRow = WarningRow(
         kind: "waiting", alert: "QuorumServerWaiting", phrase: "down behind",
         advice: "A target does not page while it waits for its parent. Make sure that somebody is restoring the parent.",
@@ -52,6 +53,6 @@ public struct WarningRow: Sendable {
 
     public static func of(kind: String) -> WarningRow? { all.first { $0.kind == kind } }
 
-    /// Without figures.
+    /// The warning's summary for a target, without any measured figures.
     public func summary(of title: String) -> String { sentence?(title) ?? "\(title) is \(phrase)" }
 }

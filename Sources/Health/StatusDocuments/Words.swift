@@ -3,7 +3,7 @@ public enum Words {
     public static let connectionAdvice: String =
         "Each member must be able to dial each other one: check NAT, firewalls and --cluster.advertise-address."
 
-    /// For a query: everything but letters, digits and `-._` is escaped.
+    /// Escapes a value for a URL query. Everything except letters, digits and `-._` is percent-encoded.
     public static func percentEncoded(_ text: String) -> String {
         var encoded: String = ""
         for byte in text.utf8 {
@@ -15,7 +15,7 @@ public enum Words {
         return encoded
     }
 
-    /// `a`, `a and b`, `a, b and c`.
+    /// Joins names as in `a`, `a and b` or `a, b and c`.
     public static func list(_ names: [String], joinedBy word: String = "and") -> String {
         guard let last = names.last, names.count > 1 else { return names.first ?? "" }
         return names.dropLast().joined(separator: ", ") + " \(word) " + last
@@ -33,10 +33,10 @@ public enum Words {
         return list(shown + (titles.count > shown.count ? ["\(number(titles.count - shown.count)) more"] : []))
     }
 
-    /// At most 40 characters: a longer title loses its middle.
+    /// Shortens a title to at most 40 characters, by cutting out its middle.
     public static func shortened(_ title: String) -> String { title.count > 40 ? "\(title.prefix(27))…\(title.suffix(12))" : title }
 
-    /// A phrase with a capital letter and a full stop.
+    /// Turns a phrase into a sentence, with a capital letter and a full stop.
     public static func sentence(_ phrase: String) -> String { phrase.prefix(1).uppercased() + phrase.dropFirst() + "." }
 
     /// Splits a text into its first sentence, without the full stop, and the further ones.
@@ -45,7 +45,7 @@ public enum Words {
         return (String(text[..<end]), text[end...].dropFirst(2) + (text.hasSuffix(".") ? "" : "."))
     }
 
-    /// A number with a comma before each three digits, such as `10,000`.
+    /// Formats a number with thousands separators, such as `10,000`.
     public static func number(_ count: Int) -> String {
         let digits = String(count)
         var text = ""
@@ -61,7 +61,7 @@ public enum Words {
         span(seconds: Double(seconds)) + (unwatched > 0 ? " (plus \(span(seconds: Double(unwatched))) without a working leader)" : "")
     }
 
-    /// A span of time in its two greatest units at most, such as `4 min 12 s`.
+    /// Formats a duration with at most its two largest units, such as `4 min 12 s`.
     public static func span(seconds: Double) -> String {
         let all = Int(min(max(0, seconds), 1e12).rounded())
         switch all {
