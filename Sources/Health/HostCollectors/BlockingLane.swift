@@ -11,26 +11,27 @@ import Synchronization
 public final class BlockingLane: Sendable {
     private let queue: DispatchQueue
     private let timeout: Duration
-    /// When the call under way began; nil while there is none.
+    /// When the call in flight began. Nil if there is none.
     private let startedAt = Mutex<ContinuousClock.Instant?>(nil)
 
     /// How a run ended.
     public enum Outcome<Value: Sendable>: Sendable {
         case returned(Value, after: Duration)
-        /// The call was begun now and has not returned in time, or the task was cancelled before.
+        /// The call was started but did not return in time, or the task was cancelled while it waited.
         case timedOut(after: Duration)
-        /// Nothing was begun, because an earlier call has not returned.
+        /// The call was not started, because an earlier call has not returned.
         case occupied(since: Duration)
     }
 
-    /// - Parameter name: of the thread's queue, for debuggers.
+    /// - Parameter name: the label of the thread's queue, for debuggers.
     public init(name: String, timeout: Duration) {
         self.timeout = timeout
-        // A serial queue of its own: Dispatch gives it a thread beyond the count of processors when others hang.
+        // Each lane has its own serial queue. Dispatch gives such a queue a thread even when hanging calls already occupy one thread per
+        // CPU.
         queue = DispatchQueue(label: name)
     }
 
-    /// Runs a call, or says why not; returns within the timeout.
+    /// Runs `call` unless an earlier call still hangs. This always returns within the timeout.
     public func run<Value: Sendable>(_ call: @escaping @Sendable () -> Value) async -> Outcome<Value> {
         let now = ContinuousClock.now
         let earlier = startedAt.withLock { started -> ContinuousClock.Instant? in
@@ -55,7 +56,7 @@ public final class BlockingLane: Sendable {
     }
 }
 
-/// Hands the first of several answers to the waiting task.
+/// Passes the first of several results to the waiting task, and drops the others.
 private final class OneAnswer<Answer: Sendable>: Sendable {
     private enum State {
         case open
@@ -66,7 +67,7 @@ private final class OneAnswer<Answer: Sendable>: Sendable {
 
     private let state = Mutex<State>(.open)
 
-    /// Once.
+    /// Registers the waiting task. Call this only once.
     func await(_ continuation: CheckedContinuation<Answer, Never>) {
         let answer: Answer? = state.withLock { state in
             guard case .given(let answer) = state else {

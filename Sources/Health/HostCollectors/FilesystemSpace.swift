@@ -2,15 +2,15 @@ import ClusterHealth
 import Findings
 import Glibc
 
-/// A folder's filesystem: its size, what is left for a plain user, and where it is mounted.
+/// The filesystem that holds a directory: its size, the space left for an unprivileged user, and its mount point.
 struct FilesystemSpace {
     let filesystem: HealthSample.Filesystem
     let inodes: Headroom.Supply
     let isPooled: Bool
 
-    /// May block for as long as a dead mount likes: never called outside a lane.
+    /// Measures the filesystem. A dead mount can block this indefinitely, so call it only in a `ProbeLane`.
     ///
-    /// - Throws: `ProbeError` naming the folder or the mount table.
+    /// - Throws: `ProbeError` naming the directory or the mount table.
     static func measure(folder: String, procRoot: String) throws(ProbeError) -> FilesystemSpace {
         let path = try realPath(folder)
         var space = statvfs()
@@ -32,7 +32,7 @@ struct FilesystemSpace {
         return bytes
     }
 
-    /// The folder without links and dots.
+    /// Resolves symbolic links, `.` and `..` in a path.
     private static func realPath(_ folder: String) throws(ProbeError) -> String {
         guard let resolved = unsafe realpath(folder, nil) else {
             throw .callFailed(call: "realpath", path: folder, reason: systemMessage(errno))
@@ -48,14 +48,14 @@ struct MountTable {
     let mounts: [Mount]
 
     struct Mount {
-        /// The fields of its line, at least six.
+        /// The fields of the mount's line in `mountinfo`. There are at least six.
         fileprivate let words: [ArraySlice<UInt8>]
 
         var path: String { String(decoding: MountTable.unescaped(words[4]), as: UTF8.self) }
         /// The directory of the filesystem that appears at `path`.
         var root: String { String(decoding: MountTable.unescaped(words[3]), as: UTF8.self) }
         var type: String { String(decoding: words.drop { !$0.elementsEqual("-".utf8) }.dropFirst().first ?? [], as: UTF8.self) }
-        /// Those of the filesystem.
+        /// The filesystem's own options, from the last field of the line.
         var options: [Substring] { String(decoding: words.last ?? [], as: UTF8.self).split(separator: ",") }
     }
 
@@ -75,9 +75,10 @@ struct MountTable {
         self.mounts = mounts
     }
 
-    /// The mount point that a path without links lies under: the longest that is a prefix of whole names.
+    /// The mount point that contains `path`, which must have no symbolic links. This is the longest mount point that is a prefix of the
+    /// path in whole components.
     ///
-    /// - Throws: `ProbeError.malformed` when none is.
+    /// - Throws: `ProbeError.malformed` if no mount point contains the path.
     func mountpoint(holding path: String) throws(ProbeError) -> String {
         let wanted = Array(path.utf8)
         var best: [UInt8]?
@@ -94,7 +95,7 @@ struct MountTable {
         return path.count == mountpoint.count || path[mountpoint.count] == UInt8(ascii: "/")
     }
 
-    /// Blank, tab, line feed and backslash are written as `\` and three octal digits.
+    /// Decodes a field of `mountinfo`, which writes space, tab, line feed and backslash as `\` and three octal digits.
     private static func unescaped(_ word: ArraySlice<UInt8>) -> [UInt8] {
         var bytes: [UInt8] = []
         var rest = word

@@ -1,15 +1,19 @@
 import Findings
 
-/// What `/proc/meminfo` leaves out. Most machines lack some of these files, so one that cannot be read only says nothing.
+/// Measures what `/proc/meminfo` leaves out: cgroup limits and the ZFS cache. Most machines lack some of the files, so an unreadable file
+/// is not an error.
 enum MemoryHeadroom {
     /// Sources: the kernel's admin-guide/cgroup-v2 and admin-guide/cgroup-v1/memory.
     private struct Version {
-        /// Above `memory.high` the kernel throttles a process, which then hardly runs.
+        /// The files with the memory limits. `memory.high` counts as a limit, because above it the kernel throttles a process until it
+        /// hardly runs.
         let limits: [String]
         let usage: String
-        /// The keys of `memory.stat` with what the kernel can drop. `file` and `cache` would include tmpfs, which it cannot.
+        /// The keys in `memory.stat` for the memory that the kernel can reclaim. `file` and `cache` are not used, because they include
+        /// tmpfs, which it cannot reclaim.
         let caches: [String]
-        /// Version 1 does not say which part of the kernel's memory is cache. Where there is much, it is cached directory entries.
+        /// The file with the kernel's own memory usage, all of which is treated as reclaimable. Cgroup version 1 does not say how much of
+        /// it is cache, but when there is much, it is cached directory entries.
         var kernelUsage: String?
 
         static let one: Version = Version(
@@ -19,7 +23,7 @@ enum MemoryHeadroom {
             limits: ["memory.max", "memory.high"], usage: "memory.current", caches: ["active_file", "inactive_file", "slab_reclaimable"])
     }
 
-    /// A larger number is how version 1 says that there is no limit. Sums of smaller ones cannot overflow.
+    /// Values from this size on are ignored, because that is how cgroup version 1 says "no limit". Sums of smaller values cannot overflow.
     private static let maximumBytes: UInt64 = 1 << 60
     private static let maximumDepth: Int = 32
 
@@ -29,7 +33,7 @@ enum MemoryHeadroom {
         guard cache != nil || groups != nil, case .success(let table) = Result(catching: { try MountTable(procRoot: procRoot) }) else {
             return headroom
         }
-        // With lxcfs, meminfo is the container's, which gains nothing from the host's cache.
+        // With lxcfs, meminfo describes the container, so the host's ZFS cache does not count as available.
         let isContainers: Bool = table.mounts.contains { $0.type == "fuse.lxcfs" && $0.path.hasSuffix("/meminfo") }
         if !isContainers, let size = number("size", in: cache), let least = number("c_min", in: cache) {
             headroom.droppableBytes = size - min(size, least)
@@ -38,9 +42,9 @@ enum MemoryHeadroom {
         return headroom
     }
 
-    /// Of a cgroup and of those above it, as far as they are mounted.
+    /// The available memory of a cgroup and of each ancestor that has a limit, as far as they are mounted.
     ///
-    /// - Parameter line: `ID:CONTROLLERS:PATH`, without controllers in version 2.
+    /// - Parameter line: a line of `/proc/self/cgroup`, as `ID:CONTROLLERS:PATH`. Version 2 lists no controllers.
     private static func supplies(of line: String, _ table: MountTable) -> [Headroom.Supply] {
         let parts: [Substring] = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, parts[1].isEmpty || parts[1].split(separator: ",").contains("memory") else { return [] }
@@ -59,7 +63,7 @@ enum MemoryHeadroom {
     private static func supply(in directory: String, _ version: Version) -> Headroom.Supply? {
         func value(_ name: String) -> UInt64? { bytes(file(directory + name)?.lines.first) }
         guard let usage = value(version.usage), let stat = file(directory + "memory.stat") else { return nil }
-        // Version 1 also tells the limit of the cgroups above, which a container cannot see.
+        // Version 1 also reports the limit of the ancestor cgroups, which a container cannot see directly.
         guard let limit = (version.limits.map(value) + [number("hierarchical_memory_limit", in: stat)]).compactMap(\.self).min() else {
             return nil
         }

@@ -1,10 +1,10 @@
-/// Why a measurement failed: always the file or call, and what was wrong with it.
+/// Why a measurement failed. Each case names the file or call, and what was wrong with it.
 public enum ProbeError: Error, Equatable, Sendable, CustomStringConvertible {
-    /// The file could not be opened or read; `reason` is the system's word for it.
+    /// The file could not be opened or read. `reason` is the system's error message.
     case unreadable(file: String, reason: String)
-    /// The file is larger than any such file can be, so it is not what it claims to be.
+    /// The file is far larger than any real file of its kind.
     case tooLarge(file: String, maximumBytes: Int)
-    /// The file does not say what it should; `found` is cut to `maximumExcerptBytes`.
+    /// The file does not have the expected content. `found` is truncated to `maximumExcerptBytes`.
     case malformed(file: String, expected: String, found: String)
     /// A system call failed on a path.
     case callFailed(call: String, path: String, reason: String)
@@ -22,7 +22,7 @@ public enum ProbeError: Error, Equatable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// A malformed file, with an excerpt that is safe to log: printable ASCII, quoted, cut.
+    /// The error for a malformed file. Its excerpt is safe to log, because it is quoted, truncated and limited to printable ASCII.
     static func malformed(_ file: String, expected: String, found bytes: some Sequence<UInt8>) -> ProbeError {
         var excerpt = ""
         var count = 0

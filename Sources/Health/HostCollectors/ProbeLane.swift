@@ -18,7 +18,7 @@ struct ProbeLane<Value: Sendable>: Sendable {
         lane = BlockingLane(name: "health-probe-" + name, timeout: timeout)
     }
 
-    /// Runs the call, or reports why not; returns within the timeout.
+    /// Runs the call unless an earlier one still hangs. This always returns within the timeout.
     func run() async -> Outcome {
         let outcome = await lane.run { [call] in Result { () throws(ProbeError) in try call() } }
         switch outcome {
@@ -35,7 +35,7 @@ struct ProbeLane<Value: Sendable>: Sendable {
     }
 }
 
-/// Seconds with one decimal, for an error.
+/// Formats a duration as seconds with one decimal, for an error message.
 private func seconds(_ duration: Duration) -> String {
     let tenths = milliseconds(duration) / 100
     return "\(tenths / 10).\(tenths % 10) s"

@@ -2,10 +2,10 @@ public import ClusterHealth
 public import Findings
 import Synchronization
 
-/// Measures this machine: processors, load, memory, boot time, and the filesystem of one folder.
+/// Measures this machine: CPU, load, memory, boot time, and the filesystem of one directory.
 ///
-/// Each probe has a timeout of its own, and reports success and duration always. A probe that still hangs from an earlier round is
-/// reported failed and not started again.
+/// Each probe has its own timeout, and always reports its success and duration. A probe that still hangs from an earlier round is reported
+/// as failed, and is not started again.
 public final class ProbeRunner: Sendable {
     private let cpu: ProbeLane<UInt32?>
     private let load: ProbeLane<UInt64>
@@ -17,7 +17,7 @@ public final class ProbeRunner: Sendable {
     public static let probeNames = ["cpu", "load", "memory", "boot_time", "filesystem"]
 
     /// - Parameters:
-    ///   - folder: The folder whose filesystem is measured: the data folder.
+    ///   - folder: The data directory, whose filesystem is measured.
     ///   - procRoot: Where the kernel's files are mounted, such as `/host/proc` in a container.
     ///   - timeout: How long one probe may take, above zero.
     public init(folder: String, procRoot: String = "/proc", timeout: Duration = .seconds(2)) {
@@ -42,8 +42,8 @@ public final class ProbeRunner: Sendable {
 
     /// Runs every probe, all at once.
     ///
-    /// The CPU usage is that of about the last minute: the first call succeeds without one, and so does a call that comes before the
-    /// kernel has counted a tick (10 ms). Returns within the timeout. A call while another is under way reports its probes failed.
+    /// This returns within the timeout. The CPU usage covers about the last minute. It is nil at the first call, and if the kernel has not
+    /// counted a clock tick (10 ms) since, but the probe still succeeds. A call that overlaps another reports its probes as failed.
     public func measure() async -> ProbeRound {
         async let cpu = cpu.run()
         async let load = load.run()
@@ -66,9 +66,9 @@ public final class ProbeRunner: Sendable {
 
 /// What one call of `ProbeRunner.measure` found.
 public struct ProbeRound: Equatable, Sendable {
-    /// What could be measured; the rest is nil.
+    /// The measured figures. Any that could not be measured is nil.
     public let resources: HealthSample.Resources
-    /// One for each of `ProbeRunner.probeNames`, in that order.
+    /// One result for each of `ProbeRunner.probeNames`, in that order.
     public let results: [ProbeResult]
     public var headroom: Headroom = Headroom()
 }
@@ -78,9 +78,9 @@ public struct ProbeResult: Equatable, Sendable {
     /// One of `ProbeRunner.probeNames`.
     public let name: String
     public let success: Bool
-    /// How long it took; of one that still hangs, how long it has been hanging.
+    /// How long the probe took. For a probe that still hangs, how long it has been hanging.
     public let duration: Duration
-    /// Why it failed, one line naming the file or call; nil when it did not.
+    /// Why the probe failed, in one line that names the file or call. Nil if it succeeded.
     public let error: String?
 
     /// - Parameter error: Set exactly when `success` is false.
@@ -98,7 +98,8 @@ private final class LastTimes: Sendable {
     func usage(until times: CPUTimes) -> UInt32? { window.withLock { $0.usageMillionths(until: times, at: .now) } }
 }
 
-/// Reading the cgroups costs as much as all other measurements together, and a shortage has to last for minutes.
+/// Caches the `Headroom`. Reading the cgroups costs as much as all other measurements together, and a shortage has to last for minutes
+/// before it is reported.
 private final class LastHeadroom: Sendable {
     private let last: Mutex<(headroom: Headroom, at: ContinuousClock.Instant)?> = Mutex(nil)
 

@@ -1,12 +1,12 @@
 import Glibc
 
-/// A file of the kernel's, read whole and bounded.
+/// The whole content of a kernel file, up to a size limit.
 struct ProcFile {
-    /// What an error calls it.
+    /// The file's path, which error messages name.
     let path: String
     let bytes: [UInt8]
 
-    /// No file of `/proc` that is read here comes near this, on any machine; what does is not such a file.
+    /// The size limit. No real `/proc` file that is read here comes near it on any machine.
     static let maximumBytes = 4 << 20
 
     /// - Throws: `ProbeError.unreadable` or `ProbeError.tooLarge`.
@@ -31,10 +31,10 @@ struct ProcFile {
         self.bytes = bytes
     }
 
-    /// Its lines without their line feeds; a last line without one counts.
+    /// The file's non-empty lines, without their line feeds. The last line need not end with one.
     var lines: [ArraySlice<UInt8>] { bytes.split(separator: UInt8(ascii: "\n")) }
 
-    /// The first line that starts with a word followed by a blank, without that word.
+    /// The rest of the first line that starts with `word`, followed by a space or a tab.
     ///
     /// - Throws: `ProbeError.malformed` when there is none.
     func line(startingWith word: String) throws(ProbeError) -> ArraySlice<UInt8> {
@@ -54,7 +54,7 @@ struct ProcFile {
     }
 }
 
-/// An unsigned decimal number of digits alone; nil for anything else.
+/// Parses an unsigned decimal number. Returns nil unless the field has only digits and the number fits.
 func decimal(_ field: ArraySlice<UInt8>) -> UInt64? {
     if field.isEmpty { return nil }
     var number: UInt64 = 0
@@ -68,7 +68,7 @@ func decimal(_ field: ArraySlice<UInt8>) -> UInt64? {
     return number
 }
 
-/// The words between blanks.
+/// Splits a line at spaces and tabs.
 func fields(_ line: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] { line.split(whereSeparator: isBlank) }
 
 func isBlank(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }

@@ -1,6 +1,6 @@
 /// The one-minute load average of `/proc/loadavg`.
 enum ProcLoad {
-    /// In thousandths; digits beyond the third are cut.
+    /// Reads the load average in thousandths. Further digits are dropped.
     ///
     /// - Throws: `ProbeError` naming the file.
     static func oneMinuteThousandths(procRoot: String) throws(ProbeError) -> UInt64 {

@@ -2,7 +2,7 @@ import ClusterHealth
 
 /// When the machine booted, as `/proc/stat` says.
 enum ProcStat {
-    /// In whole seconds, as the kernel gives it.
+    /// Reads the boot time, which the kernel gives in whole seconds.
     ///
     /// - Throws: `ProbeError.malformed` when there is no credible line `btime`.
     static func bootTime(_ file: ProcFile) throws(ProbeError) -> WallTime {
@@ -15,11 +15,12 @@ enum ProcStat {
     }
 }
 
-/// All processors' time since the boot, in clock ticks.
+/// The time that all CPUs have spent since the boot, in clock ticks.
 struct CPUTimes: Equatable {
-    /// Idle and waiting for disks.
+    /// The ticks spent idle or waiting for I/O.
     let idle: UInt64
-    /// User, nice, system, interrupts, and stolen by the hypervisor; a guest's time is within user and nice.
+    /// The ticks spent in user, nice, system and interrupt mode, or stolen by the hypervisor. Guest time is already included in user and
+    /// nice.
     let busy: UInt64
 
     /// - Throws: `ProbeError.malformed` when the line `cpu` is missing or short.
@@ -39,16 +40,16 @@ struct CPUTimes: Equatable {
         self.busy = busy
     }
 
-    /// The share of time not idle since an earlier reading, in millionths; nil when no tick has passed.
+    /// The share of non-idle time since an earlier reading, in millionths. Nil if no clock tick has passed.
     ///
-    /// The kernel's idle and disk-wait counters may fall by a little; what falls counts as not having moved.
+    /// The kernel's idle and iowait counters may decrease slightly. A counter that has decreased counts as unchanged.
     func usageMillionths(since earlier: CPUTimes) -> UInt32? {
         let idleTicks = idle > earlier.idle ? idle - earlier.idle : 0
         let busyTicks = busy > earlier.busy ? busy - earlier.busy : 0
         let total = idleTicks.addingSaturated(busyTicks)
         if total == 0 { return nil }
         let (high, low) = busyTicks.multipliedFullWidth(by: 1_000_000)
-        // The quotient fits: busyTicks is at most total, unless their sum was cut, and then high may still not reach total.
+        // The division would trap if the quotient did not fit into 64 bits. It fits whenever `high` is less than `total`.
         let share = high < total ? total.dividingFullWidth((high, low)).quotient : 1_000_000
         return UInt32(min(share, 1_000_000))
     }

@@ -3,26 +3,27 @@ import Glibc
 
 /// This process's numbers for the standard `process_*` metrics. What could not be read is nil.
 public struct ProcessMetrics: Equatable, Sendable {
-    /// Processor time in user and system mode since the process started.
+    /// The CPU time in user and system mode since the process started.
     public var cpuTime: Duration?
     public var residentBytes: UInt64?
     public var virtualBytes: UInt64?
     public var openFileDescriptors: UInt64?
-    /// The soft limit; nil also when there is none.
+    /// The soft limit on open files. Nil if it is unlimited or could not be read.
     public var maximumFileDescriptors: UInt64?
     public var startTime: WallTime?
     public var threads: UInt64?
-    /// Why something is nil, one line each naming the file.
+    /// Why values are missing, with one line for each file that could not be read.
     public var problems: [String] = []
 
-    /// Nothing known.
+    /// Creates metrics in which every value is nil.
     public init() {}
 
     /// Reads this process's files. Takes some tens of microseconds.
     ///
     /// - Parameters:
     ///   - procRoot: Where the kernel's files are mounted.
-    ///   - startTime: That of an earlier measurement. The kernel derives it from the clock, so each step of the clock would move it.
+    ///   - startTime: The start time from an earlier measurement, which is reused. The kernel derives it from the wall clock, so each step
+    ///     of the clock would move it.
     public static func measure(procRoot: String = "/proc", startTime: WallTime? = nil) -> ProcessMetrics {
         var metrics = ProcessMetrics()
         metrics.startTime = startTime
@@ -49,7 +50,7 @@ public struct ProcessMetrics: Equatable, Sendable {
         do throws(ProbeError) { try step(&self) } catch { problems.append(error.description) }
     }
 
-    /// Counts the entries, less the one that the counting itself opens.
+    /// Counts the open file descriptors, except for the one that this function opens itself.
     private static func openDescriptors(folder: String) throws(ProbeError) -> UInt64 {
         guard let directory = unsafe opendir(folder) else { throw .unreadable(file: folder, reason: systemMessage(errno)) }
         defer { unsafe closedir(directory) }
@@ -76,7 +77,7 @@ struct ProcSelfStat {
     let virtualBytes: UInt64
     let residentBytes: UInt64
 
-    /// The kernel's clock ticks a second and bytes a page.
+    /// The kernel's clock ticks per second, and its page size in bytes.
     private static let ticksPerSecond = UInt64(max(1, sysconf(Int32(_SC_CLK_TCK))))
     private static let pageBytes = UInt64(max(1, sysconf(Int32(_SC_PAGESIZE))))
 
@@ -89,7 +90,7 @@ struct ProcSelfStat {
         }
         let words = fields(file.bytes[(nameEnd + 1)...].prefix { $0 != UInt8(ascii: "\n") })
         guard words.count >= 22 else { throw .malformed(file.path, expected: "24 fields", found: file.bytes) }
-        // Numbered from 1 in proc(5); the first word here is field 3.
+        // proc(5) numbers the fields from 1, and `words` begins with field 3.
         func field(_ number: Int, _ meaning: String) throws(ProbeError) -> UInt64 {
             let value = try file.number(words[number - 3], meaning)
             if value >= 1 << 52 { throw .malformed(file.path, expected: "a credible \(meaning)", found: words[number - 3]) }
