@@ -92,7 +92,8 @@ struct PageRule {
         if outage.isIndependent { situation.parent = .none }
         let endsMaintenance: Bool = outage.wait == .maintenance && !situation.isInMaintenance
         if endsMaintenance { outage.heldSince = time }
-        if endsMaintenance || outage.wait == nil, situation.parent != .none { outage.inquiry = Inquiry(subject: .ancestors, askedAt: time) }
+        let mayStartWaiting: Bool = endsMaintenance || outage.wait == nil
+        if mayStartWaiting, situation.parent != .none { outage.inquiry = Inquiry(subject: .ancestors, askedAt: time) }
         let mayWait: Bool = outage.page == nil && !outage.isAssumed && !situation.isInMaintenance
         if situation.isInMaintenance { outage.isReleased = false }
         if situation.hasData { followOthers(&outage, situation, mayWait: mayWait) }
@@ -100,7 +101,8 @@ struct PageRule {
         outage.wait = wait(of: outage, situation)
         guard mayWait, outage.wait != nil else { return outage.stopWaiting() }
         let isLate: Bool = time.millisecondsSince(outage.verdictAt) >= max(Self.warningMilliseconds, UInt64(holds.usualMilliseconds))
-        if isLate, outage.isBehind, outage.wait == .dependency, !situation.wasLatelyInMaintenance { outage.hasWaitedLong = true }
+        let waitsBehindParent: Bool = outage.isBehind && outage.wait == .dependency
+        if isLate, waitsBehindParent, !situation.wasLatelyInMaintenance { outage.hasWaitedLong = true }
     }
 
     func hold(of outage: Outage.Details, _ situation: Situation) -> UInt64 {
@@ -129,15 +131,18 @@ struct PageRule {
     /// target.
     private func followOthers(_ outage: inout Outage.Details, _ situation: Situation, mayWait: Bool) {
         let hasCover: Bool = situation.parent == .covers || situation.doesTwinAlert
-        if outage.isCovered && !hasCover || outage.isBehind && !situation.parent.isDown {
+        let hasLostCover: Bool = outage.isCovered && !hasCover
+        let isParentNoLongerDown: Bool = outage.isBehind && !situation.parent.isDown
+        if hasLostCover || isParentNoLongerDown {
             outage.heldSince = time
             outage.isReleased = true
             outage.inquiry = Inquiry(subject: .target, askedAt: time)
         }
         outage.isCovered = mayWait && hasCover
         outage.isBehind = mayWait && situation.parent.isDown
+        let isExplained: Bool = outage.isCovered || outage.isBehind
         // Probing the target now would only fail again. The target is probed once its parent or twin no longer explains the outage.
-        if outage.isCovered || outage.isBehind, outage.inquiry?.subject == .target { outage.inquiry = nil }
+        if isExplained, outage.inquiry?.subject == .target { outage.inquiry = nil }
     }
 
     private func wait(of outage: Outage.Details, _ situation: Situation) -> PageWait? {
@@ -150,10 +155,13 @@ struct PageRule {
         if !outage.isAssumed {
             let awaitsProbes: Bool = outage.inquiry != nil && elapsed < inquiryTimeout(of: outage, hold: hold)
             let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds
-            let followsParent: Bool = outage.twin == nil && (awaitsProbes || outage.isReleased && elapsed < hold)
-            if situation.parent == .covers || situation.parent == .waits || awaitsParent || followsParent { return .dependency }
+            let isInRestartedHold: Bool = outage.isReleased && elapsed < hold
+            let followsParent: Bool = outage.twin == nil && (awaitsProbes || isInRestartedHold)
+            let isHeldByParent: Bool = situation.parent == .covers || situation.parent == .waits
+            if isHeldByParent || awaitsParent || followsParent { return .dependency }
             if situation.doesTwinAlert { return .duplicate }
-            if outage.respondsAgain, elapsed < hold + Self.recoveringMilliseconds { return .recovering }
+            let awaitsRecovery: Bool = outage.respondsAgain && elapsed < hold + Self.recoveringMilliseconds
+            if awaitsRecovery { return .recovering }
             if elapsed < situation.excusedMilliseconds { return .stopped }
             if awaitsProbes { return .hold }
         }
