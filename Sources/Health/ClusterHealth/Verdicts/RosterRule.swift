@@ -25,7 +25,9 @@ enum RosterRule {
     /// Whether enough of the target's own voting probers support a verdict, and no other prober is counted for it.
     static func isJustified(_ verdict: TargetVerdict, fit: UInt8, set: ProberSet) -> Bool {
         let voting: UInt8 = fit & set.bits & ~verdict.abstaining
-        return verdict.places & ~voting == 0 && verdict.places.nonzeroBitCount >= set.needed(voting: voting.nonzeroBitCount)
+        let hasOnlyVotingProbers: Bool = verdict.places & ~voting == 0
+        let hasEnoughProbers: Bool = verdict.places.nonzeroBitCount >= set.needed(voting: voting.nonzeroBitCount)
+        return hasOnlyVotingProbers && hasEnoughProbers
     }
 
     /// One `ProberSet` with its targets, and with those of its probers that vote right now.
@@ -80,7 +82,8 @@ enum RosterRule {
         finding.fit = juries.reduce(0) { $0 | $1.fit }
         for jury in juries { judge(roster, jury, timing, &finding, &cohorts) }
         for cohort in cohorts where !cohort.lost.isEmpty {
-            if cohort.someoneFollows, cohort.waitTenths > 0 {
+            let waitsForOthers: Bool = cohort.someoneFollows && cohort.waitTenths > 0
+            if waitsForOthers {
                 finding.waitTenths = min(finding.waitTenths ?? .max, cohort.waitTenths)
             } else {
                 finding.verdicts += cohort.lost
@@ -101,24 +104,28 @@ enum RosterRule {
             let row = roster.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, noResult: noResult)
             if evidence.withoutResult != 0 { finding.count(withoutResult: evidence.withoutResult, in: jury) }
+            let isReached: Bool = evidence.reaching.nonzeroBitCount >= needed
+            let isLost: Bool = evidence.lost.nonzeroBitCount >= needed
+            let mayBeLostNext: Bool = (evidence.lost | evidence.failing).nonzeroBitCount >= needed
+            let hasTooFewResults: Bool = places.count - evidence.withoutResult.nonzeroBitCount < needed
             // A target that its source no longer lists was probably switched off on purpose, so it does not go down.
-            if row.isMissing, row.isUp != false, evidence.reaching.nonzeroBitCount < needed { continue }
+            if row.isMissing, row.isUp != false, !isReached { continue }
             if row.hasNoData {
-                let confirming = row.isUp == true ? evidence.reaching : evidence.lost
-                if confirming.nonzeroBitCount >= needed { finding.dataRegained.append(row.id) }
-            } else if row.isUp != nil, places.count - evidence.withoutResult.nonzeroBitCount < needed {
+                let isConfirmed: Bool = row.isUp == true ? isReached : isLost
+                if isConfirmed { finding.dataRegained.append(row.id) }
+            } else if row.isUp != nil, hasTooFewResults {
                 finding.dataLost.append(row.id)
             }
-            if evidence.lost.nonzeroBitCount >= needed {
+            if isLost {
                 guard row.isUp != false else { continue }
                 let limit = evidence.isSlow ? evidence.togetherWhenSlow : evidence.together
                 let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
                 cohorts[cohort].lost.append(verdict(row.id, evidence.problem, by: evidence.lost))
                 let silence: UInt32 = evidence.silence(sharedBy: needed)
                 cohorts[cohort].waitTenths = min(cohorts[cohort].waitTenths, limit - min(limit, silence))
-            } else if evidence.reaching.nonzeroBitCount >= needed {
+            } else if isReached {
                 if row.isUp != true { finding.verdicts.append(verdict(row.id, nil, by: evidence.reaching)) }
-            } else if row.isUp != false, (evidence.lost | evidence.failing).nonzeroBitCount >= needed {
+            } else if row.isUp != false, mayBeLostNext {
                 let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
                 cohorts[cohort].someoneFollows = true
             }
@@ -184,12 +191,15 @@ private struct TargetEvidence {
         for number in places.indices where target <= places[number].report.knownThrough {
             guard let exception = places[number].report.exception(for: target, from: &cursors[number]) else { continue }
             let bit: UInt8 = places[number].bit
-            if exception.stage == .unprobed, exception.silenceTenths >= noResult { withoutResult |= bit }
+            let hasLongHadNoResult: Bool = exception.stage == .unprobed && exception.silenceTenths >= noResult
+            if hasLongHadNoResult { withoutResult |= bit }
             guard let classes = places[number].classes else { continue }
             let limits = classes.limits[classes.ofRow[position]]
             interval = max(interval, limits.interval)
             (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
-            let isDisputed = !exception.problem.isAnswer && (reaching != 0 || places[number].awaitsAnother)
+            let mayAnotherReach: Bool = reaching != 0 || places[number].awaitsAnother
+            let isDisputed = !exception.problem.isAnswer && mayAnotherReach
+            let wasLatelyIsolated: Bool = places[number].sinceIsolationTenths < limits.recovery
             isSlow = isSlow || exception.isSlow
             switch exception.stage {
             case .unprobed, .wavering: break
@@ -199,11 +209,13 @@ private struct TargetEvidence {
                 // unless it has responded since it was lost, which a silence below `missed` shows. `missed` is at most 1.25 intervals,
                 // because "no route" arrives long before a module's timeout.
                 let missed: UInt32 = min(limits.cycle, limits.interval + limits.interval / 4)
-                if exception.silenceTenths >= missed, exception.silenceTenths < limits.together { failing |= bit }
-            case .lost where isDisputed && places[number].sinceIsolationTenths < limits.recovery: break
+                let isWorthWaitingFor: Bool = exception.silenceTenths >= missed && exception.silenceTenths < limits.together
+                if isWorthWaitingFor { failing |= bit }
+            case .lost where isDisputed && wasLatelyIsolated: break
             case .lost:
                 // Prefer a reason that comes from a response, such as a refusal, because it says more than a timeout.
-                if lost == 0 || (exception.problem.isAnswer && !problem.isAnswer) { problem = exception.problem }
+                let isBetterReason: Bool = exception.problem.isAnswer && !problem.isAnswer
+                if lost == 0 || isBetterReason { problem = exception.problem }
                 lost |= bit
                 silences.append(exception.silenceTenths &+ places[number].ageTenths)
             }
