@@ -79,20 +79,24 @@ public struct Delivery: Sendable {
         let isUnconfirmed: Bool = standing.isLeader && standing.hasView && !isConfirmed(at: now)
         unconfirmed =
             isUnconfirmed ? Trouble("this node's leadership checks fail, so it posts nothing", since: now, after: unconfirmed) : nil
-        // A leader that has lacked a view for this long acts like any other node without a view.
-        if leader != nil, !standing.isLeader || !standing.hasView && standing.unreachedWithoutView != nil {
+        // A leader that has lacked a view for longer than an election takes acts like any other node without a view.
+        let hasLongLackedView: Bool = !standing.hasView && standing.unreachedWithoutView != nil
+        let cannotLead: Bool = !standing.isLeader || hasLongLackedView
+        if leader != nil, cannotLead {
             leader = nil
             handover.lostLeadership(at: now)
             for position in couriers.indices { couriers[position].begin() }
         }
-        if standing.hasView, standing.unreachedWithoutView == nil { alarm.sawRound(at: standing.lastRound, listed: listed, now) }
+        let hasFreshView: Bool = standing.hasView && standing.unreachedWithoutView == nil
+        if hasFreshView { alarm.sawRound(at: standing.lastRound, listed: listed, now) }
         guard leader == nil else { return alarm.end() }
         let hasLeader: Bool = standing.hasView || couriers.contains { $0.heartbeat.countsUntil.map { now < $0 } ?? false }
         if hasLeader { alarm.end() }
+        let hasSearchedLongEnough: Bool = searchesSince.map { now - $0 >= Self.shortestSearch } ?? false
         for position in couriers.indices {
             if hasLeader {
                 standDown(at: position, at: now)
-            } else if let unreached = standing.unreachedWithoutView, let searchesSince, now - searchesSince >= Self.shortestSearch {
+            } else if let unreached = standing.unreachedWithoutView, hasSearchedLongEnough {
                 standIn(at: position, standing, unreached: unreached, at: now)
             }
         }
@@ -154,19 +158,21 @@ public struct Delivery: Sendable {
     /// alerts meanwhile.
     public mutating func reloads(at now: MonotonicInstant) -> [Int] {
         guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
+        func isAboutOutage(_ alert: Alert) -> Bool { alert.name?.isOutage == true || alert.warning?.standsInForPage == true }
         return couriers.indices.filter { position in
             // An Alertmanager before 0.30 is not reloaded while an outage fires. Its absence is kept for a later call, because the outage
             // of the machine that has just returned will end in a moment.
-            let hasOutage: Bool = couriers[position].poster.outbox.records.contains {
-                $0.isFiring && ($0.alert.name?.isOutage == true || $0.alert.warning?.standsInForPage == true)
-            }
-            guard !hasOutage || receivers.sites[position].reloadsWholeGroups else { return false }
+            let hasOutage: Bool = couriers[position].poster.outbox.records.contains { $0.isFiring && isAboutOutage($0.alert) }
+            let mayCloseIncident: Bool = hasOutage && !receivers.sites[position].reloadsWholeGroups
+            guard !mayCloseIncident else { return false }
             guard let absence = couriers[position].takeEndedAbsence(), now - absence.upperBound < Self.staleCopiesLast else { return false }
             // Do not reload while a pager fails elsewhere. After a reload, a hanging page may be mistaken for a leftover of the old
             // configuration, and the heartbeat would continue.
             let others: [ReceiverSite] = couriers.indices.filter { $0 != position }.map { receivers.sites[$0] }
-            guard !others.flatMap(\.pagers).contains(where: { $0.acute?.isFailing == true }) else { return false }
-            return couriers.contains { $0.pulse.worked?.contains(absence.lowerBound) == true }
+            let doesPagerFailElsewhere: Bool = others.flatMap(\.pagers).contains { $0.acute?.isFailing == true }
+            guard !doesPagerFailElsewhere else { return false }
+            let hasAnotherWorkedMeanwhile: Bool = couriers.contains { $0.pulse.worked?.contains(absence.lowerBound) == true }
+            return hasAnotherWorkedMeanwhile
         }
     }
 
@@ -182,7 +188,8 @@ public struct Delivery: Sendable {
         leader?.take(listing, from: position, at: now)
         // A stand-in renews the alerts that the last leader has left. Missing data must not resolve them, and this node's copy of the view
         // may be old.
-        guard duty == .standIn, couriers[position].heartbeat.listed == nil, case .found(let left) = listing else { return }
+        let standsInWithoutHeartbeat: Bool = duty == .standIn && couriers[position].heartbeat.listed == nil
+        guard standsInWithoutHeartbeat, case .found(let left) = listing else { return }
         standIns[position] = LeaderAlerts.distinct(standIns[position] + left)
         couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }
     }
