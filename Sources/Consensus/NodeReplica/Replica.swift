@@ -73,6 +73,8 @@ public struct Replica: Sendable {
     var unpublished: [LogEntry] = []
     /// The voters' store floors from the last round in the log, which may not be applied yet.
     var loggedFloors: NodeMap<StoreFloor> = NodeMap()
+    /// This node's floor in the committed rounds of the log that it started with.
+    var floorAtStart: StoreFloor?
     var appliedIndex = LogIndex.zero
     var appliedTerm = Term.zero
     /// This machine's latest sample as measured. `sample` is the copy that is sent, with the Raft counters and flags added.
@@ -110,6 +112,7 @@ public struct Replica: Sendable {
         observer = Observer(configuration: configuration.observer, startedAt: moment.monotonic)
         history = HistoryExchange(heartbeatInterval: configuration.raft.heartbeatInterval)
         readLoggedFloors()
+        floorAtStart = readCommittedFloor()
         guard let snapshot = recovered.snapshot else { return }
         view = try SnapshotCoding.decode(snapshot.bytes)
         appliedIndex = snapshot.position.index
@@ -214,6 +217,7 @@ public struct Replica: Sendable {
             for fact in ready.facts { note(fact) }
             for outbound in ready.messages { send(outbound) }
             dropPeers()
+            if let received = ready.write?.snapshot, received.log == .replace { noteReplacement(by: received.snapshot) }
             if let write = ready.write { gate.add(write) }
             if ready.write?.entries.isEmpty == false { readLoggedFloors() }
             if let snapshot = ready.snapshot { unapplied.append(.snapshot(snapshot)) }

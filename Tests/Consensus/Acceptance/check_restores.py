@@ -187,6 +187,19 @@ def test_a_clone_does_not_displace_its_original(cluster, cleanup, tmp_path, orig
     cluster.expect_whole()
 
 
+def test_a_history_that_a_snapshot_replaces_is_saved(cleanup, tmp_path, binary):
+    cluster = Restorable(cleanup, tmp_path, binary, "--raft.snapshot-entries=100")
+    cluster.back_up("bc")
+    cluster.apply()
+    cluster.restore("bc")
+    cluster.start_in_turn("bc")
+    cluster.pass_rounds(120)
+    cluster.start("a")
+    take_replaced_targets(cluster)
+    assert "received a snapshot from the leader" in cluster.log("a")
+    cluster.expect_whole()
+
+
 @pytest.mark.parametrize("is_compacted", [False, True])
 def test_a_follower_with_another_history_ends_and_its_advice_works(cleanup, tmp_path, binary, is_compacted):
     cluster = Restorable(cleanup, tmp_path, binary, *(["--raft.snapshot-entries=100"] if is_compacted else []))

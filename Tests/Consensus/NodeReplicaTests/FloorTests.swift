@@ -93,6 +93,36 @@ import WireFormat
         #expect(!node.hellos.isEmpty && node.hellos.allSatisfy { $0.floors == round.floors })
     }
 
+    /// The log's last round has floor 3, and need not be committed. The round before it is, and has floor 2.
+    @Test(arguments: [(1, true), (2, false), (nil, false)] as [(UInt64?, Bool)])
+    func aSnapshotWithALowerFloorReplacesCommittedEntries(floor: UInt64?, isReported: Bool) throws {
+        let rounds: [HealthRound] = (1...3).map { (number: UInt64) in
+            var round = HealthRound(
+                clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 1, settings: VerdictSettings())
+            round.floors[TestedNode.own.id] = StoreFloor(index: LogIndex(number), term: Term(1))
+            return round
+        }
+        var node = try TestedNode(stored: [cluster([1, 2, 3])], rounds: rounds)
+        var hello = hello(floor: 1)
+        hello.memberName = "m2"
+        let leader = node.meet(hello)
+        var view = ClusterHealthView()
+        view.apply(cluster([1, 2, 3]))
+        var round: HealthRound = rounds[0]
+        round.floors[TestedNode.own.id] = floor.map { StoreFloor(index: LogIndex($0), term: Term(1)) }
+        _ = view.apply(round)
+        let snapshot = Snapshot(
+            position: LogPosition(index: LogIndex(900), term: Term(2)), membership: cluster([1, 2, 3]), membershipIndex: LogIndex(1),
+            bytes: SnapshotCoding.encode(view))
+        let chunk = SnapshotChunk(
+            position: snapshot.position, membership: snapshot.membership, membershipIndex: snapshot.membershipIndex,
+            checksum: snapshot.checksum, totalBytes: snapshot.bytes.count, offset: 0, bytes: snapshot.bytes)
+        let effects = node.take(.network(.frame(.raft(Message(term: Term(2), body: .snapshotChunk(chunk)), nil), on: leader)))
+        #expect(node.node.replica.raft.lastLogIndex == LogIndex(900))
+        let beforeWrite = effects.prefix { if case .write = $0 { false } else { true } }
+        #expect(beforeWrite.contains { if case .keepReplacedHistory = $0 { true } else { false } } == isReported)
+    }
+
     private func failure(of node: TestedNode) -> NodeFailure? { if case .end(let failure)? = node.effects.last { failure } else { nil } }
 
     /// The voters in its own configuration may be gone for good, and replaced while it was away. And the configuration that another node

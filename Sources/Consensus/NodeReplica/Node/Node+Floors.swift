@@ -69,17 +69,37 @@ extension Replica {
 
     /// Reads the floors of the log's last round, unless that round has been applied. After a start, the view has only the snapshot's
     /// floors.
-    mutating func readLoggedFloors() {
-        loggedFloors = NodeMap()
-        var index = raft.lastLogIndex
-        while index > appliedIndex, loggedFloors.isEmpty, let entry = raft.entry(at: index) {
+    mutating func readLoggedFloors() { loggedFloors = floors(through: raft.lastLogIndex) }
+
+    /// This node's floor in the newest round of its log that the floors show to be committed.
+    func readCommittedFloor() -> StoreFloor? { floors(through: loggedFloors.values.map(\.index).max() ?? .zero)[id] }
+
+    /// A leader's snapshot replaces the log. Floors never fall along one history, so a lower one shows that committed entries are lost.
+    mutating func noteReplacement(by snapshot: Snapshot) {
+        let committed: StoreFloor? = view.floors[id]?.raised(by: floorAtStart) ?? floorAtStart
+        floorAtStart = nil
+        do {
+            guard let committed, let theirs = try SnapshotCoding.floors(in: snapshot.bytes)[id], theirs.index < committed.index
+            else { return }
+            note(.logTruncated(from: theirs.index.next))
+        } catch {
+            // Ignore the error here. The node exits when it tries to load this snapshot.
+        }
+    }
+
+    /// The floors of the last round through an index. Empty if the view has them already.
+    private func floors(through last: LogIndex) -> NodeMap<StoreFloor> {
+        var floors: NodeMap<StoreFloor> = NodeMap()
+        var index: LogIndex = last
+        while index > appliedIndex, floors.isEmpty, let entry = raft.entry(at: index) {
             index = index.previous
             guard case .command(let bytes) = entry.content else { continue }
             do {
-                loggedFloors = try HealthRoundCoding.floors(in: bytes)
+                floors = try HealthRoundCoding.floors(in: bytes)
             } catch {
                 // Ignore the error here. The node exits when it tries to apply this entry.
             }
         }
+        return floors
     }
 }
