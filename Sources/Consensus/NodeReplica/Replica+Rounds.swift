@@ -21,7 +21,7 @@ extension Replica {
             effects.append(.diverged("the leader's entry \(theirs) contradicts the committed entry \(own). \(cause)"))
         case .becameFollower, .startedPreVote, .startedElection, .preVoteRefused, .logTruncated, .malformedMessage, .logCompacted,
             .snapshotSendingStarted, .snapshotReceived, .snapshotRefused, .snapshotTooLarge, .storeWentBack, .belowFloor, .entriesLost,
-            .healed, .cannotHeal:
+            .healed, .healsBesideLeader, .cannotHeal:
             break
         }
     }

@@ -1,8 +1,9 @@
 // A voter below its floor has forgotten votes and acknowledgements on which others may rely. It heals in these steps:
 //
 // 1. It steps down, and stores a mark. Every start with the mark continues at step 2.
-// 2. It drops all messages except pre-vote requests, until every other voter has sent one. A majority is not enough, because the one
-//    unheard voter may hold a forgotten vote. If a leader works meanwhile, it gives up.
+// 2. It takes part in nothing until it knows the term of every other voter. A majority is not enough, because the one unheard voter may
+//    hold a forgotten vote. Voters without a leader tell their terms in pre-vote requests. Beside a working leader, their replies to this
+//    node's requests count instead, and `RaftNode+HealingBesideLeader.swift` decides whether the node may go on.
 // 3. It begins a term above all of theirs, and follows leaders again. So no leader can count on what it has forgotten.
 // 4. It votes or campaigns only after every other voter has reached that term, and only for a log that is as new as all of theirs.
 // 5. It clears the mark once it has stored an entry of that term or a later one, because all committed entries precede that entry.
@@ -11,7 +12,7 @@ extension RaftNode {
     /// Whether this node's store went back, and has not healed yet.
     public var isHealing: Bool { healing != nil }
 
-    /// Nil when there is a leader, or no store is known to wait for its healing.
+    /// Nil when this node follows a leader, or no store is known to wait for its healing.
     var healingStatus: HealingStatus? {
         guard leader == nil else { return nil }
         // A voter without a leader asks again within two timeouts.
@@ -21,7 +22,9 @@ extension RaftNode {
         let waiting: [NodeID] = heard.filter(\.value.request.isHealing).map(\.id)
         guard !waiting.isEmpty else { return nil }
         let newest: NodeID = heard.max { $0.value.request.hasOlderLog(than: $1.value.request) }?.id ?? id
-        return HealingStatus(healing: waiting, awaited: leaderRun == nil ? voters.filter { !heard.contains($0) } : [], newest: newest)
+        let silent: [NodeID]? = votersAwaitedBesideLeader
+        let awaited: [NodeID] = silent ?? voters.filter { !heard.contains($0) }
+        return HealingStatus(healing: waiting, awaited: awaited, newest: newest, hasLeader: silent != nil)
     }
 
     // MARK: Step 1
@@ -34,7 +37,11 @@ extension RaftNode {
     public mutating func greeted(by peer: NodeID, floor: StoreFloor?, voters theirVoters: [NodeID], now: MonotonicInstant) {
         advance(to: now)
         if let floor, isBelow(floor) { noteLoss(below: floor, toldBy: peer) }
-        if case .listening = healing, voters.contains(peer), !theirVoters.isEmpty, theirVoters != voters { giveUp(.otherVoters) }
+        if case .listening(var hearing) = healing {
+            hearing.floor = hearing.floor.raised(by: floor)
+            healing = .listening(hearing)
+            if voters.contains(peer), !theirVoters.isEmpty, theirVoters != voters { giveUp(.otherVoters) }
+        }
         checkInvariants()
     }
 
@@ -59,7 +66,7 @@ extension RaftNode {
     }
 
     mutating func beginHealing() {
-        healing = .listening(nil)
+        healing = .listening(Healing.Hearing())
         candidacies = NodeMap()
         abandonedLeader = nil
         guard isVoter, voters.count > 1 else { return giveUp(.otherVoters) }
@@ -75,15 +82,17 @@ extension RaftNode {
     mutating func admits(_ message: Message, from sender: NodeID) -> Bool {
         if case .preVoteRequest(let request) = message.body {
             if voters.contains(sender) { candidacies[sender] = Candidacy(term: message.term, request: request, heardAt: now) }
-            if case .listening = healing, let all = allCandidacies { beginCatchingUp(above: all) }
+            if case .listening = healing, let all = allCandidacies { beginCatchingUp(inHighestOf: all.map(\.term)) }
             return true
         }
         switch healing {
-        case .listening:
-            if case .heartbeat = message.body { noteHeartbeat(of: message.term) }
+        case .listening(let hearing):
+            listen(to: message, from: sender, after: hearing)
             return false
         case .givingUp: return false
-        case .catchingUp, nil: return true
+        // A reply would depose an earlier leader. A disk that cannot store the new term would otherwise cost an election at each start.
+        case .catchingUp(let first): return message.term >= first || isHardStateDurable
+        case nil: return true
         }
     }
 
@@ -94,29 +103,15 @@ extension RaftNode {
         return heard.count == others.count ? heard : nil
     }
 
-    private mutating func beginCatchingUp(above all: [Candidacy]) {
-        becomeFollower(term: all.map(\.term).reduce(term.next, max), leader: nil, reason: .higherTerm)
+    /// - Parameter freeTerms: for each other voter, a term above its own.
+    mutating func beginCatchingUp(inHighestOf freeTerms: [Term]) {
+        becomeFollower(term: freeTerms.reduce(term.next, max), leader: nil, reason: .higherTerm)
         healing = .catchingUp(from: term)
         quickRetryUntil = now + configuration.electionTimeout * 4
         campaignInTurn(slot: .zero)
     }
 
-    /// Nil after a pause, because a leader that was frozen may not know yet that its majority is gone.
-    private var leaderRun: Healing.LeaderRun? {
-        guard case .listening(let run?) = healing, now < run.latest + silenceLimit else { return nil }
-        return run
-    }
-
-    /// A leader that has lost its majority steps down within `longestSilenceLimit`. One that lasts longer works without this node.
-    private mutating func noteHeartbeat(of leaderTerm: Term) {
-        var run: Healing.LeaderRun = Healing.LeaderRun(term: leaderTerm, since: now, latest: now)
-        if let known = leaderRun, known.term == leaderTerm { run = known }
-        run.latest = now
-        healing = .listening(run)
-        if now >= run.since + longestSilenceLimit + configuration.electionTimeout { giveUp(.leaderWorks) }
-    }
-
-    private mutating func giveUp(_ obstacle: HealingObstacle) {
+    mutating func giveUp(_ obstacle: HealingObstacle) {
         healing = .givingUp(obstacle)
         continueHealing()
     }

@@ -103,6 +103,8 @@ public enum RaftFact: Equatable, Sendable {
     case entriesLost(through: LogIndex)
     /// The store has every committed entry again, and the node votes freely.
     case healed
+    /// This node has heard every voter beside a working leader, and forces an election in order to heal.
+    case healsBesideLeader
     /// This node's rolled-back store cannot heal, so the process must exit.
     case cannotHeal(HealingObstacle)
     /// An entry of the leader contradicts one that is committed here. The process must exit.

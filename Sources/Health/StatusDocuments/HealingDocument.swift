@@ -1,5 +1,4 @@
-/// The voters whose stores were rolled back, while they keep the cluster from electing a leader. The headline, the log and the alert all
-/// use these texts.
+/// The voters whose stores were rolled back, while they wait to heal. The headline, the log and the alert all use these texts.
 public struct HealingDocument: Codable, Equatable, Sendable {
     /// The names of the voters that must heal, sorted. There is at least one.
     public var members: [String]
@@ -7,13 +6,19 @@ public struct HealingDocument: Codable, Equatable, Sendable {
     public var awaited: [String]
     /// The running node with the newest data. Absent until this node has learnt the log position of every voter that it reaches.
     public var newest: String?
+    /// Whether the other voters have a leader. Absent before version 1.3.
+    public var hasLeader: Bool?
 
-    enum CodingKeys: String, CodingKey { case members, awaited, newest }
+    enum CodingKeys: String, CodingKey {
+        case members, awaited, newest
+        case hasLeader = "has_leader"
+    }
 
-    public init(members: [String], awaited: [String], newest: String?) {
+    public init(members: [String], awaited: [String], newest: String?, hasLeader: Bool = false) {
         self.members = members
         self.awaited = awaited
         self.newest = newest
+        self.hasLeader = hasLeader
     }
 
     /// The problem as a phrase, such as `the store of b went back, and cannot heal without c`.
@@ -27,6 +32,10 @@ public struct HealingDocument: Codable, Equatable, Sendable {
             return "Wait a few seconds, and do not empty a storage path. If this lasts, run 'quorum-exporter status' on the other nodes."
         }
         let gone: String = Words.list(awaited, joinedBy: "or")
+        if hasLeader == true {
+            return "Start \(Words.list(awaited)), or repair the network. The cluster has a leader, and works meanwhile. If \(gone) cannot "
+                + "run again with its store, give \(Words.list(members)) a new store: see \"A lost disk\" in docs/recovery.md."
+        }
         return "Start \(Words.list(awaited)), or repair the network, and do not empty a storage path. "
             + "If \(gone) cannot run again with its store, and no node has a leader, stop all nodes and run "
             + "'quorum-exporter recover' on \(newest ?? "the one with the newest data")."

@@ -54,8 +54,9 @@ extension HealingDocument {
         func names(_ voters: [NodeID]) -> [String] { voters.map { membership.member($0)?.name ?? $0.description }.sorted() }
         // A voter that has restarted says nothing until it reaches a majority, so those that do not respond come first.
         let absent: [NodeID] = healing.awaited.filter { !snapshot.reaches($0) }
+        let knowsNewest: Bool = absent == healing.awaited && !absent.isEmpty && !healing.hasLeader
         self.init(
             members: names(healing.healing), awaited: names(absent.isEmpty ? healing.awaited : absent),
-            newest: absent == healing.awaited && !absent.isEmpty ? names([healing.newest]).first : nil)
+            newest: knowsNewest ? names([healing.newest]).first : nil, hasLeader: healing.hasLeader)
     }
 }

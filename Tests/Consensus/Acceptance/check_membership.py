@@ -164,3 +164,19 @@ def test_stores_heal_beside_the_former_release_which_can_read_them(cleanup, tmp_
     subprocess.run([former, "watch", "export", "--if-any", "--storage.path=b"], cwd=tmp_path, check=True, timeout=150)
     cluster.start_in_turn("bc")
     cluster.expect_whole()
+
+
+def test_a_store_heals_beside_a_leader_of_the_former_release_and_then_opens_there(cleanup, tmp_path, binary):
+    former = {"a", "c"}
+    swap = ["sh", "-c", 'shift; exec "$0" "$@"', os.path.abspath(os.environ["FORMER_BINARY"])]
+    cluster = Restorable(cleanup, tmp_path, binary, interval="1s", launcher=lambda name: swap if name in former else [])
+    cluster.back_up("b")
+    cluster.apply()
+    cluster.restore("b", stopping="b")
+    cluster.start("b")
+    cluster.expect_healing("b")
+    cluster.expect_whole()
+    former.add("b")
+    cluster.kill("b")
+    cluster.start("b")
+    cluster.expect_whole()

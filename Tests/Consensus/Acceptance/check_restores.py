@@ -21,6 +21,16 @@ def cluster(cleanup, tmp_path, binary):
     return Restorable(cleanup, tmp_path, binary)
 
 
+@pytest.fixture
+def unhurried(cleanup, tmp_path, binary):
+    """Starts a cluster whose copies stay within 30 entries of their floors, also on a busy machine."""
+    return lambda **options: Restorable(cleanup, tmp_path, binary, interval="1s", **options)
+
+
+def count_leaders(cluster):
+    return sum(cluster.log(name).count("this node leads the cluster") for name in cluster.web)
+
+
 def follow_exit(cluster, name):
     """Does what a node says that has exited beside a leader."""
     assert cluster.running.pop(name).wait(60) == 3
@@ -44,7 +54,8 @@ def take_replaced_targets(cluster):
 
 
 @pytest.mark.parametrize("order", ORDERS)
-def test_one_restored_store_and_one_that_lags(cluster, order):
+def test_one_restored_store_and_one_that_lags(unhurried, order):
+    cluster = unhurried()
     cluster.back_up("b")
     cluster.kill("c")
     cluster.apply()
@@ -53,14 +64,102 @@ def test_one_restored_store_and_one_that_lags(cluster, order):
     if order[2] == "b":
         eventually(cluster.leader, pause=0.1)
     cluster.start(order[2])
-
-    # The other two may elect a leader before the restored node has heard both.
-    def outcome():
-        assert cluster.running["b"].poll() or "has healed" in cluster.log("b")
-    eventually(outcome, seconds=60)
-    if order[2] == "b" or cluster.running["b"].poll():
-        follow_exit(cluster, "b")
+    cluster.expect_healing("b")
     cluster.expect_whole()
+
+
+@pytest.mark.parametrize("order", ["bacde", "acbde", "edcab"])
+def test_one_of_five_disks_loses_its_last_seconds(unhurried, order):
+    cluster = unhurried(names="abcde")
+    cluster.back_up("b")
+    cluster.apply()
+    cluster.restore("b")
+    cluster.start_in_turn(order)
+    cluster.expect_healing("b")
+    cluster.expect_whole()
+
+
+def test_each_lost_write_beside_a_leader_costs_one_election(unhurried):
+    cluster = unhurried()
+    for count in (1, 2, 3):
+        cluster.succeed("transfer-leadership", "--to=a")
+        cluster.back_up("b")
+        cluster.apply()
+        if count == 3:
+            cluster.succeed("transfer-leadership", "--to=c")
+            cluster.pass_rounds()
+        leaders = count_leaders(cluster)
+        cluster.restore("b", stopping="b")
+        cluster.start("b")
+        cluster.expect_healing("b", count)
+        cluster.expect_whole()
+        assert count_leaders(cluster) == leaders + 1
+
+
+def test_a_store_waits_for_a_fifth_voter_that_starts_a_minute_late(unhurried):
+    cluster = unhurried(names="abcde")
+    cluster.back_up("b")
+    cluster.apply()
+    cluster.restore("b")
+    cluster.start_in_turn("acdb")
+    eventually(cluster.leader, pause=0.1)
+    leaders = count_leaders(cluster)
+    time.sleep(60)
+    assert cluster.running["b"].poll() is None and count_leaders(cluster) == leaders
+    for name in "abcd":
+        cluster.says(name, "went back, and cannot heal without e")
+        assert "quorum-exporter recover" not in cluster.run("status", name=name).stdout
+    cluster.says("a", "are down: b and e")
+    cluster.start("e")
+    cluster.expect_healing("b")
+    cluster.expect_whole()
+    assert count_leaders(cluster) == leaders + 1
+
+
+def test_the_advice_works_if_the_awaited_voter_is_lost_beside_a_leader(unhurried):
+    cluster = unhurried(names="abcde")
+    cluster.back_up("b")
+    cluster.apply()
+    cluster.restore("b", stopping="be")
+    cluster.start("b")
+    cluster.says("b", "If e cannot run again with its store, give b a new store")
+    cluster.kill("b")
+    cluster.succeed("members", "remove", "b")
+    cluster.join_empty("b")
+    eventually(lambda: cluster.wait_for(dict.fromkeys(cluster.listed, "down"), "b"))
+
+
+def test_an_old_copy_exits_beside_a_leader(cluster):
+    cluster.back_up("b")
+    cluster.apply()
+    cluster.age_copies()
+    leaders = count_leaders(cluster)
+    cluster.restore("b", stopping="b")
+    cluster.start("b")
+    follow_exit(cluster, "b")
+    cluster.expect_whole()
+    assert count_leaders(cluster) == leaders
+
+
+def test_two_copies_that_take_turns_at_one_address_cost_at_most_three_elections(unhurried, tmp_path):
+    """Each turn is a new process, as under a supervisor. It lasts until the copy exits or keeps up."""
+    cluster = unhurried()
+    cluster.back_up("b")
+    cluster.apply()
+    leaders, exits = count_leaders(cluster), []
+
+    def has_settled():
+        assert cluster.running["b"].poll() or cluster.status("b")["ready"]
+    for _ in range(8):
+        cluster.kill("b")
+        for old, new in [("b", "b.other"), ("b.copy", "b"), ("b.other", "b.copy")]:
+            (tmp_path / old).rename(tmp_path / new)
+        cluster.start("b")
+        eventually(has_settled, seconds=60, pause=0.1)
+        exits.append(cluster.running["b"].poll())
+        if not exits[-1]:
+            cluster.pass_rounds(3)
+    assert 1 <= count_leaders(cluster) - leaders <= 3 and set(exits[-2:]) == {None, 3}, exits
 
 
 @pytest.mark.parametrize("order", ORDERS)
@@ -143,9 +242,11 @@ def test_every_outlet_names_the_awaited_voter_and_recover_works(cleanup, tmp_pat
 def test_a_node_that_has_exited_beside_a_leader_heals_once_there_is_none(cluster):
     cluster.back_up("bc")
     cluster.apply()
+    cluster.age_copies()
     cluster.restore("b", stopping="b")
     cluster.start("b")
-    assert cluster.running.pop("b").wait(60) == 3 and "Without a quorum, keep the store and start this node again" in cluster.log("b")
+    assert cluster.running.pop("b").wait(60) == 3
+    assert "Without a quorum, keep the store and start this node again. It heals once all other voters run" in cluster.log("b")
     cluster.restore("c")
     # Neither disk shows the other's loss, so only the mark keeps these two from electing a leader.
     cluster.start_in_turn("bc")

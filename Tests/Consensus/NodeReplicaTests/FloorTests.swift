@@ -40,8 +40,8 @@ import WireFormat
         #expect(!answer.frames(to: NodeID(2)).isEmpty)
     }
 
-    @Test(arguments: [(3, 1), (2, 2)] as [(UInt64, UInt64)])
-    func aStoreBelowItsFloorEndsTheNodeBesideAWorkingLeader(index: UInt64, term: UInt64) throws {
+    @Test(arguments: [(33, 1), (2, 5)] as [(UInt64, UInt64)])
+    func aStoreFarBelowItsFloorEndsTheNodeBesideAWorkingLeader(index: UInt64, term: UInt64) throws {
         var node = try node()
         let leader = node.meet(hello(floor: index, term: term))
         node.pass(.seconds(60))

@@ -103,8 +103,9 @@ import Testing
     }
 
     @Test(arguments: [(31, false), (41, true)])
-    func itGivesUpOnlyBesideALeaderThatOutlastsALostMajority(heartbeats: Int, givesUp: Bool) {
+    func anOldCopyGivesUpOnlyBesideALeaderThatOutlastsALostMajority(heartbeats: Int, givesUp: Bool) {
         var bench = restored()
+        bench.greeted(by: 3, floor: StoreFloor(index: index(33), term: term(2)))
         // A leader that is frozen in between has not lasted.
         for _ in 0..<2 {
             for _ in 0..<heartbeats {

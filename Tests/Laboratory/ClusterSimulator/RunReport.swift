@@ -25,7 +25,7 @@ public struct RunReport: Equatable, Sendable {
     public static let outcomeNames = [
         "leaders", "committed", "scrapes served", "scrapes refused", "restarts", "stores refused", "snapshots taken", "snapshots installed",
         "transitions", "alarms amid faults", "wiped disks refused", "removed nodes stopped", "strangers refused",
-        "real stores opened", "old stores noticed", "elections", "leaders deposed", "old stores healed",
+        "real stores opened", "old stores noticed", "elections", "leaders deposed", "old stores healed", "healings beside a leader",
     ]
 
     public init(seed: UInt64, plan: String) {

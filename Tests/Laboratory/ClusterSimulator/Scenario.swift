@@ -15,8 +15,10 @@ enum Scenario: CaseIterable, Sendable {
     case lostUplinks
     /// Disks become slower than an election timeout. The view is late, and there is no needless election.
     case slowDisks
-    /// A voter starts on an older copy of its store, and must exit if the leader stays.
+    /// A follower starts on a copy of its store that is more than 30 entries old. It must exit, and the leader stays.
     case oldStore
+    /// A follower starts on a store that has lost only its last entries. It must heal, at the price of one election.
+    case lostWrites
     /// A majority of the voters starts on older copies, beside the others or after all have lost power. The cluster returns with its data.
     case restoredMajority
     /// All machines are restored, from backups of different ages. The cluster returns with the data of the newest.
@@ -50,5 +52,5 @@ enum Scenario: CaseIterable, Sendable {
     var needsTargets: Bool { killsRack || losesUplinks || narrowsLinks }
     var narrowsLinks: Bool { self == .narrowLinks || self == .narrowLeader }
     /// A real store cannot be copied, and cannot be made to lose a certain write.
-    var needsModelledStores: Bool { losesBootstrap || [.oldStore, .restoredMajority, .restoredCluster].contains(self) }
+    var needsModelledStores: Bool { losesBootstrap || [.oldStore, .lostWrites, .restoredMajority, .restoredCluster].contains(self) }
 }

@@ -39,14 +39,15 @@ import WireFormat
         #expect(try wait { $0.machines[0].boot += 1 } == [nil, nil])
     }
 
-    @Test func aNodeThatTakesAWholeStoreForAnOlderCopyIsFound() throws {
-        func end(isPutBack: Bool) throws -> String? {
+    @Test func aNodeThatEndsWithAWholeOrRecentStoreIsFound() throws {
+        func end(lost: UInt64?) throws -> String? {
             var simulator = try Forged.simulator()
-            simulator.machines[0].rollback = isPutBack ? Rollback() : nil
+            simulator.machines[0].rollback = lost.map { Rollback(formerLastIndex: $0) }
             return try objection { try simulator.carryOut([.end(.storeWentBack("m0", .leaderWorks))], on: 0) }
         }
-        #expect(try end(isPutBack: true) == nil)
-        #expect(try end(isPutBack: false) == "store-went-back")
+        #expect(try end(lost: 31) == nil)
+        #expect(try end(lost: 30) == "store-went-back")
+        #expect(try end(lost: nil) == "store-went-back")
     }
 
     /// A process that was paused takes a command from its backlog before the news that its write is done.

@@ -1,4 +1,4 @@
-"""Three real nodes whose stores go back, as after a restored backup or a power cut."""
+"""Real nodes whose stores go back, as after a restored backup or a power cut."""
 
 import json
 import os
@@ -10,10 +10,10 @@ from programs import Cluster, eventually, free_addresses
 
 
 class Restorable(Cluster):
-    """`a` leads at first, and `apply` commits three targets."""
+    """`a` leads at first, and `apply` commits three targets. A longer `interval` keeps a copy near its floor for longer."""
 
-    def __init__(self, stack, directory, binary, *flags, **options):
-        super().__init__(stack, directory, binary, "--health.interval=200ms", *flags, **options)
+    def __init__(self, stack, directory, binary, *flags, interval="200ms", **options):
+        super().__init__(stack, directory, binary, f"--health.interval={interval}", *flags, **options)
         self.listed = sorted(free_addresses(3))
         self.succeed("transfer-leadership", "--to=a")
         self.pass_rounds()
@@ -40,13 +40,18 @@ class Restorable(Cluster):
             self.running[name].send_signal(signal.SIGSTOP)
             os.waitid(os.P_PID, self.running[name].pid, os.WSTOPPED)
         for name in names:
+            shutil.rmtree(self.directory / f"{name}.copy", ignore_errors=True)
             shutil.copytree(self.directory / name, self.directory / f"{name}.copy")
         for name in names:
             self.running[name].send_signal(signal.SIGCONT)
         self.pass_rounds()
 
-    def restore(self, names, stopping="abc"):
-        for name in set(stopping) & set(self.running):
+    def age_copies(self):
+        """Makes the copies too old to heal beside a leader."""
+        self.pass_rounds(35)
+
+    def restore(self, names, stopping=None):
+        for name in set(stopping or self.web) & set(self.running):
             self.kill(name)
         for name in names:
             shutil.rmtree(self.directory / name)
@@ -67,13 +72,20 @@ class Restorable(Cluster):
         eventually(check, seconds=60, pause=0.2)
 
     def expect_whole(self, targets=None):
-        """Three voters are up and keep up, and each has these targets. By default, those of `apply`."""
+        """All voters are up and keep up, and each has these targets. By default, those of `apply`."""
         def check():
-            assert self.status(self.leader())["failure_tolerance"] == 1
-            for name in "abc":
+            assert self.status(self.leader())["failure_tolerance"] == len(self.web) // 2
+            for name in self.web:
                 assert self.status(name)["ready"] and sorted(self.targets(name)) == (self.listed if targets is None else targets), name
                 assert all(peer["link_up"] for peer in self.status(name)["peers"]), name
         eventually(check, seconds=60, pause=0.2)
+
+    def expect_healing(self, name, count=1):
+        """The store has healed for this time, and its node still runs."""
+        def check():
+            assert self.running[name].poll() is not None or self.log(name).count("has healed") == count
+        eventually(check, seconds=60, pause=0.2)
+        assert self.running[name].poll() is None, self.log(name)[-2000:]
 
     def join_empty(self, name, through="a"):
         shutil.rmtree(self.directory / name)

@@ -45,6 +45,7 @@ extension NodeDriver {
             let loss: String =
                 "it had entry \(floor.index) and term \(floor.term), and now has entry \(stored.index) and term \(stored.term)"
             tellOfStore("went back", ": \(loss). The node does not vote until it has heard from every voter", level: .warning)
+        case .healsBesideLeader: tellOfStore("needs an election to heal", ", so the leader steps down", level: .notice)
         case .healed: tellOfStore("has healed", ", and the node votes again", level: .notice)
         case .entriesLost(let index):
             let loss: String = ": committed changes up to entry \(index) are lost. Check the targets and the maintenance"

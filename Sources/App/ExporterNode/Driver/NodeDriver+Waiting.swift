@@ -63,6 +63,7 @@ struct WaitingService: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var log = WaitingLog()
+            var looksWhileHealing: Int = 0
             while !Task.isCancelled {
                 do {
                     try await Task.sleep(for: interval)
@@ -70,7 +71,10 @@ struct WaitingService: Service {
                     return
                 }
                 if driver.snapshot.status.leader != nil { log.ended() }
-                if let healing = HealingDocument(driver.snapshot), let line = log.line(healing, at: SystemClock.moment().monotonic) {
+                let healing: HealingDocument? = HealingDocument(driver.snapshot)
+                // Each healing passes through an election, in which the voters seem to be missing for a moment.
+                looksWhileHealing = healing?.awaited.isEmpty == false ? looksWhileHealing + 1 : 0
+                if let healing, looksWhileHealing > 3, let line = log.line(healing, at: SystemClock.moment().monotonic) {
                     logger.warning("\(line)")
                 }
                 let waitedFor = await driver.waitedFor()

@@ -45,7 +45,9 @@ extension HealingObstacle {
 
     fileprivate var remedyWithoutQuorum: String {
         switch self {
-        case .leaderWorks, .nameTaken: "keep the store and start this node again, because it can then heal"
+        case .leaderWorks, .nameTaken:
+            "keep the store and start this node again. It heals once all other voters run. If one of them cannot run again, stop all "
+                + "nodes, and run \"quorum-exporter recover\" on the one with the newest data (docs/recovery.md)"
         case .otherVoters: RepairAdvice.withoutQuorum
         }
     }

@@ -55,7 +55,7 @@ extension Chaos {
 
     enum Event: Int, CaseIterable {
         case inputs, elections, commits, reads, truncations, compactions, installedSnapshots, changesOfMembers, transfers
-        case crashes, lostWrites, cuts, drops, duplicates, replays, restores, powerCuts, healings, exits
+        case crashes, lostWrites, cuts, drops, duplicates, replays, restores, powerCuts, healings, healingsBesideLeader, exits
     }
 
     /// What happened, so that runs which do nothing are noticed.

@@ -6,6 +6,7 @@ extension Chaos {
     mutating func troubleStores() {
         if happens(plan.restore * 3), case let host = cluster.hosts[Int(anyone()) - 1], host.floor == nil { backups[host.id] = host.disk }
         if happens(plan.restore) { tellFloors() }
+        if happens(plan.restore * 2) { outlastListener() }
         guard happens(plan.restore) else { return }
         let chosen = happens(500) || plan.change > 0 ? [anyone()] : everyone.filter { _ in happens(700) }
         if plan.change == 0, happens(300) { return cutPower(restoring: chosen) }
@@ -14,6 +15,13 @@ extension Chaos {
 
     /// A store went back across a change of the voters, and its node has ended. Then the operator may have to run `recover`.
     var needsRecovery: Bool { hasChangedVoters && cluster.leader == nil && cluster.hosts.contains { $0.obstacle != nil } }
+
+    /// A leader seldom lasts long enough for a store to heal beside it. So no new fault begins until a node that listens has decided.
+    private mutating func outlastListener() {
+        func listens(_ host: Cluster.Host) -> Bool { if case .listening = host.node?.healing { true } else { false } }
+        guard cluster.leader != nil, let position = cluster.hosts.firstIndex(where: listens) else { return }
+        cluster.run(for: electionTimeout * 5) { !listens($0.hosts[position]) || $0.leader == nil }
+    }
 
     /// No floor of a leader may make a whole store heal.
     private mutating func tellFloors() {

@@ -25,6 +25,7 @@ struct Chaos {
         cluster = Cluster(
             voters: plan.voters, learners: plan.learners, outside: plan.outsiders, configuration: plan.configuration, seed: random.next())
         cluster.checker.promises = Promises()
+        cluster.hasLateFloors = happens(500)
         cluster.isTraced = isTraced
         cluster.trace("\(plan)")
     }
@@ -53,11 +54,15 @@ struct Chaos {
                 for other in everyone where one != other { cluster.peerConnected(other, at: one) }
             }
         }
-        let mustHeal = cluster.hosts.contains { $0.isUnhealed }
-        if !cluster.run(for: electionTimeout * (mustHeal ? 16 : 8), until: \.isLevel), !needsRecovery {
+        // Each store may wait out a leader of its own, and then needs an election.
+        let unhealed = cluster.hosts.count { $0.isUnhealed }
+        if !cluster.run(for: electionTimeout * (8 + 8 * min(unhealed, 2)), until: \.isLevel), !needsRecovery {
             cluster.checker.fail("the cluster does not become level")
         }
-        for host in cluster.hosts { counts[.healings] += host.facts.count { $0 == .healed } }
+        for host in cluster.hosts {
+            counts[.healings] += host.facts.count { $0 == .healed }
+            counts[.healingsBesideLeader] += host.facts.count { $0 == .healsBesideLeader }
+        }
         counts[.exits] = cluster.hosts.count { $0.obstacle != nil }
     }
 
@@ -113,6 +118,7 @@ struct Chaos {
                 case .logCompacted: counts[.compactions] += 1
                 case .snapshotReceived: counts[.installedSnapshots] += 1
                 case .healed: counts[.healings] += 1
+                case .healsBesideLeader: counts[.healingsBesideLeader] += 1
                 default: break
                 }
             }

@@ -7,7 +7,9 @@ extension Cluster {
     func floor(of number: UInt64) -> StoreFloor {
         let host = hosts[position(number)]
         let last = host.disk.entries.last { checker.committed.holds($0) }
-        return StoreFloor(index: last?.index ?? .zero, term: host.disk.hardState.term).raised(by: host.floor)
+        let commitTerm = last.map { checker.commitTerms[Int($0.index.rawValue) - 1] } ?? .zero
+        let term = hasLateFloors ? min(commitTerm, host.disk.hardState.term) : host.disk.hardState.term
+        return StoreFloor(index: last?.index ?? .zero, term: term).raised(by: host.floor)
     }
 
     /// Ends a node, and puts an older copy of its disk back. Its next start hears of its floor.
@@ -40,11 +42,27 @@ extension Cluster {
         }
     }
 
+    /// Beside a leader, a store heals only after every voter has replied. It gives up only if it has lost 30 entries or two terms.
+    mutating func checkHealing(_ facts: [RaftFact], at position: Int) {
+        let host = hosts[position]
+        if facts.contains(.healsBesideLeader) {
+            for voter in host.shadow.governing?.voters ?? [] where voter != host.id && !host.replied.contains(voter) {
+                checker.fail("\(host.id) heals beside a leader, and \(voter) may hold a vote that it has forgotten")
+            }
+        }
+        guard facts.contains(.cannotHeal(.leaderWorks)) else { return }
+        let hasLostMore = (host.formerDisks + [host.disk]).contains {
+            $0.entries.count > host.disk.entries.count + 30 || $0.hardState.term >= host.disk.end.term.next.next
+        }
+        if !hasLostMore { checker.fail("\(host.id) gives up beside a leader, though it has lost only its last writes") }
+    }
+
     /// A hello precedes the messages of a connection. Only a node that heals reads the voters in it.
     mutating func greet(before envelope: Envelope) {
         let receiver = position(envelope.to.rawValue)
         hosts[receiver].received[envelope.from] = max(envelope.number, hosts[receiver].received[envelope.from] ?? 0)
         guard hosts[receiver].node?.isHealing == true else { return }
+        if case .preVoteReply = envelope.message.body { hosts[receiver].replied[envelope.from] = true }
         let voters = hosts[position(envelope.from.rawValue)].shadow.governing?.voters ?? []
         _ = input(receiver) { $0.greeted(by: envelope.from, floor: nil, voters: voters, now: $1) }
     }

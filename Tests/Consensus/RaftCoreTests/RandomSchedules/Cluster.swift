@@ -12,6 +12,8 @@ struct Cluster {
     var checker: SafetyChecker
     /// Whether it prints what happens.
     var isTraced = false
+    /// Whether a floor has only the term of its entry's commit. Real floors know nothing of later votes.
+    var hasLateFloors = false
     private(set) var inputs = 0
     private(set) var random: RandomSource
     private let configuration: RaftConfiguration
@@ -68,6 +70,8 @@ struct Cluster {
         var obstacle: HealingObstacle?
         /// The number of the newest message that it has got from each node.
         var received = NodeMap<Int>()
+        /// The nodes that have replied to a pre-vote request since its start.
+        var replied = NodeMap<Bool>()
 
         var isUnhealed: Bool { floor != nil || disk.hardState.votedFor == HardState.forgottenVote }
     }
@@ -142,6 +146,7 @@ struct Cluster {
         hosts[position].state = snapshot.map(ModelState.init) ?? ModelState()
         hosts[position].seenCommit = snapshot?.position.index ?? .zero
         hosts[position].obstacle = nil
+        hosts[position].replied = NodeMap()
         collect(position)
         if let floor = hosts[position].floor { _ = input(position) { $0.greeted(by: $0.id, floor: floor, voters: [], now: $1) } }
     }
@@ -308,6 +313,7 @@ struct Cluster {
     private mutating func take(_ facts: [RaftFact], at position: Int) {
         trace("\(position + 1): \(facts)")
         checker.noteFacts(facts, of: hosts[position])
+        checkHealing(facts, at: position)
         hosts[position].facts += facts
         for case .cannotHeal(let obstacle) in facts { hosts[position].obstacle = obstacle }
     }

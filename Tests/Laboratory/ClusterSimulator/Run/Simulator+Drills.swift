@@ -19,8 +19,10 @@ enum Drill: Equatable {
     /// A disk takes nothing any more: its machine calls itself degraded, and does not lead.
     case stall(NodeID)
     case slowDisks(SlowDiskDrill)
-    /// Voters start on older copies of their stores: within so many nanoseconds they heal, or exit beside a leader.
+    /// Voters start on older copies of their stores. Within so many nanoseconds they heal, but an old copy exits beside a leader.
     case restore(Scenario?, wait: Int64)
+    /// A follower starts on an older copy of its store, and the leader works without it.
+    case restoredFollower(RestoredFollowerDrill)
     /// A named prober dies: after so many nanoseconds, the targets that it leaves with too few are unknown.
     case proberLost(wait: Int64)
     case narrowLinks(NarrowLinkDrill)
@@ -33,6 +35,7 @@ enum Drill: Equatable {
         switch self {
         case .slowDisks: .slowDisks
         case .restore(let scenario, _): scenario
+        case .restoredFollower(let drill): drill.scenario
         case .proberLost: .privateNetworks
         case .narrowLinks: .narrowLinks
         case .narrowLeader: .narrowLeader
@@ -49,6 +52,7 @@ enum Drill: Equatable {
         case .join: 6 * RunPlan.second
         case .slowDisks(let drill): 12 * drill.slowness
         case .proberLost(let wait), .restore(_, let wait): wait
+        case .restoredFollower(let drill): drill.duration
         case .narrowLinks(let drill): 2 * drill.crossing
         case .narrowLeader(let drill): drill.duration
         case .tolerance(let drill): drill.duration
@@ -60,7 +64,9 @@ enum Drill: Equatable {
     /// The command that must be carried out.
     var ticket: UInt64? {
         switch self {
-        case .end, .join, .stall, .slowDisks, .restore, .proberLost, .narrowLinks, .narrowLeader, .tolerance, .hungLearner: nil
+        case .end, .join, .stall, .slowDisks, .restore, .restoredFollower, .proberLost, .narrowLinks, .narrowLeader, .tolerance,
+            .hungLearner:
+            nil
         case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
@@ -93,10 +99,9 @@ extension Simulator {
         case _ where pendingScenario == .hungLearner:
             try hangLearner(random.element(of: followers), leading: leading, governing)
             return leader
-        case _ where pendingScenario == .oldStore:
-            drill = .restore(.oldStore, wait: healingTime)
-            try putBack(victim)
-            guard machines[victim].rollback != nil else { throw unmet("\(machines[victim].name) has no copy that the others could notice") }
+        case _ where pendingScenario == .oldStore || pendingScenario == .lostWrites:
+            try restoreFollower(random.element(of: followers))
+            return pendingScenario == .oldStore ? leader : nil
         case _ where pendingScenario == .restoredMajority || pendingScenario == .restoredCluster:
             let count: Int = pendingScenario == .restoredCluster ? voting.count : Quorum.majority(of: voting.count)
             guard try beginRestore(count, of: voting) else { throw unmet("too few machines have a copy that the others could notice") }
@@ -214,6 +219,7 @@ extension Simulator {
         case .hungLearner(let drill):
             guard governing.voters == drill.voters else { throw fail("a change of the voters relies on a learner whose disk hangs") }
         case .restore: try checkRestores()
+        case .restoredFollower(let drill): try check(drill)
         case .stall(let id):
             guard newestStates[id] == .degraded, leadingSlot.map({ machines[$0].identity.id }) != id else {
                 throw fail("\(id) has a disk that takes nothing, and is called \(newestStates[id]?.label ?? "nothing")")

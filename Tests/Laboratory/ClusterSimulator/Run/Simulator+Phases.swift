@@ -29,7 +29,7 @@ extension Simulator {
         case .chaos where plan.isCalm: return plan.timing.healthInterval * 20 + plan.timing.heartbeat * 10
         case .founding: return plan.timing.electionTimeout * random.number(from: 1, to: 20)
         case .chaos: return plan.timing.electionTimeout * random.number(from: 4, to: 60)
-        case .calm(isSettled: false): return plan.settlingTime + plan.timing.heartbeat
+        case .calm(isSettled: false): return plan.settlingTime + plan.timing.heartbeat + agingTime
         case .calm(isSettled: true): return plan.settlingTime + (drill?.extraTime ?? 0)
         }
     }
@@ -71,6 +71,7 @@ extension Simulator {
         case .healing:
             try checkers.liveness.expired(levels: levels, at: now, describeCluster())
             guard pendingScenario == nil else { throw unmet("the run has passed it by") }
+            try stopStoresThatCannotHeal()
             if report.events >= plan.eventBudget || plan.isCalm {
                 isOver = true
             } else if random.number(below: plan.calmEvery) == 0 {
@@ -82,6 +83,7 @@ extension Simulator {
             }
         case .calm(isSettled: false):
             try checkSettled()
+            try checkUnhealedStores()
             let leader = try beginDrill()
             beginPhase(.calm(isSettled: true))
             undisturbedLeader = leader
@@ -110,7 +112,7 @@ extension Simulator {
     }
 
     /// How far each node has applied that must be level: those of the leader's configuration that run, can exchange frames with it both
-    /// ways, and have a disk that takes what they are sent. One on an older copy of its store ends instead.
+    /// ways, and have a disk that takes what they are sent. One on an older copy of its store first has to heal.
     var levels: [LogIndex] {
         guard let leader = leadingSlot else { return [.zero] }
         let members = machines[leader].node?.membership

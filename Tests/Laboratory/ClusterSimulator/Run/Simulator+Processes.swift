@@ -283,6 +283,7 @@ extension Simulator {
             try checkers.bounds.startedElection(id, at: now)
         case .steppedDown(_, .higherTerm):
             if hasRun(slot, machines[slot].boot, since: now - plan.timing.electionTimeout) { leadersDeposed += 1 }
+        case .healsBesideLeader: try healsBesideLeader(slot)
         case .malformedMessage(let sender, let reason): try checkers.peerCorrectness.malformed(id, from: sender, reason)
         default: break
         }

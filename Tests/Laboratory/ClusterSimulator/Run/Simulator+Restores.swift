@@ -10,14 +10,31 @@ import WireFormat
 struct Rollback {
     /// Of the disk that the copy has replaced.
     var formerTerm: Term = .zero
+    var formerLastIndex: UInt64 = 0
+    /// The leaders that it has deposed.
+    var elections: Int = 0
     /// The nodes whose disks say that this store once had more.
     var witnesses: [NodeID] = []
     /// Whether the present process has been greeted by one of them.
     var isTold: Bool = false
 }
 
+struct RestoredFollowerDrill: Equatable {
+    let scenario: Scenario
+    let slot: Int
+    /// How many leaders the run has had before.
+    let leaders: Int
+    let duration: Int64
+}
+
 extension Simulator {
+    /// Beside a leader, a store heals if it has lost no more entries than this.
+    private static let mostLostEntries: UInt64 = 30
+
     // MARK: Backups
+
+    /// How much longer the first calm lasts, so that the first copy becomes too old to heal beside a leader.
+    var agingTime: Int64 { pendingScenario == .oldStore ? plan.timing.healthInterval * 40 : 0 }
 
     mutating func copyStores() { for slot in machines.indices { copyStore(slot) } }
 
@@ -33,7 +50,9 @@ extension Simulator {
     // MARK: Restores
 
     /// Restores one store, while the cluster bears its loss and the disk of every other voter shows that loss.
-    mutating func putBack(_ slot: Int) throws(Violation) {
+    ///
+    /// - Parameter scenario: demands a copy with the present voters that is old, or else one that is recent.
+    mutating func putBack(_ slot: Int, for scenario: Scenario? = nil) throws(Violation) {
         let id: NodeID = machines[slot].identity.id
         guard machines[slot].hasProcess, machines[slot].rollback == nil, tolerates(losing: id),
             let voters = checkers.ledger.configurations.settled?.voters, voters.contains(id), voters.count > 1
@@ -41,12 +60,23 @@ extension Simulator {
         for copy in machines[slot].copies.reversed() {
             // A process on the copy of an only voter leads at once, which is a stated limit.
             guard let named = try content(of: copy.store)?.membership?.voters, named != [id] else { continue }
-            let witnesses: [NodeID] = try witnesses(of: slot, against: copy.disk)
+            guard scenario == nil || named == voters else { continue }
+            guard scenario != .lostWrites || !hasLostMore(copy.disk, than: Rollback(replacing: disk(slot))) else { continue }
+            let margin: UInt64 = scenario == .oldStore ? Simulator.mostLostEntries : 0
+            let witnesses: [NodeID] = try witnesses(of: slot, against: copy.disk, by: margin)
             guard voters.allSatisfy({ $0 == id || witnesses.contains($0) }) else { continue }
             try restore(slot, from: copy)
             machines[slot].rollback?.witnesses = witnesses
             return heap.push(.start(slot: slot), at: now + random.around(plan.timing.electionTimeout))
         }
+    }
+
+    mutating func restoreFollower(_ slot: Int) throws(Violation) {
+        guard let scenario = pendingScenario else { return }
+        let leaders: Int = checkers.electionSafety.leaders.count
+        drill = .restoredFollower(RestoredFollowerDrill(scenario: scenario, slot: slot, leaders: leaders, duration: healingTime))
+        try putBack(slot, for: scenario)
+        guard machines[slot].rollback != nil else { throw unmet("\(machines[slot].name) has no such copy that the others could notice") }
     }
 
     /// Restores several stores from copies of different ages, and starts their nodes in any order.
@@ -91,7 +121,7 @@ extension Simulator {
 
     private mutating func restore(_ slot: Int, from copy: Machine.Copy) throws(Violation) {
         try endProcess(slot, .oldStore)
-        machines[slot].rollback = Rollback(formerTerm: disk(slot).hardState.term)
+        machines[slot].rollback = Rollback(replacing: disk(slot))
         machines[slot].store = copy.store
         checkers.wentBack(machines[slot].identity.id, to: copy.disk, machines[slot].identity.number)
     }
@@ -106,14 +136,26 @@ extension Simulator {
         return state
     }
 
-    /// The nodes on whose disks a committed round says that a store has had more than this.
-    private func witnesses(of slot: Int, against copy: Ledger.TrueDisk) throws(Violation) -> [NodeID] {
+    /// The nodes on whose disks a committed round says that a store has had more than this, by more than so many entries.
+    private func witnesses(of slot: Int, against copy: Ledger.TrueDisk, by margin: UInt64 = 0) throws(Violation) -> [NodeID] {
         var found: [NodeID] = []
         for other in machines where other.slot != slot {
             guard let state = try content(of: other.store), let floor = try floors(in: state)[machines[slot].identity.id] else { continue }
-            if floor.index.rawValue > copy.lastIndex { found.append(other.identity.id) }
+            if floor.index.rawValue > copy.lastIndex + margin { found.append(other.identity.id) }
         }
         return found
+    }
+
+    /// Whether a copy lacks more than the last seconds: many entries, or the two terms that another copy's healing takes.
+    private func hasLostMore(_ copy: Ledger.TrueDisk, than rollback: Rollback) -> Bool {
+        let term: UInt64 = max(rollback.formerTerm, copy.hardState.term).rawValue
+        return rollback.formerLastIndex > copy.lastIndex + Simulator.mostLostEntries || term >= (copy.entries.last?.term ?? 0) + 2
+    }
+
+    /// Whether a node waits to heal, and one of the voters that it knows will never run again.
+    private func awaitsLostVoter(_ slot: Int) -> Bool {
+        guard machines[slot].rollback != nil, let voters = machines[slot].node?.membership?.voters else { return false }
+        return voters.contains { voter in self.slot(of: voter).map { [.lost, .outside].contains(machines[$0].state) } ?? true }
     }
 
     private func floors(in state: RecoveredState) throws(Violation) -> NodeMap<StoreFloor> {
@@ -162,21 +204,68 @@ extension Simulator {
 
     /// A node cannot heal its store. It stays away until an operator has emptied the store.
     mutating func wentBack(_ slot: Int, _ obstacle: HealingObstacle) throws(Violation) {
-        guard machines[slot].rollback != nil else {
+        guard let rollback = machines[slot].rollback else {
             throw Violation("store-went-back", "\(machines[slot].name) takes a whole store for an older copy, and ends: \(obstacle)")
         }
-        if case .restore(let scenario, _) = drill, scenario != .oldStore, obstacle != .leaderWorks || leadingSlot == nil {
+        if obstacle == .leaderWorks, !hasLostMore(disk(slot), than: rollback) {
+            throw Violation("store-went-back", "\(machines[slot].name) ends beside a leader, though it has lost only its last seconds")
+        }
+        if isRestoreDrill, obstacle != .leaderWorks || leadingSlot == nil {
             throw fail("\(machines[slot].name) ends, though it has the present voters and no leader works without it: \(obstacle)")
         }
         rollbacksNoticed += 1
         try endProcess(slot, nil)
         machines[slot].state = .lost
+        if phase == .calm(isSettled: false) { try stopStoresThatCannotHeal() }
+    }
+
+    private var isRestoreDrill: Bool {
+        switch drill {
+        case .restore, .restoredFollower: true
+        default: false
+        }
+    }
+
+    /// A node forces an election in order to heal. The cluster then gets its time to recover again.
+    mutating func healsBesideLeader(_ slot: Int) throws(Violation) {
+        healingsBesideLeader += 1
+        machines[slot].rollback?.elections += 1
+        guard let elections = machines[slot].rollback?.elections, elections <= 3 else {
+            throw Violation("store-went-back", "\(machines[slot].name) deposes a leader with a whole store, or for the fourth time")
+        }
+        if [.permanent, .healing, .calm(isSettled: false)].contains(phase) { beginPhase(phase) }
+    }
+
+    /// The operator stops each node that waits for a lost voter, in order to give it a new store.
+    mutating func stopStoresThatCannotHeal() throws(Violation) {
+        for slot in machines.indices.filter(awaitsLostVoter) where machines[slot].hasProcess {
+            try endProcess(slot, nil)
+            machines[slot].state = .lost
+        }
     }
 
     /// A leader has returned, and each restored node has healed or ended.
     func checkRestores() throws(Violation) {
         guard leadingSlot != nil else { throw fail("no leader has returned after the restore") }
-        guard let machine = machines.first(where: { $0.rollback != nil && $0.hasProcess }) else { return }
+        try checkUnhealedStores()
+    }
+
+    /// Only a lost voter keeps a node waiting.
+    func checkUnhealedStores() throws(Violation) {
+        guard let machine = machines.first(where: { $0.rollback != nil && $0.hasProcess && !awaitsLostVoter($0.slot) }) else { return }
         throw fail("\(machine.name) runs on an older copy of its store")
     }
+
+    func check(_ drill: RestoredFollowerDrill) throws(Violation) {
+        try checkRestores()
+        let heals: Bool = drill.scenario == .lostWrites
+        let machine: Machine = machines[drill.slot]
+        guard (machine.rollback == nil) == heals else { throw fail("\(machine.name) has \(heals ? "not healed" : "healed an old copy")") }
+        let elections: Int = checkers.electionSafety.leaders.count - drill.leaders
+        guard elections == (heals ? 1 : 0) else { throw fail("the store of \(machine.name) has cost \(elections) elections") }
+    }
+}
+
+extension Rollback {
+    fileprivate init(replacing disk: Ledger.TrueDisk) { self.init(formerTerm: disk.hardState.term, formerLastIndex: disk.lastIndex) }
 }

@@ -57,6 +57,7 @@ struct Simulator {
     var realOpenings = 0
     var rollbacksNoticed = 0
     var storesHealed: Int = 0
+    var healingsBesideLeader: Int = 0
     var elections = 0
     var leadersDeposed = 0
     /// Connections that no simulated machine stands behind.
@@ -144,7 +145,7 @@ struct Simulator {
             checkers.electionSafety.leaders.count, checkers.ledger.committed.count, checkers.scrapes.served, checkers.scrapes.refused,
             restarts, refusedStores, checkers.snapshots.taken, checkers.snapshots.installed, checkers.detector.transitions,
             checkers.detector.alarmsAmidFaults, wipedRefused, removedStopped, strangersRefused, realOpenings,
-            rollbacksNoticed, elections, leadersDeposed, storesHealed,
+            rollbacksNoticed, elections, leadersDeposed, storesHealed, healingsBesideLeader,
         ]
         for time in checkers.liveness.times { report.recoveryDelays.add(time / RunPlan.millisecond) }
         for time in checkers.detector.falseDownTimes { report.falseDownDurations.add(time / RunPlan.millisecond) }

@@ -19,7 +19,7 @@ extension Wording {
         case .snapshotReceived(let position): return "received the snapshot at \(place(position))"
         case .snapshotTooLarge(let position, let bytes): return "snapshot at \(place(position)) is too large: \(bytes) bytes"
         case .snapshotRefused(let position): return "refuses the snapshot at \(place(position)): damaged"
-        case .belowFloor, .entriesLost, .healed, .cannotHeal, .forked: return "\(fact)"
+        case .belowFloor, .entriesLost, .healed, .healsBesideLeader, .cannotHeal, .forked: return "\(fact)"
         case .storeWentBack(let peer, let acknowledged, let last):
             return "n\(peer) lacks entry \(acknowledged), which it had: its log ends at \(last)"
         case .departed(let peer): return "is done with n\(peer), which was removed"
