@@ -1,8 +1,8 @@
-import ClusterHealth
 import RaftCore
 import Testing
 import WireFormat
 
+@testable import ClusterHealth
 @testable import NodeReplica
 
 /// The table "Which address counts" of docs/membership.md. An operator has added the member as `d.example:1`.
