@@ -93,6 +93,13 @@ def pods_that_are_all_unready_are_replaced_together(kubelet):
     assert status == 0 and sorted(name for name, _ in stopped) == NAMES
 
 
+def the_tag_latest_without_its_pull_policy_gets_a_warning(kubelet, capfd):
+    assert "imagePullPolicy" not in capfd.readouterr().err
+    kubelet.change("image", "registry.example/quorum-exporter:latest")
+    assert kubelet.update() == (0, [(name, 2) for name in NAMES])
+    assert "latest needs the imagePullPolicy Always" in capfd.readouterr().err
+
+
 def a_ready_pod_stays_without_permission(kubelet: Kubelet) -> None:
     kubelet.change("args", ["serve", "--log.level=debug"])
     # The last one is kubectl's own failure.
@@ -115,9 +122,10 @@ def a_user_who_may_not_exec_relies_on_the_budget(kubelet):
     assert kubelet.update(patience=30) == (0, [(name, 2) for name in NAMES])
 
 
-def test_updates_with_wrong_flags_and_each_verdict_of_a_node(kubelet):
+def test_updates_with_wrong_flags_and_each_verdict_of_a_node(kubelet, capfd):
     unready_pods_are_not_called_fine(kubelet)
     pods_that_are_all_unready_are_replaced_together(kubelet)
+    the_tag_latest_without_its_pull_policy_gets_a_warning(kubelet, capfd)
     a_ready_pod_stays_without_permission(kubelet)
     a_lost_quorum_too_few_voters_and_an_old_image_hold_up_nothing(kubelet)
     a_user_who_may_not_exec_relies_on_the_budget(kubelet)

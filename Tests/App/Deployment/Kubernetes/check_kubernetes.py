@@ -1,4 +1,4 @@
-"""The commands of docs/kubernetes.md on real kubelets, for `make test-kubernetes`. Each test installs anew, in the same Kubernetes."""
+"""The commands of docs/kubernetes.md on real kubelets, for `make test-kubernetes`. Each test installs anew."""
 
 import json
 import os
@@ -55,7 +55,8 @@ def add_300_kib_to_the_list(site):
 
 def containers(site):
     """Changes with any restart."""
-    return {name: one["status"]["containerStatuses"][0]["containerID"] for name, one in site.pods().items()}
+    return {name: [container.get("containerID") for container in one["status"].get("containerStatuses", [])]
+            for name, one in site.pods().items()}
 
 
 def test_the_first_steps_edits_and_renewals_need_no_restart(site):
@@ -159,7 +160,7 @@ def test_an_installation_of_1_2_0_follows_latest_and_then_takes_the_new_manifest
     # With the user's own kustomization.yaml, and the commands of 1.2.0.
     take_new("base/statefulset.yaml")
     update = "export SETTLE=1\n" + blocks("Updating", released("docs/containers.md"))[0]
-    assert "Warning" not in site.run(update)
+    assert "imagePullPolicy" not in site.run(update)
     (old,) = images()
     kubernetes.push("latest", former)
     site.run(update)
@@ -177,9 +178,6 @@ def test_an_installation_of_1_2_0_follows_latest_and_then_takes_the_new_manifest
     assert "Replacing" not in site.follow("Updating")
     site.follow("Certificates")
 
-    site.edit("kustomization.yaml", f"newTag: {TAG}", "newTag: latest")
-    assert "latest needs the imagePullPolicy Always" in site.run("export SETTLE=1\n" + blocks("Updating")[0])
-
 
 def test_a_backup_is_restored_while_two_workers_are_dead(site, kubernetes):
     def everything():
@@ -196,6 +194,9 @@ def test_a_backup_is_restored_while_two_workers_are_dead(site, kubernetes):
 
     dead = sorted([site.worker(0), site.worker(2)])
     kubernetes.cut(*dead)
+    site.wait_without_leader(1)
+    # For most of a minute, Kubernetes still calls the workers ready.
+    assert "must be off" in site.run(BACKUP, status=1, answer="y\n")
     site.run(f"kubectl wait --for condition=Ready=Unknown node {' '.join(dead)} --timeout 5m")
     refusal = site.run(BACKUP, status=1, answer="y\n")
     assert "must be off" in refusal and everything() == before

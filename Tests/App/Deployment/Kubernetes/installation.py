@@ -54,6 +54,8 @@ class Kubernetes:
             except BaseException:
                 os.killpg(process.pid, signal.SIGKILL)
                 raise
+        if "packaging/kubernetes" in script:
+            print(f"$ {script.strip()}\n{output}")
         assert process.returncode == status, f"{script}\n{output}"
         return output
 
