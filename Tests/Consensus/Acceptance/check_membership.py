@@ -170,8 +170,8 @@ def test_a_store_heals_beside_a_leader_of_the_former_release_and_then_opens_ther
     former = {"a", "c"}
     swap = ["sh", "-c", 'shift; exec "$0" "$@"', os.path.abspath(os.environ["FORMER_BINARY"])]
     cluster = Restorable(cleanup, tmp_path, binary, interval="1s", launcher=lambda name: swap if name in former else [])
-    cluster.back_up("b")
     cluster.apply()
+    cluster.back_up("b")
     cluster.restore("b", stopping="b")
     cluster.start("b")
     cluster.expect_healing("b")

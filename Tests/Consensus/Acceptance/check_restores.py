@@ -71,8 +71,8 @@ def test_one_restored_store_and_one_that_lags(unhurried, order):
 @pytest.mark.parametrize("order", ["bacde", "acbde", "edcab"])
 def test_one_of_five_disks_loses_its_last_seconds(unhurried, order):
     cluster = unhurried(names="abcde")
-    cluster.back_up("b")
     cluster.apply()
+    cluster.back_up("b")
     cluster.restore("b")
     cluster.start_in_turn(order)
     cluster.expect_healing("b")
@@ -83,8 +83,8 @@ def test_each_lost_write_beside_a_leader_costs_one_election(unhurried):
     cluster = unhurried()
     for count in (1, 2, 3):
         cluster.succeed("transfer-leadership", "--to=a")
-        cluster.back_up("b")
         cluster.apply()
+        cluster.back_up("b")
         if count == 3:
             cluster.succeed("transfer-leadership", "--to=c")
             cluster.pass_rounds()
@@ -98,8 +98,8 @@ def test_each_lost_write_beside_a_leader_costs_one_election(unhurried):
 
 def test_a_store_waits_for_a_fifth_voter_that_starts_a_minute_late(unhurried):
     cluster = unhurried(names="abcde")
-    cluster.back_up("b")
     cluster.apply()
+    cluster.back_up("b")
     cluster.restore("b")
     cluster.start_in_turn("acdb")
     eventually(cluster.leader, pause=0.1)
@@ -118,15 +118,15 @@ def test_a_store_waits_for_a_fifth_voter_that_starts_a_minute_late(unhurried):
 
 def test_the_advice_works_if_the_awaited_voter_is_lost_beside_a_leader(unhurried):
     cluster = unhurried(names="abcde")
-    cluster.back_up("b")
     cluster.apply()
+    cluster.back_up("b")
     cluster.restore("b", stopping="be")
     cluster.start("b")
     cluster.says("b", "If e cannot run again with its store, give b a new store")
     cluster.kill("b")
     cluster.succeed("members", "remove", "b")
     cluster.join_empty("b")
-    eventually(lambda: cluster.wait_for(dict.fromkeys(cluster.listed, "down"), "b"))
+    cluster.wait_for(dict.fromkeys(cluster.listed, "down"), "b")
 
 
 def test_an_old_copy_exits_beside_a_leader(cluster):
@@ -144,8 +144,8 @@ def test_an_old_copy_exits_beside_a_leader(cluster):
 def test_two_copies_that_take_turns_at_one_address_cost_at_most_three_elections(unhurried, tmp_path):
     """Each turn is a new process, as under a supervisor. It lasts until the copy exits or keeps up."""
     cluster = unhurried()
-    cluster.back_up("b")
     cluster.apply()
+    cluster.back_up("b")
     leaders, exits = count_leaders(cluster), []
 
     def has_settled():
