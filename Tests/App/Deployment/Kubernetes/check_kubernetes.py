@@ -117,7 +117,7 @@ def test_a_drain_does_not_page_and_the_pods_return_from_a_power_cut_without_the_
         kubernetes.run("cluster start registry")
 
 
-def test_a_pod_with_a_damaged_or_emptied_volume_joins_again(site):
+def test_a_pod_with_a_damaged_or_emptied_volume_or_a_dead_worker_joins_again(site, kubernetes):
     identity = install(site)
     site.damage(2)
     eventually(lambda: site.run(f"{KUBECTL} logs {pod(2)} | grep 'damaged, not used'"), pause=2)
@@ -128,6 +128,13 @@ def test_a_pod_with_a_damaged_or_emptied_volume_joins_again(site):
     site.run(f"{KUBECTL} delete pvc/data-{pod(0)} pod/{pod(0)}")
     eventually(lambda: site.status(0), pause=2)
     site.run(blocks("A lost or damaged volume")[0].replace(pod(0), pod(1)).replace(pod(2), pod(0)))
+    assert site.wait_until_whole({FIRST: "up"}) == identity
+
+    worker = site.worker(2)
+    kubernetes.cut(worker)
+    site.run(f"kubectl delete node {worker}")
+    kubernetes.boot("w4")
+    site.follow("A lost or damaged volume")
     assert site.wait_until_whole({FIRST: "up"}) == identity
 
 
@@ -239,7 +246,8 @@ def test_a_survivor_that_has_restarted_is_recovered(site):
     assert re.search(rf"store of {pod(1)} is .* old.*1 in maintenance", stores), stores
     assert len(re.findall("cannot be read: .*damaged", stores)) == 2, stores
     claims = site.identities("pvc")
-    assert "Warning" not in site.run(SURVIVOR, answer="y\n")
+    output = site.run(SURVIVOR, answer="y\n")
+    assert "Warning" not in output and len(re.findall(r"voter(, leads)? +up ", output)) == 3, output
     site.check_whole({FIRST: "maintenance"})
     assert [name for name, _ in site.identities("pvc").items() & claims.items()] == [f"data-{pod(1)}"]
 
