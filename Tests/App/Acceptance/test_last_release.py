@@ -1,4 +1,4 @@
-"""A real node on the store of release 1.1.0. It needs no root, unlike test_released_stores.py, which restarts a whole cluster."""
+"""A real node on the store of release 1.2.0. It needs no root, unlike test_released_stores.py, which restarts a whole cluster."""
 
 import base64
 import gzip
@@ -9,7 +9,7 @@ from pathlib import Path
 
 from programs import ROOT, eventually, fetch, free_addresses, start
 
-STORE: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures/store-abd95316.gz.txt"
+STORE: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures/store-06b0a91f.gz.txt"
 
 
 def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(tmp_path: Path, cleanup: ExitStack, binary: Path) -> None:
@@ -28,5 +28,5 @@ def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(tmp_path:
     def targets() -> list[str]:
         assert 'quorum_member_up{member="a"} 1' in fetch(f"http://{web}/metrics")
         return sorted(target["name"] for target in json.loads(fetch(f"http://{web}/api/v1/targets"))["targets"])
-    assert eventually(targets, pause=0.2) == ["blocked", "dead", "returned", "serviced", "spare", "steady"]
+    assert eventually(targets, pause=0.2) == ["dead", "returned", "serviced", "spare", "steady"]
     assert [notice["text"] for notice in json.loads(run("notice", "list", "--json"))] == ["frozen notice"]

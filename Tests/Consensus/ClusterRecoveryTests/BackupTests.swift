@@ -111,6 +111,14 @@ import WireFormat
         #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name }.sorted() == ["blocked", "dead"])
     }
 
+    /// Release 1.2.0 made it.
+    @Test func aReleasedBackupOpensAfterAHealing() throws {
+        let state = try BackupFile.decode(try Self.fixture("backup-06b0a91f.txt"))
+        let view: ClusterHealthView = state.view
+        #expect(state.position.index == LogIndex(194))
+        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

@@ -226,6 +226,25 @@ import Zlib
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
+    /// With a backup likewise. Release 1.2.0 was killed after this store had healed.
+    @Test func aStoreOpensAfterItHasHealed() throws {
+        let view: ClusterHealthView = try lastView(in: "store-06b0a91f.gz.txt")
+        #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
+        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
+    }
+
+    /// Release 1.2.0 was killed while it waited for a voter.
+    @Test func aStoreOpensWithTheMarkOfItsHealing() throws {
+        let path = temporary.folder("a")
+        let packed = try FormerFormatTests.fixture("store-healing-06b0a91f.gz.txt")
+        try write([storeName: Data(try gunzip([UInt8](packed), maximumCount: 1 << 20))], to: path)
+        let (store, recovered) = try openStore(path, cluster: "default", member: "a")
+        #expect(recovered.state.hardState == HardState(term: Term(2), votedFor: HardState.forgottenVote))
+        #expect(recovered.entries.last?.index == LogIndex(123))
+        try store.close()
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

@@ -70,6 +70,14 @@ struct ReleasedRecordTests {
         #expect(events.filter { $0.summary.contains("not reached by a") }.flatMap(\.subjects).sorted() == ["b", "c"])
     }
 
+    /// Release 1.2.0 wrote it.
+    @Test func `a released record opens with a store that went back and healed`() throws {
+        let events: [RecordedEvent] = try events(of: "06b0a91f", at: 1_798_934_200_000)
+        #expect(events.filter { $0.kind == .down }.flatMap(\.subjects).sorted() == ["c", "dead", "returned"])
+        #expect(events.contains { $0.summary.contains("the store of a went back") })
+        #expect(events.contains { $0.summary.contains("the store of a has healed") })
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
