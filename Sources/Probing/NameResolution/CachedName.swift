@@ -4,10 +4,15 @@ import EventLoops
 ///
 /// Addresses last for the shortest TTL in the response, CNAME records included, but at least 1 s. A lookup that finds no address is
 /// repeated after 1 s, and that pause doubles.
+///
+/// While probes fail, each costs one lookup with the queries that the healthy name needed. So a record that returns is found by the next
+/// probe, however many names fail. Only a new record takes a whole search, which runs once a minute and as the `SearchBudget` allows.
 struct CachedName {
     var usedAt: Int64 = 0
     /// The name with the search domain under which it was last found.
-    var qualifiedName: String?
+    private(set) var qualifiedName: String?
+    /// Whether the latest addresses were Docker's own response about a container.
+    var isContainer: Bool = false
     var wildcardChecks: [LocalNameQueries.Question: LocalNameQueries.WildcardCheck] = [:]
     /// When the latest lookup was requested, which also identifies it.
     private(set) var askedAt = CachedName.never
@@ -15,6 +20,13 @@ struct CachedName {
     private(set) var systemResult: SystemResult?
     /// When the latest lookup of all search domains and both families was requested.
     private var searchedAt: Int64 = CachedName.never
+    /// The `qualifiedName` before its latest change.
+    private var former: (name: String, until: Int64)?
+    /// When the first and the latest probe of a series of failures ended.
+    private var failingSince: Int64 = CachedName.never
+    private var failedAt: Int64 = CachedName.never
+    /// Whether a probe has failed since the latest lookup began.
+    private var isDoubted: Bool = false
     private var v4 = Records()
     private var v6 = Records()
 
@@ -27,6 +39,10 @@ struct CachedName {
         var error: String?
         var askedAt = CachedName.never
         var expiresAt = CachedName.never
+        /// When the last address disappeared, unless one has returned.
+        var vanishedAt: Int64 = CachedName.never
+        /// Whether any query has got a response without an error.
+        var hasResponse: Bool = false
         var routable: UInt8 = 0
         var missesInARow: UInt8 = 0
     }
@@ -41,6 +57,8 @@ struct CachedName {
     /// For how long an earlier search domain or the other family is taken to have nothing still. With a TTL of 0, asking for them at each
     /// probe would at least double the queries, and name servers such as Pi-hole limit those.
     private static let absenceLife: Int64 = 60 * MonotonicClock.second
+    /// For how long a vanished record is asked for at each failed probe, and a failure has priority. Most holds have ended by then.
+    private static let recentTime: Int64 = 300 * MonotonicClock.second
 
     /// Those with addresses.
     var families: [AddressChoice.Family] { AddressChoice.Family.allCases.filter { !self[$0].addresses.isEmpty } }
@@ -55,39 +73,69 @@ struct CachedName {
         let isDue = wanted.contains { !isAwaited($0) && now >= $0.expiresAt && (!hasRoute || !$0.addresses.isEmpty || $0.error != nil) }
         guard isDue, now > askedAt else { return false }
         askedAt = now
-        if !hasRoute { searchedAt = CachedName.never }
         return true
     }
 
     /// Call it when a lookup goes to the name servers.
-    /// - Returns: the families to query under `qualifiedName` alone; nil if a whole search is due.
-    mutating func shortcut() -> [AddressChoice.Family]? {
-        let isRecent: Bool = searchedAt != CachedName.never && askedAt - searchedAt < CachedName.absenceLife
-        guard isRecent, qualifiedName != nil, systemResult == nil, !families.isEmpty else {
-            searchedAt = askedAt
-            return nil
+    /// - Parameter candidates: the names of a whole search, in order.
+    /// - Returns: nil if a whole search is due.
+    mutating func shortcut(among candidates: [String], budget: inout SearchBudget) -> NameLookup.Shortcut? {
+        defer { isDoubted = false }
+        if let shortcut = knownQueries(among: candidates) {
+            // The working address may be in the other family or an earlier search domain.
+            let searched: Int = shortcut.isFinal ? candidates.count : (candidates.firstIndex { $0 == qualifiedName } ?? 0) + 1
+            guard isDoubted, budget.take(queries: 2 * searched, isRecentFailure: isRecent(failingSince), at: askedAt) else { return shortcut }
         }
-        return AddressChoice.Family.allCases.filter { family in
-            let records: Records = self[family]
-            let hadNothing: Bool = records.addresses.isEmpty && records.error == nil && records.askedAt >= searchedAt
-            return !hadNothing
-        }
+        searchedAt = askedAt
+        return nil
     }
 
-    /// After a failed probe. The working address may be in the other family or an earlier search domain, so a whole search is due.
+    /// The queries that have found the name's addresses. After a failed probe, those for its vanished records are added.
+    private func knownQueries(among candidates: [String]) -> NameLookup.Shortcut? {
+        guard searchedAt != CachedName.never, askedAt - searchedAt < CachedName.absenceLife else { return nil }
+        if let systemResult {
+            // DNS had nothing, so only the C library is asked.
+            return systemResult == .found && v4.error == nil ? NameLookup.Shortcut(names: [], families: [], isFinal: true) : nil
+        }
+        let vanished: [AddressChoice.Family] = isDoubted ? AddressChoice.Family.allCases.filter { isRecent(self[$0].vanishedAt) } : []
+        guard let qualifiedName, !families.isEmpty || !vanished.isEmpty else { return nil }
+        let asked: [AddressChoice.Family] = AddressChoice.Family.allCases.filter { family in
+            let records: Records = self[family]
+            let hadNothing: Bool = records.addresses.isEmpty && records.hasResponse && records.askedAt >= searchedAt
+            return !hadNothing || vanished.contains(family)
+        }
+        var names: [String] = [qualifiedName]
+        if isDoubted, let former, isRecent(former.until), candidates.prefix(while: { $0 != qualifiedName }).contains(former.name) {
+            names.insert(former.name, at: 0)
+        }
+        return NameLookup.Shortcut(names: names, families: asked, isFinal: families.isEmpty)
+    }
+
+    /// Call it after a failed probe. The first failure after a minute without one causes a whole search, before the verdict.
     /// - Returns: whether the caller must start a lookup.
     mutating func doubt(at now: Int64) -> Bool {
-        searchedAt = CachedName.never
-        return refresh(at: now)
+        if failedAt == CachedName.never || now - failedAt >= CachedName.absenceLife {
+            failingSince = now
+            // A name without addresses has just been searched for.
+            if !families.isEmpty { searchedAt = CachedName.never }
+        }
+        (failedAt, isDoubted) = (now, true)
+        expireAddresses()
+        // A probe that has looked the name up itself leaves the next lookup to the next probe, however long it took to fail.
+        return usedAt - askedAt >= MonotonicClock.second && askIfDue(.any, at: now)
     }
 
     /// Expires the addresses. Soon after a lookup, the next one is left to the next probe.
     /// - Returns: whether the caller must start a lookup.
     mutating func refresh(at now: Int64) -> Bool {
-        for family in AddressChoice.Family.allCases where !self[family].addresses.isEmpty {
-            self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife)
-        }
+        expireAddresses()
         return now - askedAt >= MonotonicClock.second && askIfDue(.any, at: now)
+    }
+
+    mutating func wasFound(as name: String, at now: Int64) {
+        if let qualifiedName, qualifiedName != name { former = (qualifiedName, now) }
+        qualifiedName = name
+        note(nil, askedAt: now)
     }
 
     mutating func expire() { (v4.expiresAt, v6.expiresAt, searchedAt) = (CachedName.never, CachedName.never, CachedName.never) }
@@ -102,22 +150,26 @@ struct CachedName {
         var records = self[family]
         guard askedAt >= records.askedAt else { return }
         (records.askedAt, records.error) = (askedAt, reply.error)
+        if reply.error == nil { records.hasResponse = true }
+        let hadAddresses: Bool = !records.addresses.isEmpty
         let seconds: Int64
         if case .found(let found, let ttl) = reply {
             let ordered = records.addresses.filter(found.contains) + found.filter { !records.addresses.contains($0) }
             let (first, last) = (ordered.filter(routable.contains), ordered.filter { !routable.contains($0) })
             records.addresses = Array((first + last).prefix(CachedName.maximumAddresses))
             records.routable = UInt8(min(first.count, CachedName.maximumAddresses))
-            records.missesInARow = 0
+            (records.missesInARow, records.vanishedAt) = (0, CachedName.never)
             seconds = Int64(max(1, min(ttl, CachedName.longestTTLSeconds)))
         } else {
             // The address of a deleted name may belong to another machine now.
-            if reply.error == nil { (records.addresses, records.routable) = ([], 0) }
+            if reply.error == nil, hadAddresses { (records.addresses, records.routable, records.vanishedAt) = ([], 0, now) }
             seconds = min(1 << records.missesInARow, CachedName.longestBackoffSeconds)
             if seconds < CachedName.longestBackoffSeconds { records.missesInARow += 1 }
         }
         records.expiresAt = now + seconds * MonotonicClock.second
         self[family] = records
+        // A shortcut that loses the last address is followed by a whole search.
+        if hadAddresses, families.isEmpty { searchedAt = askedAt }
     }
 
     /// - Parameter grace: for how long a lookup in flight is preferred to what is known.
@@ -140,6 +192,17 @@ struct CachedName {
         let addresses = routable + wanted.flatMap { $0.addresses.dropFirst(Int($0.routable)) }
         return addresses.isEmpty ? .notFound : .addresses(addresses)
     }
+
+    /// A missing name is not expired if the C library is asked about it, because that takes seconds.
+    private mutating func expireAddresses() {
+        for family in AddressChoice.Family.allCases {
+            let mayReturn: Bool = isRecent(self[family].vanishedAt) && systemResult == nil
+            guard !self[family].addresses.isEmpty || mayReturn else { continue }
+            self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife)
+        }
+    }
+
+    private func isRecent(_ time: Int64) -> Bool { time != CachedName.never && askedAt - time < CachedName.recentTime }
 
     private func isAwaited(_ records: Records) -> Bool { records.askedAt < askedAt }
 

@@ -5,12 +5,10 @@ import Synchronization
 ///
 /// A wildcard in a search domain has an address for every host, so mDNS would never be asked. And systemd-resolved does not respond about
 /// a host that is off, as if it were dead itself. A control query, for a name that nobody has, tells each from the real thing.
-final class LocalNameQueries {
-    /// Whether a wildcard's address was discarded.
-    private(set) var hasMetWildcard: Bool = false
+final class LocalNameQueries: NameQueries {
     private let host: String
     private let configuration: ResolverConfiguration
-    private let servers: NameServers
+    private let servers: any NameQueries
     private let resolver: Resolver
     private var usesMulticast: Bool
 
@@ -30,7 +28,7 @@ final class LocalNameQueries {
     private static let silence: Reply = .failed(NameServers.noResponse)
 
     /// - Returns: nil for a name outside `.local`.
-    init?(for host: String, files: ResolverFiles, servers: NameServers, resolver: Resolver) {
+    init?(for host: String, files: ResolverFiles, servers: any NameQueries, resolver: Resolver) {
         guard LocalNameQueries.isLocal(host) else { return nil }
         self.host = host
         self.servers = servers
@@ -56,6 +54,8 @@ final class LocalNameQueries {
         }
     }
 
+    func schedule(after delay: Int64, _ body: @escaping () -> Void) { servers.schedule(after: delay, body) }
+
     /// A record of its own, such as `db.local.corp.example`, counts beside a wildcard if it has other addresses.
     private func discardWildcard(in reply: Reply, to question: Question, _ completion: @escaping (Reply) -> Void) {
         let former: WildcardCheck? = resolver.cache.withLock { $0.names[host]?.wildcardChecks[question] }
@@ -63,12 +63,11 @@ final class LocalNameQueries {
         let addresses: Set<NetworkAddress> = Set(found)
         func finish(_ check: WildcardCheck) {
             resolver.cache.withLock { $0.names[host]?.wildcardChecks[question] = check }
-            hasMetWildcard = hasMetWildcard || check.isWildcard
             let seconds: UInt32 = check.expiresAt == .max ? ttl : min(ttl, LocalNameQueries.recheckSeconds)
             completion(check.isWildcard ? .noData : .found(found, ttlSeconds: seconds))
         }
-        if let former, former.addresses == addresses, servers.loop.now < former.expiresAt { return finish(former) }
-        askControl(below: "local" + question.name.dropFirst(host.count), question.family) { [self] control in
+        if let former, former.addresses == addresses, MonotonicClock.now < former.expiresAt { return finish(former) }
+        servers.askControl(below: "local" + question.name.dropFirst(host.count), question.family) { control in
             // A failure alone proves no wildcard: a router without its uplink fails for all names but its own.
             let isWildcard: Bool =
                 switch control {
@@ -77,7 +76,7 @@ final class LocalNameQueries {
                 case .failed: former?.isWildcard ?? false
                 }
             let isProvenOwn: Bool = !isWildcard && control.error == nil
-            let recheckAt: Int64 = servers.loop.now + Int64(LocalNameQueries.recheckSeconds) * MonotonicClock.second
+            let recheckAt: Int64 = MonotonicClock.now + Int64(LocalNameQueries.recheckSeconds) * MonotonicClock.second
             finish(WildcardCheck(addresses: addresses, isWildcard: isWildcard, expiresAt: isProvenOwn ? .max : recheckAt))
         }
     }
@@ -85,15 +84,10 @@ final class LocalNameQueries {
     /// The host is off if systemd-resolved and its upstream server respond about another name.
     private func explainSilence(_ completion: @escaping (Reply) -> Void) {
         let domain: String? = configuration.domains.first { $0 != "." && !LocalNameQueries.isLocal("." + $0) }
-        askControl(below: domain ?? "test", .v4) { [self] control in
+        servers.askControl(below: domain ?? "test", .v4) { [self] control in
             guard control.error == nil else { return completion(LocalNameQueries.silence) }
             // Either may have returned only just now.
             servers.query(host, .v4, known: .nothing) { completion($0 == LocalNameQueries.silence ? .noName : $0) }
         }
-    }
-
-    /// The name is random, so that no cache responds for a dead server.
-    private func askControl(below domain: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
-        servers.query("quorum-\(UInt32.random(in: 0 ... .max)).\(domain)", family, known: .nothing, completion: completion)
     }
 }

@@ -10,6 +10,7 @@ final class LookupQueue {
     private var files: ResolverFiles
     private let reader = DispatchQueue(label: "resolver files")
     private var servers: NameServers
+    private var upstream: UpstreamCheck
     /// A queue as two stacks. The cache's size bounds it.
     private var incoming: [(host: String, askedAt: Int64)] = []
     private var outgoing: [(host: String, askedAt: Int64)] = []
@@ -39,6 +40,7 @@ final class LookupQueue {
         // No lookup can begin without them, so this read holds up nothing.
         files = ResolverFiles(resolver.settings)
         servers = NameServers(files.configuration, on: loop)
+        upstream = UpstreamCheck(servers)
         followFiles()
     }
 
@@ -83,6 +85,7 @@ final class LookupQueue {
         if read.configuration != files.configuration {
             servers.close()
             servers = NameServers(read.configuration, on: loop)
+            upstream = UpstreamCheck(servers)
         }
         files = read
         followFiles()
@@ -104,30 +107,36 @@ final class LookupQueue {
                 continue
             }
             inFlight += 1
-            let candidates = files.configuration.candidates(for: host)
-            let (shortcut, name) = resolver.cache.withLock { ($0.names[host]?.shortcut(), $0.names[host] ?? CachedName()) }
-            let expected = name.qualifiedName ?? (candidates.first == host ? host : nil)
-            let local: LocalNameQueries? = LocalNameQueries(for: host, files: files, servers: servers, resolver: resolver)
-            NameLookup(
-                candidates: candidates, expected: expected, wasFound: name.qualifiedName != nil, families: name.families, servers: servers,
-                local: local, ended: { self.ended(host, askedAt: askedAt, $0, foundAs: $1, hasMetWildcard: local?.hasMetWildcard == true) },
-                late: { self.record($0, of: host, askedAt: askedAt) }
-            ).start(shortcut: shortcut)
+            start(host, askedAt: askedAt)
         }
     }
 
-    private func ended(_ host: String, askedAt: Int64, _ replies: NameLookup.Replies, foundAs name: String?, hasMetWildcard: Bool) {
+    private func start(_ host: String, askedAt: Int64) {
+        let configuration: ResolverConfiguration = files.configuration
+        let candidates: [String] = configuration.candidates(for: host)
+        let shortcut: NameLookup.Shortcut? = resolver.cache.withLock { $0.shortcut(for: host, among: candidates) }
+        let docker: DockerQueries? =
+            configuration.asksDocker ? DockerQueries(for: host, servers: servers, upstream: upstream, resolver: resolver) : nil
+        let unicast: any NameQueries = docker ?? servers
+        let queries: any NameQueries = LocalNameQueries(for: host, files: files, servers: unicast, resolver: resolver) ?? unicast
+        NameLookup(
+            of: host, cached: cached(host), shortcut: shortcut, configuration: configuration, queries: queries,
+            ended: { self.ended(host, askedAt: askedAt, docker?.corrected($0) ?? $0, foundAs: $1) },
+            late: { self.record($0, of: host, askedAt: askedAt) }
+        ).start()
+    }
+
+    private func ended(_ host: String, askedAt: Int64, _ replies: NameLookup.Replies, foundAs name: String?) {
         inFlight -= 1
         defer { startLookups() }
         if name == nil, useHostsFile(for: host, askedAt: askedAt) { return }
-        // The C library goes on to DNS when Avahi has stopped. The final dot keeps it from the same wildcard.
-        if name == nil, askSystem(for: host, as: hasMetWildcard ? host + "." : host, askedAt: askedAt, after: replies) { return }
+        if name == nil, askSystem(for: host, askedAt: askedAt, after: replies) { return }
         conclude(host, askedAt: askedAt, replies, foundAs: name)
     }
 
     /// - Parameter dns: has no address.
     /// - Returns: whether the C library is asked.
-    private func askSystem(for host: String, as spelling: String, askedAt: Int64, after dns: NameLookup.Replies) -> Bool {
+    private func askSystem(for host: String, askedAt: Int64, after dns: NameLookup.Replies) -> Bool {
         guard resolver.settings.systemScope.covers(host, services: files.services) else { return false }
         let name: CachedName = cached(host)
         let hasDNSFailed: Bool = dns.values.contains { $0.error != nil }
@@ -140,6 +149,8 @@ final class LookupQueue {
             resolver.cache.withLock { $0.settledWithoutDNS(host, askedAt: askedAt, systemResult: result) }
             record(replies, of: host, askedAt: askedAt)
         }
+        // The C library goes on to DNS when Avahi has stopped. The final dot keeps it from the same wildcard.
+        let spelling: String = name.wildcardChecks.values.contains(where: \.isWildcard) ? host + "." : host
         system.start(spelling, wasMissing: wasMissing) { [self] in
             // A host that is off stays down, however long the queue of such names is.
             if wasMissing { return settle(.missing, LookupQueue.both(.noName)) }

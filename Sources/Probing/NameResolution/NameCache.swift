@@ -8,6 +8,7 @@ struct NameCache {
     /// The name that resolved last. Looking it up again tells a broken zone from a broken resolver.
     private var control: String?
     private var nextEviction: Int64 = 0
+    private var searches: SearchBudget = SearchBudget()
 
     static let maximumNames = 48_000
     private static let recentUse = 300 * MonotonicClock.second
@@ -24,6 +25,12 @@ struct NameCache {
         return use(&names[host, default: CachedName()])
     }
 
+    /// Call it when a lookup goes to the name servers.
+    /// - Returns: nil if a whole search is due.
+    mutating func shortcut(for host: String, among candidates: [String]) -> NameLookup.Shortcut? {
+        names[host]?.shortcut(among: candidates, budget: &searches)
+    }
+
     mutating func expireAll() {
         for index in names.values.indices { names.values[index].expire() }
         control = nil
@@ -34,8 +41,8 @@ struct NameCache {
     mutating func count(_ host: String, foundAs qualifiedName: String?, hasFailed: Bool, at now: Int64) -> String? {
         counted.lookups += 1
         if let qualifiedName {
-            (names[host, default: CachedName()].qualifiedName, control) = (qualifiedName, host)
-            names[host]?.note(nil, askedAt: now)
+            names[host, default: CachedName()].wasFound(as: qualifiedName, at: now)
+            control = host
         }
         guard hasFailed else {
             failing.remove(host)

@@ -4,12 +4,24 @@ import EventLoops
 final class NameLookup {
     typealias Replies = [AddressChoice.Family: Reply]
 
-    private var candidates: ArraySlice<String>
+    /// The few queries that take the place of a whole search.
+    struct Shortcut: Equatable {
+        /// In the order of the search.
+        let names: [String]
+        let families: [AddressChoice.Family]
+        /// Whether the lookup ends if none of the names has an address. Otherwise the whole search follows.
+        let isFinal: Bool
+    }
+
+    private var steps: ArraySlice<(name: String, families: [AddressChoice.Family])>
+    /// The candidate that the user means, if known. When it does not exist, failures of the others do not hide that.
     private let expected: String?
+    /// Whether `expected` has resolved before. When it fails, the search stops, because the rest name other hosts.
     private let wasFound: Bool
+    /// Those in which `expected` has addresses.
     private let families: [AddressChoice.Family]
-    private let servers: NameServers
-    private let local: LocalNameQueries?
+    private let asksResolved: Bool
+    private let queries: any NameQueries
     private let ended: (Replies, _ foundAs: String?) -> Void
     private let late: (Replies) -> Void
     /// Counts the names that were queried, so that a late reply is not taken for one about the next.
@@ -23,51 +35,40 @@ final class NameLookup {
     private static let graceAfterNoName = 500 * MonotonicClock.millisecond
 
     /// - Parameters:
-    ///   - expected: the candidate that the user means, if known. When it does not exist, failures of the others do not hide that.
-    ///   - wasFound: whether `expected` has resolved before. When it fails, the search stops, because the rest name other hosts.
-    ///   - families: those in which it has addresses.
-    ///   - local: sends the queries of a `.local` name.
     ///   - ended: runs once, as soon as one family has addresses or the search is over.
     ///   - late: gets the other family's reply if `ended` did not.
     init(
-        candidates: [String], expected: String?, wasFound: Bool, families: [AddressChoice.Family], servers: NameServers,
-        local: LocalNameQueries?, ended: @escaping (Replies, String?) -> Void,
-        late: @escaping (Replies) -> Void
+        of host: String, cached: CachedName, shortcut: Shortcut?, configuration: ResolverConfiguration, queries: any NameQueries,
+        ended: @escaping (Replies, String?) -> Void, late: @escaping (Replies) -> Void
     ) {
-        self.candidates = candidates[...]
-        self.expected = expected
-        (self.wasFound, self.families) = (wasFound, families)
-        self.servers = servers
-        self.local = local
+        let candidates: [String] = configuration.candidates(for: host)
+        steps = []
+        if let shortcut { steps += shortcut.names.map { ($0, shortcut.families) } }
+        if shortcut?.isFinal != true { steps += candidates.map { ($0, AddressChoice.Family.allCases) } }
+        expected = cached.qualifiedName ?? (candidates.first == host ? host : nil)
+        wasFound = cached.qualifiedName != nil
+        families = cached.families
+        asksResolved = configuration.asksResolved
+        self.queries = queries
         self.ended = ended
         self.late = late
     }
 
-    /// - Parameter shortcut: these families of `expected` are queried first, and the search follows only if they have nothing.
-    func start(shortcut: [AddressChoice.Family]?) {
-        if let shortcut, let expected { ask(expected, for: shortcut) } else { askNext() }
+    /// Neither callback runs before this returns.
+    func start() {
+        if steps.isEmpty { queries.schedule(after: 0, askNext) } else { askNext() }
     }
 
     private func askNext() {
-        guard let name = candidates.popFirst() else {
-            round += 1
+        (round, replies) = (round + 1, [:])
+        guard let (name, asked) = steps.popFirst() else {
             let reply = isExpectedAbsent ? .noName : firstFailure ?? .noName
             return ended([.v4: reply, .v6: reply], nil)
         }
-        ask(name, for: AddressChoice.Family.allCases)
-    }
-
-    private func ask(_ name: String, for asked: [AddressChoice.Family]) {
-        (round, replies) = (round + 1, [:])
         for family in AddressChoice.Family.allCases where !asked.contains(family) { replies[family] = .noData }
         for family in asked {
             let known: NameServers.Known = !wasFound || name != expected ? .nothing : families.contains(family) ? .thisFamily : .otherFamily
-            let completion: (Reply) -> Void = { [round] in self.received($0, for: family, of: name, in: round) }
-            if let local {
-                local.query(name, family, known: known, completion: completion)
-            } else {
-                servers.query(name, family, known: known, completion: completion)
-            }
+            queries.query(name, family, known: known) { [round] in self.received($0, for: family, of: name, in: round) }
         }
     }
 
@@ -79,15 +80,12 @@ final class NameLookup {
         guard let v4 = replies[.v4] else { return }
         guard let v6 = replies[.v6] else {
             guard v4 == .noName else { return }
-            servers.loop.schedule(at: servers.loop.now + NameLookup.graceAfterNoName) {
-                self.received(.noName, for: .v6, of: name, in: round)
-            }
-            return
+            return queries.schedule(after: NameLookup.graceAfterNoName) { self.received(.noName, for: .v6, of: name, in: round) }
         }
         if v4 != .noName, let failure = [v4, v6].first(where: { $0.error != nil }) {
             if wasFound, name == expected { return ended(replies, nil) }
             // systemd-resolved refuses a single label instead of asking DNS, so the search domains before it decide.
-            let isLeftToSearch: Bool = servers.asksResolved && round > 1 && !name.contains(".")
+            let isLeftToSearch: Bool = asksResolved && round > 1 && !name.contains(".")
             if !isLeftToSearch { firstFailure = firstFailure ?? failure }
         } else if name == expected {
             isExpectedAbsent = true

@@ -5,9 +5,8 @@ import EventLoops
 /// Servers may know different names, so the response of a later one waits for the earlier ones, unless that would slow a failover.
 /// For a name without addresses, the first response that has some counts. A silent server is awaited only before a known name counts
 /// as gone.
-struct NameServers {
-    let loop: IOLoop
-    let asksResolved: Bool
+struct NameServers: NameQueries {
+    private let loop: IOLoop
     private let servers: [NameServer]
 
     static let noResponse = "the DNS resolver does not respond"
@@ -48,17 +47,17 @@ struct NameServers {
 
     init(_ configuration: ResolverConfiguration, on loop: IOLoop) {
         self.loop = loop
-        asksResolved = configuration.asksResolved
         servers = configuration.servers.map { NameServer($0, usesTCP: configuration.usesTCP, on: loop) }
     }
 
-    /// - Parameter completion: runs once, in a later turn of the loop.
     func query(_ name: String, _ family: AddressChoice.Family, known: Known, completion: @escaping (Reply) -> Void) {
         let query = Query(name: name, family: family, known: known, completion: completion)
         query.timers.append(
             loop.schedule(at: loop.now + NameServers.timeout) { finish(query, query.best?.reply ?? .failed(NameServers.noResponse)) })
         ask(0, query)
     }
+
+    func schedule(after delay: Int64, _ body: @escaping () -> Void) { loop.schedule(at: loop.now + delay, body) }
 
     func close() { for server in servers { server.close() } }
 

@@ -17,7 +17,12 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         var found: UnsafeMutablePointer<addrinfo>?
         guard unsafe getaddrinfo(text, nil, &hints, &found) == 0 else { return nil }
         defer { unsafe freeaddrinfo(found) }
-        guard let place = unsafe found?.pointee.ai_addr else { return nil }
+        unsafe self.init(found?.pointee.ai_addr)
+    }
+
+    /// - Returns: nil unless it is an IPv4 or IPv6 address.
+    init?(_ place: UnsafeMutablePointer<sockaddr>?) {
+        guard let place = unsafe place else { return nil }
         var bytes: (UInt64, UInt64) = (0, 0)
         switch unsafe Int32(place.pointee.sa_family) {
         case AF_INET:

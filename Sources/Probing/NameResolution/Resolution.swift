@@ -35,6 +35,8 @@ enum Reply: Equatable {
     case noName
     case failed(String)
 
+    static let serverFailure: Reply = .failed("the DNS resolver responded with SERVFAIL")
+
     var isFound: Bool { if case .found = self { true } else { false } }
     var error: String? { if case .failed(let error) = self { error } else { nil } }
 }

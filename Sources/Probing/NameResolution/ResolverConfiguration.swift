@@ -28,6 +28,9 @@ struct ResolverConfiguration: Equatable {
     /// Whether the first server is the stub of systemd-resolved, which can pass `.local` names on to mDNS.
     var asksResolved: Bool { servers.first == "127.0.0.53" }
 
+    /// Whether the first server is the one that Docker gives the containers of a user-defined network.
+    var asksDocker: Bool { servers.first == "127.0.0.11" }
+
     /// The distinct names to query, in order.
     func candidates(for host: String) -> [String] {
         guard !host.hasSuffix(".") else { return [host] }

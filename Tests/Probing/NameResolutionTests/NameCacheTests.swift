@@ -20,23 +20,24 @@ struct NameCacheTests {
     @Test(arguments: [1, 500, 999, 1_000, 4_000]) func theProbeAfterAFailureGetsTheNewAddress(millisecondsAfterLookup: Int64) {
         var name = CachedName(v4: records("127.0.0.2"), v6: .noData)
         let (failure, retry) = (millisecondsAfterLookup * 1_000_000, (millisecondsAfterLookup + 100) * 1_000_000)
+        name.usedAt = failure
         let asks = [name.doubt(at: failure), name.askIfDue(.any, at: retry)]
         var seen = [retry, retry + second].map { name.resolution(.any, grace: second, at: $0) }
         name.receive(v4: records("127.0.0.3"), v6: .noData)
         seen.append(name.resolution(.any, grace: second, at: retry))
-        #expect(asks[0] != asks[1])
+        #expect(asks == [millisecondsAfterLookup >= 1_000, millisecondsAfterLookup < 1_000])
         #expect(seen == [nil, found("127.0.0.2"), found("127.0.0.3")])
     }
 
     @Test(arguments: [true, false]) func onlyItsOwnFailedProbeCostsANameAWholeSearch(hasProbeFailed: Bool) {
         var cache: NameCache = NameCache()
         cache.names["db"] = CachedName(v4: .noData, v6: records("::1"))
-        _ = cache.names["db"]?.shortcut()
+        _ = cache.shortcut(for: "db", among: ["db.test"])
         _ = cache.count("db", foundAs: "db.test", hasFailed: false, at: 0)
         if hasProbeFailed { _ = cache.names["db"]?.doubt(at: second) }
         _ = cache.count("broken", foundAs: nil, hasFailed: true, at: second)
-        let shortcut: [AddressChoice.Family]? = cache.names["db"]?.shortcut()
-        #expect(shortcut == (hasProbeFailed ? nil : [.v6]))
+        let families: [AddressChoice.Family]? = cache.shortcut(for: "db", among: ["db.test"])?.families
+        #expect(families == (hasProbeFailed ? nil : [.v6]))
     }
 
     @Test func eachChoiceGetsTheUsableOrLastGoodAddresses() {

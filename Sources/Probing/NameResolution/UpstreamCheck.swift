@@ -1,0 +1,32 @@
+import EventLoops
+
+/// Tells by a control query whether the server behind a forwarding name server works. Confined to the resolver's thread.
+///
+/// A caller gets the result of a query that was sent after its call, because an earlier one may be older than the server's failure.
+/// Callers that wait together share one query.
+final class UpstreamCheck {
+    private let servers: any NameQueries
+    /// The lookups in flight bound it.
+    private var waiting: [(_ isWorking: Bool) -> Void] = []
+    private var isBusy: Bool = false
+
+    /// Between a response and the next query, so that fifty failures do not cause fifty queries.
+    private static let pause: Int64 = 250 * MonotonicClock.millisecond
+
+    init(_ servers: any NameQueries) { self.servers = servers }
+
+    func check(_ completion: @escaping (_ isWorking: Bool) -> Void) {
+        waiting.append(completion)
+        if !isBusy { askForWaiting() }
+    }
+
+    private func askForWaiting() {
+        let callers: [(Bool) -> Void] = exchange(&waiting, with: [])
+        isBusy = !callers.isEmpty
+        guard isBusy else { return }
+        servers.askControl(below: "test", .v4) { [self] reply in
+            for caller in callers { caller(reply.error == nil) }
+            servers.schedule(after: UpstreamCheck.pause, askForWaiting)
+        }
+    }
+}

@@ -1,0 +1,68 @@
+"""Containers as targets on a real Docker, whose machine resolves through systemd-resolved. check_names.py counts the queries."""
+
+import time
+
+import pytest
+
+RESOLVED = """mkdir -p /run/systemd/resolved.conf.d
+    printf '[Resolve]\\nDNS=10.77.0.1\\nLLMNR=no\\nMulticastDNS=no\\nDNSSEC=no\\nCache=no\\nFallbackDNS=\\n' >/run/systemd/resolved.conf.d/a.conf
+    setsid /usr/lib/systemd/systemd-resolved </dev/null >/var/log/resolved.log 2>&1 &
+    for _ in $(seq 300); do [ ! -e /run/systemd/resolve/stub-resolv.conf ] || break; sleep 0.1; done
+    cat /run/systemd/resolve/stub-resolv.conf >/etc/resolv.conf"""
+# Far less than Docker's TTL of ten minutes.
+VERDICT_SECONDS = 60
+
+
+@pytest.fixture
+def host(start_host, clone):
+    """Its node probes the containers `shop` and `blog`, and the machine's own port 80 by a name that Docker forwards."""
+    host = start_host("a")
+    host.load_image()
+    host.sh(RESOLVED)
+    host.restart_docker()
+    host.sh("""docker network create --subnet 172.30.0.0/24 site
+        docker run --detach --name shop --network site --ip 172.30.0.10 box
+        docker run --detach --name blog --network site --ip 172.30.0.11 box
+        docker run --detach --publish 80:80 box
+        mkdir -m 755 config; echo '[{targets: ["shop:80", "blog:80", "a.example:80"], labels: {module: tcp}}]' >config/targets.yml
+        docker run --detach --name node --hostname node --network site --publish 10310:10310 --volume "$PWD/config:/config:ro" \\
+            quorum-exporter serve --watch.file=/config/targets.yml""")
+    host.wait_for_targets({"shop:80": "up", "blog:80": "up", "a.example:80": "up"})
+    return host
+
+
+def expect(host, shop, blog):
+    began = time.monotonic()
+    targets = host.wait_for_targets({"shop:80": shop, "blog:80": blog, "a.example:80": "up"})
+    assert time.monotonic() - began < VERDICT_SECONDS
+    return targets
+
+
+def test_a_stopped_container_is_down_although_another_has_its_address(host):
+    host.sh("docker stop shop; docker run --detach --name other --network site --ip 172.30.0.10 box")
+    expect(host, "down", "up")
+    time.sleep(20)
+    assert expect(host, "down", "up")["shop:80"]["reason"] == "name not found"
+    assert "down: name not found" in host.sh("docker exec node quorum-exporter probe shop:80 --timeout=20s || true")
+    host.sh("docker restart node")
+    time.sleep(20)
+    expect(host, "down", "up")
+    host.sh("docker rm --force other; docker start shop")
+    expect(host, "up", "up")
+
+
+def test_a_dead_container_is_down_after_two_have_swapped_addresses(host):
+    host.sh("""docker pause node; docker rm --force shop blog
+        docker run --detach --name shop --network site --ip 172.30.0.11 box sleep 1000
+        docker run --detach --name blog --network site --ip 172.30.0.10 box; docker unpause node""")
+    assert expect(host, "down", "up")["shop:80"]["reason"] == "refused"
+
+
+def test_a_dead_upstream_server_takes_no_target_down(host, lan):
+    lan.sh("kill -STOP $(cat /run/dnsmasq.pid)")
+    try:
+        time.sleep(40)
+        targets = expect(host, "up", "up")
+    finally:
+        lan.sh("kill -CONT $(cat /run/dnsmasq.pid)")
+    assert not [name for name, target in targets.items() for one in target["transitions"] if one["to"] == "down" and one["count"]]

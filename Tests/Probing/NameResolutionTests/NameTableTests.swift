@@ -1,0 +1,114 @@
+import Testing
+
+@testable import NameResolution
+
+/// Fewer queries can cost freshness, and freshness can cost queries. So each situation checks both, with one name and with fifty.
+///
+/// `check_names.py` has the same situations on real nodes, and those with mDNS and Docker.
+struct NameTableTests {
+    struct Situation: Sendable, CustomTestStringConvertible {
+        let testDescription: String
+        /// The records of each name before and during the outage, by search domain.
+        var healthy: [String: [String]] = ["lan": ["127.0.0.2"]]
+        var failing: [String: [String]] = ["lan": ["127.0.0.9"]]
+        var prepare: @Sendable (SimulatedNames) -> Void = { _ in }
+        /// Of each probe from 5 s after the outage has begun.
+        var succeeds: Bool = false
+        /// The most queries of fifty names, in the outage's first minute and in each later one.
+        var limits: (first: Int, later: Int) = (1_000, 850)
+    }
+
+    static let table: [Situation] = [
+        Situation(testDescription: "the service refuses"),
+        Situation(testDescription: "the host times out", prepare: { $0.failureTakes = 1_250 }),
+        Situation(testDescription: "the route is gone", failing: ["lan": ["127.0.0.2"]], prepare: { $0.hasRoutes = false }),
+        Situation(testDescription: "the name vanishes", failing: [:], limits: (1_100, 1_000)),
+        // Such a name needs two queries for each probe also while it is healthy.
+        Situation(
+            testDescription: "one family vanishes", healthy: ["lan": ["127.0.0.2", "::9"]], failing: ["lan": ["::9"]],
+            limits: (1_600, 1_400)),
+        // Each probe asks in both domains, and the first lookup is a whole search too.
+        Situation(
+            testDescription: "a later domain takes over", healthy: ["a.test": ["127.0.0.2"], "lan": ["127.0.0.9"]],
+            limits: (1_650, 1_400)),
+        Situation(testDescription: "the name server fails", prepare: { $0.fault = .serverFailure }, succeeds: true, limits: (500, 300)),
+    ]
+
+    @Test(arguments: table, [1, 50]) func anOutageIsSeenByTheNextProbeAndCostsFewQueries(situation: Situation, count: Int) {
+        let (names, hosts) = start(count, with: situation.healthy)
+        fail(hosts, of: names, in: situation)
+        var queries: [Int] = [names.pass(seconds: 5)]
+        #expect(names.results(of: hosts) == hosts.map { _ in situation.succeeds })
+        queries[0] += names.pass(seconds: 55)
+        queries += (1..<12).map { _ in names.pass(seconds: 60) }
+        #expect(names.results(of: hosts) == hosts.map { _ in situation.succeeds })
+        // A single name gets a whole search for each probe.
+        let limits: (first: Int, later: Int) = count == 1 ? (90, 80) : situation.limits
+        #expect(queries[0] <= limits.first && queries.dropFirst().allSatisfy { $0 <= limits.later }, "\(queries)")
+    }
+
+    @Test(arguments: table, [1, 50]) func aRepairWithinTheHoldIsSeenByTheNextProbe(situation: Situation, count: Int) {
+        for seconds: Int64 in [8, 21, 100, 280] {
+            let (names, hosts) = start(count, with: situation.healthy)
+            fail(hosts, of: names, in: situation)
+            names.pass(seconds: seconds)
+            (names.fault, names.hasRoutes) = (nil, true)
+            serve(situation.healthy, for: hosts, on: names)
+            names.pass(seconds: 5)
+            #expect(names.results(of: hosts) == hosts.map { _ in true }, "after \(seconds) s")
+        }
+    }
+
+    /// Only a whole search finds a record that the name has never had.
+    @Test(arguments: [["a.test": ["127.0.0.2"], "lan": ["127.0.0.9"]], ["lan": ["127.0.0.9", "::2"]]], [0, 50])
+    func aNewRecordIsSeenByTheNextProbeBesideNamesThatHaveLongBeenDead(records: [String: [String]], dead: Int) {
+        let (names, hosts) = start(dead + 1, with: ["lan": ["127.0.0.2"]])
+        let own: [String] = [hosts[0]]
+        serve(["lan": ["127.0.0.9"]], for: Array(hosts.dropFirst()), on: names)
+        names.pass(seconds: 600)
+        serve(["lan": ["127.0.0.9"]], for: own, on: names)
+        names.pass(seconds: 20)
+        #expect(names.results(of: own) == [false])
+        serve(records, for: own, on: names)
+        names.pass(seconds: 5)
+        #expect(names.results(of: own) == [true])
+    }
+
+    @Test func fiftyHostsThatMoveToAnEarlierDomainFailOnlyOneProbe() {
+        let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
+        serve(["a.test": ["127.0.0.2"], "lan": ["127.0.0.9"]], for: hosts, on: names)
+        names.pass(seconds: 8)
+        #expect(names.results(of: hosts) == hosts.map { _ in true })
+    }
+
+    /// Pi-hole refuses a client until its queries are below the limit of 1,000 a minute again.
+    @Test func aNameServerThatRefusesDuringAnOutageIsNotKeptAboveItsLimit() {
+        let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
+        serve(["lan": ["127.0.0.9"]], for: hosts, on: names)
+        names.pass(seconds: 30)
+        names.fault = .failed("the DNS resolver responded with REFUSED")
+        let queries: [Int] = (0..<3).map { _ in names.pass(seconds: 60) }
+        #expect(queries.allSatisfy { $0 <= 850 }, "\(queries)")
+        #expect(names.results(of: hosts) == hosts.map { _ in false })
+    }
+
+    private func start(_ count: Int, with records: [String: [String]]) -> (SimulatedNames, [String]) {
+        let hosts: [String] = (0..<count).map { "host\($0)" }
+        let names: SimulatedNames = SimulatedNames(hosts)
+        serve(records, for: hosts, on: names)
+        names.pass(seconds: 90)
+        #expect(names.results(of: hosts) == hosts.map { _ in true })
+        return (names, hosts)
+    }
+
+    private func fail(_ hosts: [String], of names: SimulatedNames, in situation: Situation) {
+        serve(situation.failing, for: hosts, on: names)
+        situation.prepare(names)
+    }
+
+    private func serve(_ records: [String: [String]], for hosts: [String], on names: SimulatedNames) {
+        for host in hosts {
+            for domain in ["a.test", "lan"] { names.zone["\(host).\(domain)"] = records[domain] }
+        }
+    }
+}

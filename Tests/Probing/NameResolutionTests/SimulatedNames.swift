@@ -1,0 +1,100 @@
+@testable import NameResolution
+
+/// Production's cache and lookups on a clock of the test, with one target for each name and a name server whose TTL is 0.
+///
+/// The search domains are `a.test` and `lan`. A target is probed every 5 s, and 2.5 s after its first failure.
+final class SimulatedNames: NameQueries {
+    /// The addresses by name. Those of `working` respond.
+    var zone: [String: [String]] = [:]
+    /// The error for every query.
+    var fault: Reply?
+    var hasRoutes = true
+    /// For how many milliseconds a failing probe runs.
+    var failureTakes: Int64 = 1
+    private(set) var now: Int64 = 0
+    private var cache = NameCache()
+    private var queries = 0
+    private var pending: [() -> Void] = []
+    private var targets: [Target] = []
+    private let configuration = ResolverConfiguration(Array("search a.test lan".utf8))
+
+    private struct Target {
+        let host: String
+        var regular: Int64
+        var confirmation: Int64?
+        var failsAt: Int64?
+        /// Nil without a result.
+        var succeeds: Bool?
+    }
+
+    static let working = ["127.0.0.2", "::2"]
+    private static let second: Int64 = 1_000_000_000
+    private static let millisecond: Int64 = 1_000_000
+    private static let step: Int64 = 50 * millisecond
+
+    init(_ hosts: [String]) {
+        let spacing = 100 / Int64(hosts.count) * Self.step
+        targets = hosts.enumerated().map { Target(host: $1, regular: Int64($0 + 1) * spacing) }
+    }
+
+    func query(_ name: String, _ family: AddressChoice.Family, known: NameServers.Known, completion: @escaping (Reply) -> Void) {
+        queries += 1
+        let addresses = zone[name]?.compactMap(NetworkAddress.init(numeric:)).filter { $0.isIPv6 == (family == .v6) }
+        let reply: Reply = fault ?? addresses.map { $0.isEmpty ? .noData : .found($0, ttlSeconds: 0) } ?? .noName
+        pending.append { completion(reply) }
+    }
+
+    func schedule(after delay: Int64, _ body: @escaping () -> Void) { pending.append(body) }
+
+    /// The result of each host's latest probe.
+    func results(of hosts: [String]) -> [Bool?] { targets.filter { hosts.contains($0.host) }.map(\.succeeds) }
+
+    /// - Returns: how many queries the name server has got meanwhile.
+    @discardableResult func pass(seconds: Int64) -> Int {
+        let before = queries
+        for _ in 0..<seconds * Self.second / Self.step {
+            now += Self.step
+            for index in targets.indices { advance(&targets[index]) }
+        }
+        return queries - before
+    }
+
+    private func advance(_ target: inout Target) {
+        if let end = target.failsAt, end <= now {
+            target.failsAt = nil
+            if cache.names[target.host]?.doubt(at: now) == true { lookUp(target.host) }
+        }
+        guard target.regular <= now || target.confirmation == now else { return }
+        if target.regular <= now { target.regular += 5 * Self.second }
+        if cache.use(target.host, .any, grace: 0, at: now).isDue { lookUp(target.host) }
+        let succeeded = target.succeeds
+        switch cache.names[target.host]?.resolution(.any, grace: 0, at: now) {
+        case .addresses(let found): target.succeeds = hasRoutes && found.contains { Self.working.contains($0.description) }
+        case .notFound: target.succeeds = false
+        case .unavailable, nil: target.succeeds = nil
+        }
+        guard target.succeeds == false else { return }
+        target.failsAt = now + failureTakes * Self.millisecond
+        if succeeded == true { target.confirmation = now + 5 * Self.second / 2 }
+    }
+
+    private func lookUp(_ host: String) {
+        let shortcut = cache.shortcut(for: host, among: configuration.candidates(for: host))
+        func record(_ replies: NameLookup.Replies) {
+            for (family, reply) in replies {
+                var routable: Set<NetworkAddress> = []
+                if hasRoutes, case .found(let addresses, _) = reply { routable = Set(addresses) }
+                cache.names[host]?.record(reply, for: family, routable: routable, askedAt: now, at: now)
+            }
+        }
+        func ended(_ replies: NameLookup.Replies, foundAs name: String?) {
+            if let name { cache.names[host]?.wasFound(as: name, at: now) }
+            record(replies)
+        }
+        NameLookup(
+            of: host, cached: cache.names[host] ?? CachedName(), shortcut: shortcut, configuration: configuration, queries: self,
+            ended: ended, late: record
+        ).start()
+        while !pending.isEmpty { pending.removeFirst()() }
+    }
+}
