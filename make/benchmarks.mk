@@ -1,6 +1,6 @@
 # Measurements for docs/performance.md.
 
-.PHONY: lab bench bench-slow-disks bench-long-list bench-sites bench-watch bench-record bench-real-sites
+.PHONY: lab bench bench-slow-disks bench-long-list bench-sites bench-watch bench-record bench-real-sites bench-connections
 .PHONY: bench-page bench-public-page bench-dashboard bench-prometheus bench-instructions bench-notifications
 
 BENCH_OPTIONS ?=
@@ -38,7 +38,7 @@ bench-watch: servers $(PROGRAM_READY) $(BLACKBOX_WITH_CEL)
 	$(BUILD_RELEASE) --product quorum-lab
 	@$(call require,iproute2 nftables util-linux openssl ca-certificates chromium)
 	$(LAB) bench-watch $(PROGRAM) --blackbox-with-cel $(abspath $(BLACKBOX_WITH_CEL)) $(BENCH_WATCH_OPTIONS)
-	$(if $(BENCH_WATCH_OPTIONS),,$(MAKE) bench-record bench-real-sites BINARY=$(PROGRAM))
+	$(if $(BENCH_WATCH_OPTIONS),,$(MAKE) bench-record bench-real-sites bench-connections BINARY=$(PROGRAM))
 
 ## measures the record of outages
 bench-record: $(PROGRAM_READY) $(PYTHON_READY)
@@ -49,6 +49,11 @@ bench-record: $(PROGRAM_READY) $(PYTHON_READY)
 bench-real-sites: servers $(PROGRAM_READY)
 	@$(call require,python3 iproute2 nftables util-linux openssl ca-certificates dnsmasq-base)
 	python3 -B Tests/Probing/Acceptance/bench_real_sites.py $(PROGRAM) $(BENCH_REAL_SITES_OPTIONS)
+
+## counts the entries of the connection table, beside blackbox_exporter (root)
+bench-connections: servers $(PROGRAM_READY)
+	@$(call require,python3 iproute2 nftables conntrack util-linux openssl)
+	python3 -B Tests/Probing/Acceptance/bench_connections.py $(PROGRAM) $(BENCH_CONNECTIONS_OPTIONS)
 
 ## times the cluster's own notifications, with Debian's Alertmanager and the newest one
 bench-notifications: test-tools $(PROGRAM_READY) $(NEWEST) $(PYTHON_READY)

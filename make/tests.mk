@@ -73,9 +73,9 @@ test-large: $(CHECK_READY)
 	$(CHECK) Tests/App/Acceptance/check_large_site.py
 
 # Twenty minutes, because an address is visited once a minute.
-## fails single addresses of names, and mDNS (root)
-test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED)
-	$(CHECK) Tests/Probing/Acceptance/check_{mdns,fallbacks}.py
+## fails names, their single addresses and mDNS, and reads what servers log about probes (root)
+test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(LOGGING_SERVERS)
+	$(CHECK) --numprocesses=3 --dist=loadfile Tests/Probing/Acceptance/check_{mdns,fallbacks,names,server_logs}.py
 
 ## compares JSON conditions with blackbox_exporter's
 test-conditions: $(CHECK_READY) $(BLACKBOX_WITH_CEL)

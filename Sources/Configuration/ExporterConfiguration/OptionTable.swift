@@ -22,7 +22,7 @@ public enum OptionTable {
         resourceLimits.map(\.option.description),
         [
             watchFile.description, watchProtect.description, watchFollowRedirects.description, watchInterval.description,
-            watchURLInterval.description, watchTimeout.description, watchLatencyMetrics.description,
+            watchURLInterval.description, watchTimeout.description, watchResetConnections.description, watchLatencyMetrics.description,
         ],
         warnings.map(\.option.description),
         [
@@ -145,6 +145,10 @@ public enum OptionTable {
     static let watchFollowRedirects: ConfigurationOption<Bool> = ConfigurationOption(
         "watch.follow-redirects", "", .boolean, default: "false",
         help: "Makes the built-in HTTP probe follow redirects, so that a redirect to a dead page counts as down.",
+        parse: ValueParsers.boolean)
+    static let watchResetConnections: ConfigurationOption<Bool> = ConfigurationOption(
+        "watch.reset-connections", "", .boolean, default: "true",
+        help: "Ends a successful probe's connection with a reset, so that firewalls forget the connection sooner.",
         parse: ValueParsers.boolean)
     static let watchInterval = ConfigurationOption(
         "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a target.",

@@ -178,7 +178,9 @@ public final class HTTPTransfer {
     }
 
     private func finish(_ failure: HTTPFailure?) {
-        close()
+        // The run closes the connection once it knows its outcome. Only a download that goes on is stopped at once.
+        if body.exceedsLimit { connection?.close() } else { connection?.pause() }
+        (connection, http1) = (nil, nil)
         guard let head else { return run.fail(failure ?? .incomplete) }
         handler.finish(self, head: head, failure: failure)
     }

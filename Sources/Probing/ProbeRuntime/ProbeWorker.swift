@@ -7,6 +7,7 @@ public final class ProbeWorker {
 
     let loop: IOLoop
     let environment: ProbeEnvironment
+    let closer: SocketCloser
     /// The thread's owner sets it before the first probe.
     public var mailbox: Mailbox?
     private(set) var runs: [UInt64: ProbeRun] = [:]
@@ -20,6 +21,7 @@ public final class ProbeWorker {
     public init(_ loop: IOLoop, _ environment: ProbeEnvironment) {
         self.loop = loop
         self.environment = environment
+        closer = SocketCloser(loop, budget: environment.sockets)
     }
 
     /// Starts a thread that does nothing but probe.
@@ -44,6 +46,7 @@ public final class ProbeWorker {
     public func shutDown() {
         mailbox = nil
         for run in runs.values { run.giveUp(.stopped) }
+        closer.shutDown()
     }
 
     func makeRun(_ request: ProbeRequest, completion: @escaping (ProbeResult) -> Void) -> ProbeRun {

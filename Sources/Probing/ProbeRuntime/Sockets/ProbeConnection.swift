@@ -29,6 +29,8 @@ public final class ProbeConnection {
     private var isPaused = false
     private var isHandling = false
     private var isScheduled = false
+    /// Whether the server has sent no data since this side's last bytes, so that it may not have read them yet.
+    private var awaitsResponse: Bool = false
     private var writes = 0
     /// Bytes sent since the kernel stopped taking more.
     private var backlog = 0
@@ -60,6 +62,7 @@ public final class ProbeConnection {
         guard backlog <= ProbeConnection.maximumBacklog else {
             return run.fail(TargetProblem(.closed), "the server does not read what it is sent")
         }
+        awaitsResponse = true
         if let innermost = layers.last { innermost.encrypt(bytes) } else { enqueue(bytes) }
         if !isHandling { flush() }
     }
@@ -106,6 +109,7 @@ public final class ProbeConnection {
         }
         // What came before the handshake must not pass for protected.
         (onData, onEnd, onHandshake, incoming, isPaused) = (nil, nil, then, [], false)
+        awaitsResponse = true
         decrypt([])
         flush()
         scheduleIfNeeded()
@@ -178,7 +182,7 @@ public final class ProbeConnection {
         }
         if wantsInput, !incoming.isEmpty, let onData {
             let bytes = incoming
-            incoming = []
+            (incoming, awaitsResponse) = ([], false)
             onData(bytes)
         }
         guard wantsInput, let ending else { return }
@@ -228,7 +232,7 @@ public final class ProbeConnection {
         }
     }
 
-    private func shutDown() {
+    private func shutDown() -> SocketCloser.Manner {
         layers.last?.shutDown()
         flush()
         // Closing with unread bytes would reset the connection, which servers log.
@@ -237,5 +241,7 @@ public final class ProbeConnection {
             run.traffic.receivedBytes += max(0, count)
         }
         (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
+        guard run.mayReset, socket.address != nil, !awaitsResponse, outgoing.isEmpty else { return .orderly }
+        return writes == 0 ? .reset : .resetAfterServer
     }
 }

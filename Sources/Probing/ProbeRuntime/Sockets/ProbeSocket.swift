@@ -11,7 +11,7 @@ final class ProbeSocket {
     /// -1 once it is closed.
     private(set) var descriptor: Int32
     var onEvents: ((IOLoop.Events) -> Void)?
-    var beforeClose: (() -> Void)?
+    var beforeClose: (() -> SocketCloser.Manner)?
 
     init(for run: ProbeRun, to address: NetworkAddress?, type: __socket_type, protocol number: Int32 = 0) throws(SocketError) {
         guard run.worker.environment.sockets.take() else { throw .prober(.overloaded) }
@@ -68,9 +68,7 @@ final class ProbeSocket {
     func close() {
         guard isOpen else { return }
         let beforeClose = beforeClose.take()
-        beforeClose?()
-        run.loop.close(descriptor)
-        run.worker.environment.sockets.giveBack()
+        run.worker.closer.close(descriptor, beforeClose?() ?? .orderly)
         (descriptor, onEvents) = (-1, nil)
     }
 
