@@ -82,9 +82,11 @@ struct CachedName {
     mutating func shortcut(among candidates: [String], budget: inout SearchBudget) -> NameLookup.Shortcut? {
         defer { isDoubted = false }
         if let shortcut = knownQueries(among: candidates) {
-            // The working address may be in the other family or an earlier search domain.
-            let searched: Int = shortcut.isFinal ? candidates.count : (candidates.firstIndex { $0 == qualifiedName } ?? 0) + 1
-            guard isDoubted, budget.take(queries: 2 * searched, isRecentFailure: isRecent(failingSince), at: askedAt) else { return shortcut }
+            // The working address may be in the other family or another search domain. A missing name pays triple for that search,
+            // because its regular ones go through all domains, and so leave less room below a name server's limit.
+            let searched: Int = shortcut.isFinal ? 3 * candidates.count : (candidates.firstIndex { $0 == qualifiedName } ?? 0) + 1
+            let isYoung: Bool = isRecent(failingSince)
+            guard isDoubted, budget.take(queries: 2 * searched, isRecentFailure: isYoung, at: askedAt) else { return shortcut }
         }
         searchedAt = askedAt
         return nil

@@ -5,7 +5,8 @@ import time
 import pytest
 
 RESOLVED = """mkdir -p /run/systemd/resolved.conf.d
-    printf '[Resolve]\\nDNS=10.77.0.1\\nLLMNR=no\\nMulticastDNS=no\\nDNSSEC=no\\nCache=no\\nFallbackDNS=\\n' >/run/systemd/resolved.conf.d/a.conf
+    printf '[Resolve]\\nDNS=10.77.0.1\\nLLMNR=no\\nMulticastDNS=no\\nDNSSEC=no\\nCache=no\\nFallbackDNS=\\n' \\
+        >/run/systemd/resolved.conf.d/a.conf
     setsid /usr/lib/systemd/systemd-resolved </dev/null >/var/log/resolved.log 2>&1 &
     for _ in $(seq 300); do [ ! -e /run/systemd/resolve/stub-resolv.conf ] || break; sleep 0.1; done
     cat /run/systemd/resolve/stub-resolv.conf >/etc/resolv.conf"""

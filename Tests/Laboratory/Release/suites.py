@@ -61,7 +61,7 @@ SUITES: dict[str, Suite] = {
         0.8, (*MACHINES, *python("check_kubernetes")), examples=("docs/containers.md", "docs/kubernetes.md"), is_local=True),
     "test-docker": Suite(0.8, (*MACHINES, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(0.17, (STORES,), examples=("docs/node-down.md", "docs/prometheus.md")),
-    "test-fallbacks": Suite(0.15, python("check_mdns check_fallbacks")),
+    "test-fallbacks": Suite(0.8, python("check_mdns check_fallbacks check_names check_server_logs")),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),

@@ -5,6 +5,7 @@ Each situation runs with one name and with fifty, at the default interval. They 
 """
 
 import json
+import re
 import socket
 import socketserver
 import struct
@@ -37,7 +38,8 @@ class Scene:
         self.neighbours = [f"old{number}" for number in range(situation.dead_neighbours)]
         lan = LAN(stack, directory)
         ip("link add site type bridge", f"address add {LIVE}/24 dev site", f"address add {DEAD}/24 dev site", "link set site up")
-        self.servers = [serve(stack, socketserver.ThreadingTCPServer((host, 80), lambda *_: None)) for host in (LIVE, FAR, ROUTER)]
+        for host in (LIVE, FAR, ROUTER):
+            serve(stack, socketserver.TCPServer((host, 80), lambda *_: None))
         for host in ("127.0.0.1", "127.0.0.11", ROUTER):
             start_name_server(stack, self.respond, host)
         (directory / "resolv.conf").write_text(situation.resolver)
@@ -47,6 +49,10 @@ class Scene:
             launcher = lan.machines["a"].launcher
             start_multicast_responder(stack)
         groups = [{"targets": [f"{host}{situation.suffix}:80"], "labels": {"member": host}} for host in self.hosts + self.neighbours]
+        # With so many healthy targets, the others page one by one, and not as "most targets are down".
+        self.healthy = [f"healthy{number}" for number in range(len(groups) + 1)]
+        groups += [{"targets": [f"{ROUTER}:81"], "labels": {"member": name, "__watch_interval__": "1h"}} for name in self.healthy]
+        stack.enter_context(socket.create_server((ROUTER, 81), backlog=4096))
         (directory / "targets.json").write_text(json.dumps(groups))
         self.node = Cluster(stack, directory, binary, "--watch.file=tcp=targets.json", names="a", launcher=lambda _: launcher,
                             hosts=[lan.machines["a"].address] if situation.uses_multicast else None)
@@ -126,8 +132,8 @@ TABLE = {
     "the host times out": Situation(filtering("drop")),
     "the host is unreachable": Situation(filtering("reject with icmp type host-unreachable")),
     "the route is gone": Situation(lambda scene: ip("address flush dev site")),
-    "the name vanishes": Situation(serving({}), limits=(1100, 1000)),
-    "the name returns": Situation(serving({}), returns=True, limits=(1100, 850)),
+    "the name vanishes": Situation(serving({}), limits=(1020, 920)),
+    "the name returns": Situation(serving({}), returns=True),
     # Such a name needs two queries for each probe also while it is healthy.
     "one family returns": Situation(serving(ONLY_IPV6), returns=True, zone=BOTH_FAMILIES, limits=(1600, 1400)),
     "one family returns beside dead names": Situation(
@@ -161,7 +167,7 @@ class Outcome:
 def play(situation: Situation, count: int, directory: Path, binary: Path) -> Outcome:
     with ExitStack() as stack:
         scene = Scene(stack, directory, binary, situation, count)
-        scene.node.wait_for(dict.fromkeys(scene.hosts, "up") | dict.fromkeys(scene.neighbours, "down"))
+        scene.node.wait_for(dict.fromkeys(scene.hosts + scene.healthy, "up") | dict.fromkeys(scene.neighbours, "down"))
         time.sleep(600 if scene.neighbours else 20)
         situation.fault(scene)
         began, return_delay = time.monotonic(), None
@@ -209,4 +215,5 @@ def test_a_situation(row: tuple[str, int], outcomes) -> None:
 def test_a_name_that_docker_has_never_resolved(zone, otherwise, state, cleanup, tmp_path, binary) -> None:
     scene = Scene(cleanup, tmp_path, binary, Situation(REFUSE, zone=zone, otherwise=otherwise, resolver=DOCKER), 1)
     command = [*scene.node.launcher("a"), binary, "probe", "host0:80", "--timeout=60s"]
-    assert subprocess.run(command, capture_output=True, text=True, timeout=150).stdout.splitlines()[-1].startswith(state)
+    output = subprocess.run(command, capture_output=True, text=True, timeout=150).stdout
+    assert re.findall("^(?:up|down|no result)", output, re.MULTILINE) == [state], output

@@ -22,7 +22,7 @@ struct NameTableTests {
         Situation(testDescription: "the service refuses"),
         Situation(testDescription: "the host times out", prepare: { $0.failureTakes = 1_250 }),
         Situation(testDescription: "the route is gone", failing: ["lan": ["127.0.0.2"]], prepare: { $0.hasRoutes = false }),
-        Situation(testDescription: "the name vanishes", failing: [:], limits: (1_100, 1_000)),
+        Situation(testDescription: "the name vanishes", failing: [:], limits: (1_000, 900)),
         // Such a name needs two queries for each probe also while it is healthy.
         Situation(
             testDescription: "one family vanishes", healthy: ["lan": ["127.0.0.2", "::9"]], failing: ["lan": ["::9"]],
