@@ -21,6 +21,8 @@ from sites import Sites
 COUNT, INTERVAL, GOAL = 20, 5, 5
 # The module, the scheme and the first port.
 KINDS = {"TCP": ("port", "", 1000), "HTTP": ("web", "http://", 2000), "HTTPS": ("web", "https://", 3000)}
+# The first ports of targets that are down. Only the node probes these, with its built-in TCP probe.
+FAILING = {"refusing": 4000, "silent": 5000}
 MODULES = "modules: {port: {prober: tcp}, web: {prober: http, http: {tls_config: {insecure_skip_verify: true}}}}"
 
 
@@ -37,11 +39,16 @@ def measure(binary, round_trip):
             start_nginx(stack, directory, [f"{listens} ssl_certificate site.pem; ssl_certificate_key site.key; return 200 ok;"])
         targets = [(module, f"{scheme}{site.address}:{port}") for kind, (module, scheme, _) in KINDS.items() for port in ports[kind]]
         (directory / "modules.yml").write_text(MODULES)
-        (directory / "t.json").write_text(json.dumps([{"targets": [address], "labels": {"module": module}} for module, address in targets]))
+        subprocess.run([*site.launcher, "nft", "add table ip t; add chain ip t i { type filter hook input priority 0; }; "
+                        f"add rule ip t i tcp dport {FAILING['silent']}-{FAILING['silent'] + COUNT} drop"], check=True)
+        ports |= {kind: range(first, first + COUNT) for kind, first in FAILING.items()}
+        failing = [("tcp", f"{site.address}:{port}") for kind in FAILING for port in ports[kind]]
+        groups = [{"targets": [address], "labels": {"module": module}} for module, address in targets + failing]
+        (directory / "t.json").write_text(json.dumps(groups))
         node = Cluster(stack, directory, binary, "--watch.file=t.json", "--probe.config-file=modules.yml", names="a",
                        launcher=lambda _: own.launcher, hosts=[own.address])
         start(stack, directory, "blackbox", *theirs.launcher, "prometheus-blackbox-exporter", "--config.file=modules.yml")
-        node.wait_for({address: "up" for _, address in targets})
+        node.wait_for({address: "up" for _, address in targets} | {address: "down" for _, address in failing})
         eventually(lambda: fetch(f"http://{theirs.address}:9115/"))
         began, counted = time.monotonic(), []
         for number, (module, address) in zip(range(155 // INTERVAL * len(targets)), itertools.cycle(targets)):
@@ -50,7 +57,7 @@ def measure(binary, round_trip):
             if time.monotonic() - began > 125 and number % 23 == 0:
                 counted.append([table.states() for table in tables])
         return {kind: [sum(states[prober][port].total() for states in counted for port in ports[kind]) / COUNT / len(counted)
-                       for prober in (0, 1)] for kind in KINDS}
+                       for prober in (0, 1)] for kind in ports}
 
 
 if __name__ == "__main__":
@@ -60,5 +67,6 @@ if __name__ == "__main__":
     arguments = parser.parse_args()
     entries = measure(arguments.binary, arguments.round_trip_ms / 1000)
     for kind, (own, theirs) in entries.items():
-        print(f"entries of the connection table for each {kind} target: {own:.1f}, blackbox_exporter {theirs:.1f}; goal {GOAL}")
-    sys.exit(any(own > GOAL for own, _ in entries.values()))
+        beside = f", blackbox_exporter {theirs:.1f}; goal {GOAL}" if kind in KINDS else ""
+        print(f"entries of the connection table for each {kind} target: {own:.1f}{beside}")
+    sys.exit(any(entries[kind][0] > GOAL for kind in KINDS))

@@ -16,7 +16,8 @@ MODULES = """modules:
   web: {prober: http, http: {fail_if_body_not_matches_regexp: [ok]}}
 """
 # Whether the connections of a target end with a reset.
-RESETS = {"tcp": True, "asks": True, "http": True, "web": True, "slow-close": True, "keeps-open": True, "quits": False, "fails": False}
+RESETS = dict.fromkeys(["tcp", "asks", "says-more", "http", "web", "slow-close", "keeps-open"], True) | {"quits": False, "fails": False}
+MODULE_OF = {"tcp": "tcp", "asks": "asks", "says-more": "asks", "quits": "quits", "web": "web"}
 PORTS = {name: 8000 + number for number, name in enumerate([*RESETS, "one-off"])}
 
 
@@ -25,6 +26,9 @@ def handle(client, _, server):
     request = client.recv(4096)
     if request.startswith(b"PING"):
         client.sendall(b"PONG\n")
+        if server.name == "says-more":
+            time.sleep(0.005)
+            client.sendall(b"more\n")
     elif request:
         client.sendall(b"HTTP/1.1 %d X\r\nContent-Length: 2\r\n\r\nok" % (500 if server.name == "fails" else 200))
         if server.name != "keeps-open":
@@ -45,7 +49,7 @@ def test_only_a_scheduled_success_whose_bytes_were_answered_is_reset(resets, cle
             servers[name] = serve(cleanup, socketserver.ThreadingTCPServer(("", port), handle))
             servers[name].name, servers[name].endings = name, []
     groups = [{"targets": [f"{site.address}:{PORTS[name]}"],
-               "labels": {"member": name, "module": name if name in ("tcp", "asks", "quits", "web") else "http"}} for name in RESETS]
+               "labels": {"member": name, "module": MODULE_OF.get(name, "http")}} for name in RESETS]
     (tmp_path / "targets.json").write_text(json.dumps(groups))
     (tmp_path / "modules.yml").write_text(MODULES)
     node = Cluster(cleanup, tmp_path, binary, "--watch.file=targets.json", "--probe.config-file=modules.yml", "--watch.interval=1s",
@@ -60,7 +64,9 @@ def test_only_a_scheduled_success_whose_bytes_were_answered_is_reset(resets, cle
         states = table.states()
         assert all(states[port].total() >= 5 for port in PORTS.values()), states
         usual = {name: states[port].most_common(1)[0][0] for name, port in PORTS.items()}
-        assert usual == {name: "CLOSE" if resets and RESETS.get(name) else "TIME_WAIT" for name in PORTS}, states
+        # The kernel itself resets a connection on which bytes arrive after the close.
+        assert usual == {name: "CLOSE" if (resets and RESETS.get(name)) or name == "says-more" else "TIME_WAIT" for name in PORTS}, states
     eventually(usual_states, 30)
     assert {name: set(servers[name].endings) for name in ["tcp", "asks", "keeps-open", "quits"]} == {
         "tcp": {b""}, "asks": {b""}, "keeps-open": {b""}, "quits": {b"QUIT\n"}}
+    assert b"" in servers["says-more"].endings

@@ -38,6 +38,8 @@ final class SocketCloser {
         case .resetAfterServer:
             waiting[descriptor] = loop.schedule(at: loop.now + SocketCloser.waitForServer) { [self] in
                 waiting[descriptor] = nil
+                // Closing with unread bytes would send the reset without a FIN. With this flag, TCP discards them.
+                recv(descriptor, nil, ProbeWorker.bytesPerTurn, Int32(MSG_TRUNC))
                 close(descriptor, .reset)
             }
             return
