@@ -103,9 +103,11 @@ public struct Headline {
         let restored: [ConcernDocument] = standing.members.filter { $0.remedy == .heal }.map {
             ConcernDocument(member: $0.name, id: $0.id, level: "warning", text: "Its store went back, so it cannot vote yet.")
         }
+        let hasLeader: Bool = healing.hasLeader == true
         return HeadlineDocument(
-            level: "critical", title: "\(own) has no leader: \(healing.cause).", detail: addressAdvice ?? healing.advice,
-            concerns: unreached + restored, runbook: "QuorumNoLeader"
+            level: "critical", title: "\(own) \(hasLeader ? "cannot take part" : "has no leader"): \(healing.cause).",
+            detail: addressAdvice ?? healing.advice, concerns: unreached + restored,
+            runbook: hasLeader ? "QuorumNodeDown" : "QuorumNoLeader"
         ).adding(connections)
     }
 
