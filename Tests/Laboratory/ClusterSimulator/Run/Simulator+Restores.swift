@@ -38,12 +38,12 @@ extension Simulator {
 
     mutating func copyStores() { for slot in machines.indices { copyStore(slot) } }
 
-    /// A machine keeps its oldest copy and some recent ones.
+    /// A machine keeps its oldest copy and some recent ones. Before `oldStore` it keeps all, because the oldest may name other voters.
     mutating func copyStore(_ slot: Int) {
         let machine: Machine = machines[slot]
         guard machine.hasProcess, machine.rollback == nil, !machine.store.isReal, !machine.store.isDamaged, machine.store.writing == nil
         else { return }
-        if machine.copies.count >= 6 { machines[slot].copies.remove(at: 1) }
+        if machine.copies.count >= 6, pendingScenario != .oldStore { machines[slot].copies.remove(at: 1) }
         machines[slot].copies.append(Machine.Copy(store: machine.store, disk: disk(slot)))
     }
 
