@@ -21,8 +21,9 @@ extension EndToEnd {
                 let first = try await watch.first("it is up again", askedAfter: returned, within: .hangLimit) {
                     $0.showsUp(["a", "b", "c"])
                 }
+                // A copy within 30 entries would heal instead.
                 try await watch.first("later rounds", askedAfter: returned, within: .hangLimit) {
-                    ($0.view?.index ?? 0) > (first.view?.index ?? 0) + 5
+                    ($0.view?.index ?? 0) > (first.view?.index ?? 0) + 45
                 }
                 victim.kill()
                 try FileManager.default.removeItem(atPath: victim.storagePath)
