@@ -1,6 +1,6 @@
 """One table for names on real nodes: the verdict, its delay, and the queries that reach the name server. It needs root.
 
-Each situation runs with one name and with fifty, at the default interval. They all run at once, each in a network namespace of its own.
+Each situation runs with one name and with fifty, at the default interval. Each has a process and a network namespace of its own.
 `pytest -rP` prints the figures. NameTableTests has further cases in virtual time, and check_docker_names.py has a real Docker.
 """
 
@@ -12,7 +12,7 @@ import struct
 import subprocess
 import time
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ProcessPoolExecutor
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -26,7 +26,7 @@ from scripted_dns import AAAA, NXDOMAIN, SERVFAIL, A, Query, record, start_name_
 # The first two are on the node's own subnet, as containers are.
 LIVE, DEAD, FAR = "10.7.0.2", "10.7.0.9", "127.0.0.2"
 DOCKER = "nameserver 127.0.0.11\nsearch lan\noptions ndots:0\n"
-PAGE = 'quorum_alert_due{alertname="QuorumServerDown"'
+PAGE = re.compile(r'^quorum_alert_due\{(?=.*alertname="QuorumServerDown")(?=.*member="host)', re.MULTILINE)
 
 
 class Scene:
@@ -76,9 +76,9 @@ class Scene:
         began, since, has_paged = time.monotonic(), None, False
         while (now := time.monotonic() - began) < seconds:
             since = (now if since is None else since) if self.states() == {state} else None
-            if int(now) % 4 == 0:
-                has_paged |= any(series.startswith(PAGE) and 'member="host' in series for series in self.node.metrics())
-            time.sleep(1)
+            if now > 10:
+                has_paged = has_paged or bool(PAGE.search(self.node.get("/metrics")))
+            time.sleep(1 if now < 10 or since is None else 4)
         return since, has_paged
 
 
@@ -153,6 +153,7 @@ TABLE = {
     "Docker's upstream fails for all names": Situation(serving({}, SERVFAIL), "up", (800, 500), **CONTAINER),
 }
 ROWS = [(name, count) for name in TABLE for count in (1, 50)]
+ROWS_AT_ONCE = 10
 
 
 @dataclass
@@ -164,7 +165,8 @@ class Outcome:
     has_paged: bool
 
 
-def play(situation: Situation, count: int, directory: Path, binary: Path) -> Outcome:
+def play(name: str, count: int, directory: Path, binary: Path) -> Outcome:
+    situation = TABLE[name]
     with ExitStack() as stack:
         scene = Scene(stack, directory, binary, situation, count)
         scene.node.wait_for(dict.fromkeys(scene.hosts + scene.healthy, "up") | dict.fromkeys(scene.neighbours, "down"))
@@ -182,12 +184,9 @@ def play(situation: Situation, count: int, directory: Path, binary: Path) -> Out
 @pytest.fixture(scope="module")
 def outcomes(request, tmp_path_factory, binary):
     chosen = [item.callspec.params["row"] for item in request.session.items if getattr(item, "function", None) is test_a_situation]
-    with ThreadPoolExecutor(len(ROWS)) as pool:
-        futures = {}
-        for name, count in chosen:
-            futures[name, count] = pool.submit(play, TABLE[name], count, tmp_path_factory.mktemp("names"), binary)
-            time.sleep(1)
-        yield futures
+    longest_first = sorted(chosen, key=lambda row: -TABLE[row[0]].dead_neighbours)
+    with ProcessPoolExecutor(ROWS_AT_ONCE) as pool:
+        yield {row: pool.submit(play, *row, tmp_path_factory.mktemp("names"), binary) for row in longest_first}
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row[0]}, {row[1]}")
