@@ -22,7 +22,7 @@ def elected_by(cluster, cause, words):
 
 def test_each_election_has_its_cause_and_only_failovers_count(start_cluster):
     cluster = start_cluster(*PATIENT)
-    assert elected_by(cluster, "start", "when it started")[1] == 0
+    assert elected_by(cluster, "start", "no leader since its own start")[1] == 0
     cluster.succeed("transfer-leadership")
     killed, count = elected_by(cluster, "handover", "handed over")
     assert count == 0

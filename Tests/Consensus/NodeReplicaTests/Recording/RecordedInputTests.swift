@@ -19,7 +19,7 @@ import Testing
 
     @Test func everyKindIsAmongTheExamples() {
         let kinds = RecordedInputTests.examples.map { "\($0)".prefix { $0 != "(" } }
-        #expect(Set(kinds).count == 17)
+        #expect(Set(kinds).count == 18)
     }
 
     @Test func aSnapshotIsRecordedByItsChecksum() {
