@@ -59,7 +59,7 @@ public struct Membership: Equatable, Sendable {
     public enum Role: UInt8, Equatable, Sendable, CaseIterable {
         /// Votes and counts towards a quorum.
         case voter = 1
-        /// Receives the log, but neither votes nor counts towards a quorum (thesis §4.2.1).
+        /// Receives the log, but does not count in an election or towards a quorum (thesis §4.2.1).
         case learner = 2
     }
 

@@ -7,7 +7,8 @@ public struct Message: Equatable, Sendable {
     public var body: Body
 
     public enum Body: Equatable, Sendable {
-        /// Asks whether the receiver would vote for the sender. It changes neither the receiver's term nor its vote (thesis §9.6).
+        /// Asks whether the receiver would vote for the sender. It changes neither the receiver's term nor its vote (thesis §9.6), except
+        /// that a healing receiver begins a new term once it has heard every other voter.
         case preVoteRequest(VoteRequest)
         case preVoteReply(VoteReply)
         /// RequestVote (§5.2).
@@ -77,9 +78,10 @@ public enum VoteRefusal: UInt8, Equatable, Sendable, CaseIterable {
     case staleTerm = 1
     /// A leader was heard from within the election timeout.
     case leaderAlive = 2
-    /// The candidate's log lacks entries this node has.
+    /// The candidate's log is older than this node's. A healing node also compares it with the logs of the other voters.
     case logBehind = 3
-    /// This node has voted for another candidate in the term, or its store may have forgotten such a vote.
+    /// This node has voted for another candidate or knows a leader in the term, or its store may have forgotten a vote. A pre-vote also
+    /// gets this refusal while the election in which this node has just voted may still succeed.
     case alreadyVoted = 4
     /// This node cannot make a vote durable now.
     case storageStalled = 5
@@ -113,7 +115,7 @@ public enum AppendReply: Equatable, Sendable {
     case accepted(match: LogIndex)
     /// The follower's log does not match the request's previous entry, whose index is `rejected`. `hint` is the last index at which the
     /// logs may still agree: the follower's greatest index up to `rejected` whose term is at most the request's `previousTerm`. `hintTerm`
-    /// is the follower's term at `hint`.
+    /// is the follower's term at `hint`. A leader of an older term also gets a rejection, with both hints zero.
     case rejected(rejected: LogIndex, hint: LogIndex, hintTerm: Term)
 }
 
@@ -132,8 +134,8 @@ public struct Heartbeat: Equatable, Sendable {
 
 /// The response to a `Heartbeat`. The term of the enclosing message tells the leader whether it has been deposed.
 public struct HeartbeatReply: Equatable, Sendable {
-    /// The round that is acknowledged. 0 acknowledges no round. It is sent to a deposed leader, and while a large message delays the
-    /// leader's heartbeats.
+    /// The round that is acknowledged. 0 acknowledges no round. It is sent to a deposed leader, while a large message delays the leader's
+    /// heartbeats, and when a healing node announces its new term.
     public var round: UInt64
 
     public init(round: UInt64) { self.round = round }
@@ -166,8 +168,8 @@ public struct SnapshotChunk: Equatable, Sendable {
     }
 }
 
-/// The response to a `SnapshotChunk` that leaves the snapshot incomplete. The final chunk, and a chunk that the follower does not need, get
-/// `AppendReply.accepted` instead, once the follower's state is durable.
+/// The response to a `SnapshotChunk` that leaves the snapshot incomplete, or completes a corrupt one. The final chunk of an intact
+/// snapshot, and a chunk that the follower does not need, get `AppendReply.accepted` instead, once the follower's state is durable.
 public struct SnapshotReply: Equatable, Sendable {
     public var position: LogPosition
     public var checksum: UInt64

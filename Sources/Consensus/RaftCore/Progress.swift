@@ -30,7 +30,7 @@ struct Progress: Equatable, Sendable {
     /// For each other member, the time from which the peer's link to that member counts as broken. The time is `never` while the peer
     /// reports that it hears the member.
     var linksBrokenFrom: NodeMap<MonotonicInstant> = NodeMap()
-    /// Set once a membership change has removed the peer. The leader keeps its progress until the peer has been told.
+    /// Set once a membership change has removed the peer. The leader keeps its progress until the peer has been told or has timed out.
     var departure: Departure?
 
     struct Departure: Equatable, Sendable {
@@ -141,8 +141,8 @@ struct Progress: Equatable, Sendable {
         return .disagreement
     }
 
-    /// Stops waiting for responses to messages that were sent before `limit`. Entries are resent only after a rejection, because they may
-    /// be large, and the peer may still be writing them.
+    /// Stops waiting for responses to messages that were sent before `limit`. An overdue append is followed by an empty one instead of
+    /// being resent, because its entries may be large, and the peer may still be writing them.
     mutating func doubt(sentBefore limit: MonotonicInstant) {
         switch mode {
         case .probe(let sentAt?) where sentAt < limit: (mode, isInDoubt) = (.probe(sentAt: nil), true)

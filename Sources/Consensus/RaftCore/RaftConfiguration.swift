@@ -2,7 +2,8 @@
 public struct RaftConfiguration: Equatable, Sendable {
     /// How often a leader sends heartbeats.
     public let heartbeatInterval: Duration
-    /// How long a follower must hear no leader before it campaigns. The actual wait is between one and two times this duration.
+    /// How long a follower must hear no leader before it campaigns. The usual wait is between one and two times this duration. It is longer
+    /// on slow links, and shorter at a start or after a leader's crash.
     public let electionTimeout: Duration
     public let limits: Limits
 
@@ -16,7 +17,7 @@ public struct RaftConfiguration: Equatable, Sendable {
         public var appendEntries = 1_024
         /// The maximum number of unacknowledged appends to one peer.
         public var inflightMessages = 64
-        /// No further append is sent to a peer while this many bytes of entries are unacknowledged.
+        /// No further entries are sent to a peer while this many bytes of entries are unacknowledged.
         public var inflightBytes = 8 << 20
         /// The maximum size of all entries that are proposed and not yet committed.
         public var uncommittedBytes = 32 << 20
@@ -26,7 +27,7 @@ public struct RaftConfiguration: Equatable, Sendable {
         public var compactBytes = 64 << 20
         /// How many entries compaction keeps before a snapshot, so that a follower that is slightly behind needs no snapshot.
         public var tailEntries = 2_000
-        /// The maximum size of the entries that compaction keeps before a snapshot.
+        /// The maximum size of that tail of `tailEntries` entries. A leader may keep more while it sends an older snapshot to a peer.
         public var tailBytes = 16 << 20
         /// The maximum size of a snapshot. A larger one is neither stored nor accepted from a leader.
         public var snapshotBytes = 512 << 20

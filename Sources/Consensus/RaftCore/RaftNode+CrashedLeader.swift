@@ -11,7 +11,8 @@ extension RaftNode {
         campaignInTurn(slot: slot)
     }
 
-    /// Moves the election deadline forward to this node's turn, which comes after one `slot` for each voter of lower rank.
+    /// Sets the election deadline to this node's turn, unless the deadline is earlier already. The turn comes after one `slot` for each
+    /// voter of lower rank.
     mutating func campaignInTurn(slot: Duration) {
         guard mayCampaign else { return }
         electionDeadline = min(electionDeadline, now + slot * campaignRank)

@@ -145,7 +145,7 @@ extension RaftNode {
         sendAfterWrite(.voteReply(VoteReply()), to: sender)
     }
 
-    /// Whether this node leads or heard from a leader within the election timeout.
+    /// Whether this node leads, or has heard its leader within `silenceLimit` and does not believe that the leader has crashed.
     var isLeaderAlive: Bool {
         if role.isLeader { return true }
         guard leader != nil, !leaderCrashed, let contact = leaderContact else { return false }
@@ -281,7 +281,7 @@ extension RaftNode {
         random.duration(from: configuration.heartbeatInterval, to: configuration.heartbeatInterval * 2)
     }
 
-    /// A wait of 50 to 150 ms until `quickRetryUntil`, for example after a start or a leader's crash. Nil after that time.
+    /// A wait of 50 to 150 ms, capped at the election timeout. Nil once `quickRetryUntil` has passed.
     private mutating func quickRetry() -> Duration? {
         guard now < quickRetryUntil else { return nil }
         return min(random.duration(from: .milliseconds(50), to: .milliseconds(150)), configuration.electionTimeout)

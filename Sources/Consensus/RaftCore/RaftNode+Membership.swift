@@ -67,8 +67,8 @@ extension RaftNode {
 
     // MARK: When a change takes effect
 
-    /// Reacts to a new configuration. A leader updates the peers that it tracks. Any other node starts or stops its election timer,
-    /// depending on whether it may campaign.
+    /// Reacts to a new configuration. A leader updates the peers that it tracks. Any other node makes sure that its election timer runs if
+    /// it may campaign, and becomes a follower if it may not.
     mutating func membershipChanged() {
         guard let membership = memberships.current else { return }
         output.facts.append(.membershipChanged(membership))

@@ -24,7 +24,8 @@ extension RaftNode {
         replicateToAll()
     }
 
-    /// Sends a peer the entries that it lacks, up to the in-flight limits. A peer in probe mode gets only one append.
+    /// Sends a peer the entries that it lacks, up to the in-flight limits. A peer in probe mode gets one append at a time, and a peer that
+    /// needs compacted entries gets chunks of a snapshot instead.
     mutating func replicate(to peer: NodeID) {
         if role.leading?.progress[peer]?.transfer != nil { return sendChunks(to: peer) }
         let limits = configuration.limits
@@ -79,7 +80,8 @@ extension RaftNode {
         seeOff(sender)
     }
 
-    /// Handles a new connection to a peer. Earlier messages without a response may have been lost, so they are sent again.
+    /// Handles a new connection to a peer. Earlier messages may have been lost, so a leader resends what the peer has not acknowledged. A
+    /// pre-candidate that lacks this voter's pre-vote starts over.
     mutating func resume(with peer: NodeID) {
         switch role {
         case .leader:
@@ -179,7 +181,8 @@ extension LeaderState {
     }
 
     /// When the oldest entry that a peer lacks was appended, or nil if the peer is up to date. The result may be up to one heartbeat
-    /// interval too early, but is never too late.
+    /// interval too early. For an entry older than all `appendTimes`, the result is the peer's previous `behindSince`, or else the start of
+    /// this leadership.
     func behindSince(of peer: Progress, last: LogIndex) -> MonotonicInstant? {
         guard peer.match < last else { return nil }
         return appendTimes.last { $0.index <= peer.match.next }?.at ?? peer.behindSince ?? since

@@ -21,8 +21,8 @@ extension RaftNode {
     /// campaign.
     var isStorageStalled: Bool { isWriteLate || isStorageFull }
 
-    /// Whether too many writes are waiting. Only this stops a leader's proposals. A leader with an overdue write still proposes, to learn
-    /// whether the other voters' disks are faster.
+    /// Whether too many writes are waiting. A leader then refuses proposals. A leader whose write is merely overdue still proposes, to
+    /// learn whether the other voters' disks are faster.
     var isStorageFull: Bool { writesInFlight.count >= RaftNode.maximumWritesInFlight }
 
     /// How many writes may wait for the disk before appends are left unanswered, votes withheld and proposals refused.

@@ -41,8 +41,8 @@ extension RaftNode {
         checkInvariants()
     }
 
-    /// Counts a peer's reply as contact with its leader. A heartbeat reply with round 0 means that the peer is still receiving a large
-    /// message, so that contact gets a grace period.
+    /// On a leader, counts a peer's reply to a heartbeat, an append or a chunk as contact. A heartbeat reply of this term with round 0 is
+    /// taken to mean that the peer is still receiving a large message, so that contact gets a grace period.
     mutating func noteContact(_ message: Message, from peer: NodeID) {
         guard message.term == term else { return }
         switch message.body {

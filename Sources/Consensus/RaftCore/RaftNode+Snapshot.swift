@@ -111,8 +111,8 @@ extension RaftNode {
         let hasLost = transfer.received(reply.receivedBytes)
         role.leading?.progress[sender]?.transfer = transfer
         guard hasLost else { return sendChunks(to: sender) }
-        // The transfer restarts only with the next heartbeat reply. Otherwise a snapshot that is corrupt on this leader would be resent
-        // endlessly without a pause.
+        // No chunk is sent in response to this reply, because a snapshot that is corrupt on this leader would then be resent endlessly
+        // without a pause. The next `replicate(to:)` restarts the transfer, for example after a heartbeat reply or a proposal.
         counters.snapshotsSentFailed += 1
     }
 

@@ -63,7 +63,8 @@ extension RaftNode {
         return former.filter { memberships.current?.member($0.id) == nil }
     }
 
-    /// Whether applying through `index` brings this node up to the first commit index that it learned from a leader after its start.
+    /// Whether this node has caught up after its start once it has applied the log through `index`. It must reach a commit index from a
+    /// leader's own term, or its own first entry as leader. False until it knows such an index.
     public func hasCaughtUp(appliedThrough index: LogIndex) -> Bool { learnedCommitIndex.map { index >= $0 } ?? false }
 }
 

@@ -1,4 +1,5 @@
-// Handling of a slow disk. A node with a slow disk still responds to heartbeats, but makes no promise that needs another write. A leader
+// Handling of a slow disk. A node with an overdue write still responds to heartbeats and may grant a vote, but it accepts no entries and
+// grants no pre-votes. Too many waiting writes make it refuse votes too. A leader whose own write is overdue keeps proposing at first, and
 // hands over only if a majority is clearly faster, because an election does not help when all disks are slow.
 
 extension RaftNode {

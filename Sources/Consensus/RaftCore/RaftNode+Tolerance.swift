@@ -32,8 +32,8 @@ extension RaftNode {
         reach(among: voters, state) { isReliable($0, state) }.survives(losing: [])
     }
 
-    /// Whether a change of the voters may rely on a node. The allowed lag is shorter than usual, so that a disk that has just begun to hang
-    /// does not count. A change that loses the quorum cannot be undone.
+    /// Whether a change of the voters may rely on a node. The allowed lag follows the recent write times, so a quick disk that suddenly
+    /// hangs stops counting after two election timeouts. The check is strict because a change that loses the quorum cannot be undone.
     func isReliable(_ node: NodeID, _ state: LeaderState) -> Bool {
         let usual: Duration = max(lastWriteDuration, state.progress[node]?.lastWait ?? .zero)
         return keepsUp(node, state, within: min(longestLag, max(configuration.electionTimeout * 2, usual * 3)))

@@ -4,7 +4,8 @@
 public enum TransferRefusal: Error, Equatable, Sendable {
     case notLeader
     case alreadyTransferring
-    /// The target is this node, is not a voter, or is not in contact with the leader.
+    /// The target is this node, is not a voter, is not in contact with the leader, or has a rolled-back store. If no target was named, no
+    /// other voter is usable.
     case noSuchVoter
 }
 

@@ -59,9 +59,10 @@ public struct RaftNode: Sendable {
     var wasMember = false
     /// The leader that this node follows, or its own ID while it leads.
     var leader: NodeID?
-    /// When a leader of the current term was last heard from.
+    /// When this node last heard its leader. During a large message, a grace period is added to that time.
     var leaderContact: MonotonicInstant?
-    /// Whether the leader's process is believed to have exited. Any message from a leader clears the flag.
+    /// Whether the leader's process is believed to have exited. The flag is cleared when this node accepts a leader's message, or becomes
+    /// the leader.
     var leaderCrashed = false
     /// The last term in which this node campaigned because its leader handed over to it.
     var handoverTerm: Term?
@@ -74,7 +75,7 @@ public struct RaftNode: Sendable {
     var silenceLimit: Duration
     /// When this node reports that a committed change has removed it. Contact from a leader postpones the report.
     var removalDeadline = MonotonicInstant.never
-    /// Until this time, a failed campaign is retried within milliseconds. It is set at a start and after a leader's crash, for example.
+    /// Until this time, a failed campaign is retried within 150 ms. It is set at a start and after a leader's crash, for example.
     var quickRetryUntil: MonotonicInstant
 
     var output = Ready()
@@ -230,7 +231,8 @@ public struct RaftNode: Sendable {
     /// Stores a snapshot, and removes the entries that it covers from the log, except for a tail. The snapshot must reflect exactly the
     /// entries through its position.
     ///
-    /// - Returns: false if the snapshot is too large, or if a newer one was received meanwhile. The log is then unchanged.
+    /// - Returns: false if the snapshot is too large or no newer than the current one, or if a received snapshot is being installed. The
+    ///   log is then unchanged.
     @discardableResult
     public mutating func compact(_ snapshot: Snapshot, now: MonotonicInstant) -> Bool {
         advance(to: now)
@@ -250,7 +252,7 @@ public struct RaftNode: Sendable {
 
     /// Transfers leadership: brings another voter up to date, then tells it to campaign. Gives up after an election timeout.
     ///
-    /// - Parameter target: nil for the voter that has most of the log.
+    /// - Parameter target: nil for the usable voter that has most of the log. A voter in maintenance is then the last choice.
     /// - Throws: `TransferRefusal`; nothing has changed then.
     public mutating func transferLeadership(to target: NodeID?, now: MonotonicInstant) throws(TransferRefusal) {
         advance(to: now)
@@ -276,7 +278,8 @@ public struct RaftNode: Sendable {
 
     /// Tells the core that a peer's process has exited: its connections broke and a redial was refused, or a new process responds.
     ///
-    /// The call has no effect unless the peer is the leader. A later message from that leader cancels the effect.
+    /// The call has no effect unless the peer is the leader. A later heartbeat or append from a leader of this term or a later one cancels
+    /// the effect.
     ///
     /// - Parameter slot: how long this node waits for each remaining voter with a lower ID before it campaigns.
     public mutating func processGone(_ peer: NodeID, slot: Duration, now: MonotonicInstant) {

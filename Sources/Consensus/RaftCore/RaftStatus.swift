@@ -8,9 +8,9 @@ public struct RaftStatus: Equatable, Sendable {
     public var commitIndex: LogIndex
     public var lastLogIndex: LogIndex
     public var firstLogIndex: LogIndex
-    /// The last entry the newest snapshot covers; 0 without one.
+    /// The last entry that the newest durable snapshot covers, or 0 without one.
     public var snapshotIndex: LogIndex
-    /// The size of the newest snapshot's state, or 0 without a snapshot.
+    /// The size of the newest durable snapshot's state, or 0 without one.
     public var snapshotBytes: Int
     /// The configuration in effect, or nil before the cluster's first entry has arrived.
     public var membership: Membership?

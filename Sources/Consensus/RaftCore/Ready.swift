@@ -8,11 +8,12 @@
 public struct Ready: Equatable, Sendable {
     /// The messages that may be sent at once.
     public var messages: [OutboundMessage] = []
-    /// The next write, if anything must become durable.
+    /// The next write, if anything must become durable or messages must wait for earlier writes.
     public var write: StorageWrite?
     /// A leader's snapshot that is now durable on this node. It must replace the state machine's state.
     public var snapshot: Snapshot?
-    /// The entries to apply. They are committed and durable on this node, and continue those of the previous `Ready`.
+    /// The entries to apply. They are committed and durable on this node. They follow `snapshot` if that is set, and otherwise whatever was
+    /// handed out last.
     public var committed: [LogEntry] = []
     /// The results of the leadership checks that have finished.
     public var proofs: [ProofAnswer] = []

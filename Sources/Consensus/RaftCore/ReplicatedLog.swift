@@ -22,7 +22,7 @@ struct ReplicatedLog: Equatable, Sendable {
     var lastIndex: LogIndex { LogIndex(baseIndex.rawValue + UInt64(entries.count)) }
     var lastTerm: Term { entries.last?.term ?? baseTerm }
 
-    /// The term of the entry at an index. Nil if the entry has been compacted, or the index is beyond the log's end.
+    /// The term of the entry at an index. Nil if the index is below `baseIndex` or beyond the log's end.
     func term(at index: LogIndex) -> Term? { index == baseIndex ? baseTerm : entry(at: index)?.term }
 
     func entry(at index: LogIndex) -> LogEntry? {

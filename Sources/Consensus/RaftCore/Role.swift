@@ -1,7 +1,8 @@
 /// A node's current Raft role, with the state that only this role needs.
 ///
 /// Legal transitions (Raft, extended version, figure 4; thesis §9.6): follower → pre-candidate → candidate → leader;
-/// follower → candidate when leadership is handed to it; pre-candidate → leader by late votes of its last campaign; any → follower.
+/// follower → candidate when leadership is handed to it; candidate → pre-candidate when its election times out; pre-candidate → leader by
+/// late votes of its last campaign; any → follower.
 enum Role: Equatable, Sendable {
     case follower
     case preCandidate(CandidateState)
@@ -21,7 +22,7 @@ enum Role: Equatable, Sendable {
         }
     }
 
-    /// The votes in this node's election of the current term. Nil if it has not campaigned, or has given up in favour of another node.
+    /// The votes in this node's election of the current term. Nil if it has not campaigned, has won, or has become a follower again.
     var votesInTerm: NodeMap<Bool>? {
         switch self {
         case .candidate(let state): return state.votes

@@ -1,4 +1,4 @@
-/// A chained checksum, which covers one row of the store and every row before it.
+/// A chained checksum, which covers one row and every row before it in the same chain. The log and the snapshot have separate chains.
 ///
 /// Each row stores its own value, and the state row repeats the last one. A changed or misplaced row therefore no longer matches its stored
 /// value, or those of the later rows.

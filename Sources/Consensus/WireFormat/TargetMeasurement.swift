@@ -30,7 +30,7 @@ public struct TargetMeasurement: Equatable, Sendable {
         public var host: String
         /// The age of the address's latest result, or nil before the first.
         public var ageMicroseconds: UInt64?
-        /// Why the probe of this address has failed. Empty for a success.
+        /// Why the probe of this address has failed. Empty for a success, and before the first result.
         public var reason: String
         public var certificateExpiry: WallTime?
 

@@ -31,7 +31,7 @@ public struct ClusterClock: Equatable, Sendable {
         anchor = Anchor(time: time, instant: now)
     }
 
-    /// Records that this node has applied another node's round, which left the view at `time`. For this node's own rounds, the clock counts
-    /// from the proposal instead.
+    /// Records that this node has applied a round or loaded a snapshot, which left the view at `time`. The caller skips the round that this
+    /// node proposed last, because the clock counts from that proposal instead.
     public mutating func applied(_ time: ClusterTime, at now: MonotonicInstant) { anchor = Anchor(time: time, instant: now) }
 }

@@ -1,7 +1,8 @@
 /// How a node's alerts reach Alertmanager: part of its status, and the response to `POST /api/v1/alerts/test`.
 public struct AlertingDocument: Codable, Equatable, Sendable {
     public var alertmanagers: [Alertmanager]
-    /// Whether the leader's heartbeat is missing, or shows alert settings that differ from this node's.
+    /// Whether the leader's heartbeat is missing, or shows alert settings that differ from this node's. False on the leader, and if at
+    /// least one Alertmanager has a heartbeat that agrees with this node's settings.
     public var settingsDiffer: Bool
     /// True while every page fails at the receivers of every Alertmanager; otherwise absent.
     public var doPagesFail: Bool?

@@ -43,8 +43,9 @@ extension Node {
         if neighbours.hello.floors.contains(where: { $0.value.index >= index }) { emit(.keepReplacedHistory) }
     }
 
-    /// Exits if this node is healing and another process has taken over its name, so that it must be a clone. A clone gets no heartbeats,
-    /// because the other nodes keep dialling the original. It finds out only when the original's new connection displaces its own.
+    /// Exits if this node is healing and another process has taken over its name, so that it must be a clone. While its original is
+    /// connected, a clone gets no heartbeats, because the other nodes keep dialling the original. The clone then finds out when the
+    /// original's new connection displaces its own.
     mutating func endIfClone(_ rejection: Rejection, by peer: PeerEndpoint) {
         // A peer that knows the name under an earlier incarnation also refuses with `nameTaken`, but before the connection is established.
         let isDisplaced: Bool = rejection.reason == .nameTaken && neighbours.hello(at: peer.address) != nil

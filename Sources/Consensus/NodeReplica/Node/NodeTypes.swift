@@ -139,7 +139,8 @@ public enum NodeEffect: Equatable, Sendable {
     case answerProof(ticket: UInt64, ProofOutcome)
     case answerCommand(ticket: UInt64, OperatorOutcome)
     case answerLookup(ticket: UInt64, NodeLookup.Finding)
-    /// This node's deliberate stop has been announced, or there is nobody to tell. The shutdown need not wait any longer.
+    /// The shutdown need not wait any longer: this node's deliberate stop has been announced, there is nobody to tell, or the node leads
+    /// and cannot hand over (see `cannotHandOver`).
     case stopAnnounced
 
     // MARK: Notifications

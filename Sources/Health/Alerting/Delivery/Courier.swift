@@ -41,8 +41,8 @@ struct Courier: Sendable {
     private var knownSince: WallTime?
     /// The earliest start among the alerts of the last full read, by Alertmanager's clock. Nil if that read failed or listed no alerts.
     private var oldestStart: WallTime?
-    /// The last period in which Alertmanager accepted no posts for longer than a restart takes. It is cleared once Alertmanager has caught
-    /// up.
+    /// The last period in which Alertmanager accepted no posts for longer than a restart takes. It stays set until `takeEndedAbsence`
+    /// clears it, which happens when a reload is considered after Alertmanager has caught up.
     private var absence: ClosedRange<MonotonicInstant>?
 
     /// The state of a request that is repeated for ever, with at most one in flight.

@@ -16,7 +16,8 @@ public struct MaintenancePlan: Equatable, Sendable {
     public var isRecurring: Bool
     /// The maintenance that the plan has assigned to its subjects, by which the planner recognises them later. Nil before the plan starts.
     public var given: Membership.Maintenance?
-    /// The sorted `NameKey`s of the targets that the plan has chosen. Empty for an occurrence of a recurring window.
+    /// The sorted `NameKey`s of the targets that the plan has chosen. Empty before the plan starts, for a member's plan, and for an
+    /// occurrence of a recurring window.
     public var chosen: [UInt64] = []
 
     public enum Subject: Equatable, Sendable {
