@@ -59,7 +59,7 @@ public enum ReplicaInput: Sendable {
     case finished(Job.Outcome)
     /// The machine was suspended for this long.
     case slept(Duration)
-    /// The leader's link is much slower than those between the other voters.
+    /// The link to the leader is much slower than the links between the other voters, so this node stops following the leader.
     case leaderAbandoned
     /// The node must neither vote nor campaign, because it does not know yet whether its store was rolled back.
     case heldBack
@@ -157,9 +157,9 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var lastContact: NodeMap<WallTime>
     /// Each peer's connection as this node sees it.
     public var peers: NodeMap<PeerLink>
-    /// Whether this node's own observer hears each member. The connection of a member that hangs stays up.
+    /// This node's own contact with each member. It can differ from `peers`, because the connection of a member that hangs stays open.
     public var observations: NodeMap<Observation> = NodeMap()
-    /// The other members whose last word was that they wait to heal.
+    /// The other members whose latest hello or ping said that they wait to heal.
     public var waitingToHeal: [NodeID] = []
     /// Whether the node has applied everything up to the first commit index that it learned from a leader after its start.
     public var caughtUp: Bool
@@ -169,7 +169,8 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var counters: ReplicaCounters
     /// When the newest snapshot was taken or received here; nil without one.
     public var snapshotTakenAt: WallTime?
-    /// When the last applied round was current, which is before its arrival if it came late; nil before this process's first round.
+    /// The time at which the last applied round described the present. For a round that arrived late, this is earlier than its arrival. Nil
+    /// until this process has applied a round.
     public var lastRoundAt: MonotonicInstant?
     /// The time of the first round in the last round's term. Nil if the node received that part of the log only as a snapshot.
     public var firstRoundOfTerm: WallTime?

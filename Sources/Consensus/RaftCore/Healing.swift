@@ -1,24 +1,24 @@
-/// How far a voter has come whose store went back. `RaftNode+Healing.swift` has the rule.
+/// The progress of a voter whose store was rolled back. `RaftNode+Healing.swift` describes the steps.
 ///
-/// Legal transitions: listening → catchingUp → healed (nil); listening → givingUp; catchingUp → listening when the store goes back again.
+/// Legal transitions: listening → catchingUp → healed (nil); listening → givingUp; catchingUp → listening after another rollback.
 enum Healing: Equatable, Sendable {
-    /// It takes part in nothing until it has heard every other voter.
+    /// The node takes part in nothing until it knows the term of every other voter.
     case listening(Hearing)
-    /// It has begun this term, which is above that of every promise that it may have forgotten.
+    /// The node has begun the term `from`. Every vote or acknowledgement that it may have forgotten belongs to an earlier term.
     case catchingUp(from: Term)
-    /// It cannot heal, and says so once its mark is durable.
+    /// The node cannot heal. It reports the obstacle once the mark of the rollback (`HardState.forgottenVote`) is durable.
     case givingUp(HealingObstacle)
 
     /// What a node has heard while it listens.
     struct Hearing: Equatable, Sendable {
-        /// The highest floor that a peer has told.
+        /// The highest floor that any peer has reported for this node's store.
         var floor: StoreFloor = StoreFloor(index: .zero, term: .zero)
         /// For each voter that has replied to a pre-vote request, a term above the one that the voter was in.
         var freeTerms: NodeMap<Term> = NodeMap()
         var leaderRun: LeaderRun?
     }
 
-    /// Heartbeats of one term that have arrived without a pause.
+    /// A series of heartbeats from the leader of one term, which have arrived without a pause.
     struct LeaderRun: Equatable, Sendable {
         let term: Term
         let since: MonotonicInstant
@@ -26,11 +26,12 @@ enum Healing: Equatable, Sendable {
     }
 }
 
-/// Why a store that went back cannot heal.
+/// Why a store that was rolled back cannot heal.
 public enum HealingObstacle: Equatable, Sendable {
-    /// A majority works without this node, which has lost more than its last seconds. It may be a clone.
+    /// The other voters have a working leader, and this node may be a clone. It has lost more than its last seconds of entries, or the
+    /// terms suggest that two copies are healing in turn.
     case leaderWorks
-    /// This node is no voter, or the only one, or the voters have changed. So it does not know whom it has to hear.
+    /// This node does not know which voters it must hear from. It is not a voter, or is the only voter, or the set of voters has changed.
     case otherVoters
     /// Another process runs under this node's name.
     case nameTaken
@@ -38,17 +39,18 @@ public enum HealingObstacle: Equatable, Sendable {
 
 /// A voter's latest request for a pre-vote. It shows that the voter had no leader, and tells its term and its log.
 struct Candidacy: Equatable, Sendable {
-    /// One above the voter's own.
+    /// The term that the voter would campaign for, which is one above its current term.
     let term: Term
     let request: VoteRequest
     let heardAt: MonotonicInstant
 }
 
-/// What a node that follows no leader knows about stores that went back.
+/// What a node that follows no leader knows about stores that were rolled back.
 public struct HealingStatus: Equatable, Sendable {
-    /// The voters that wait to heal, which may include this node. Never empty.
+    /// The voters that wait to heal, which may include this node. There is at least one.
     public let healing: [NodeID]
-    /// The voters that this node has not heard asking for votes. Beside a leader, those of which it has no reply.
+    /// The voters that this node still has to hear from. Without a leader, it waits for their pre-vote requests. If `hasLeader` is true, it
+    /// waits for their replies to its own requests.
     public let awaited: [NodeID]
     /// The node with the newest log, among this one and those that it hears.
     public let newest: NodeID

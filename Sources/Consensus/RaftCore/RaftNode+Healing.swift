@@ -9,10 +9,10 @@
 // 5. It clears the mark once it has stored an entry of that term or a later one, because all committed entries precede that entry.
 
 extension RaftNode {
-    /// Whether this node's store went back, and has not healed yet.
+    /// Whether this node's store was rolled back, and has not healed yet.
     public var isHealing: Bool { healing != nil }
 
-    /// Nil when this node follows a leader, or no store is known to wait for its healing.
+    /// The voters that wait to heal, and whom they wait for. Nil if this node follows a leader, or knows of no voter that waits to heal.
     var healingStatus: HealingStatus? {
         guard leader == nil else { return nil }
         // A voter without a leader asks again within two timeouts.
@@ -29,11 +29,12 @@ extension RaftNode {
 
     // MARK: Step 1
 
-    /// Takes what a peer's hello says. Call it before `receive` gets any message of that connection.
+    /// Handles a peer's hello, which may reveal that this node's store was rolled back. Call this before passing any message of that
+    /// connection to `receive`.
     ///
     /// - Parameters:
-    ///   - floor: of this node.
-    ///   - theirVoters: of the peer's governing configuration.
+    ///   - floor: the minimum that this node's store must contain, as far as the peer knows.
+    ///   - theirVoters: the voters of the peer's current configuration.
     public mutating func greeted(by peer: NodeID, floor: StoreFloor?, voters theirVoters: [NodeID], now: MonotonicInstant) {
         advance(to: now)
         if let floor, isBelow(floor) { noteLoss(below: floor, toldBy: peer) }
@@ -45,7 +46,7 @@ extension RaftNode {
         checkInvariants()
     }
 
-    /// Whether this node has less than it has promised.
+    /// Whether this node's log or term is behind `floor`, which means that the node has lost something that it had acknowledged.
     public func isBelow(_ floor: StoreFloor) -> Bool { log.lastIndex < floor.index || term < floor.term }
 
     private mutating func noteLoss(below floor: StoreFloor, toldBy peer: NodeID) {
@@ -73,7 +74,8 @@ extension RaftNode {
         campaignInTurn(slot: .zero)
     }
 
-    /// While this node heals, the mark stands in the place of its vote. After a restart it never votes in that term again.
+    /// The hard state to store. While this node heals, the mark `forgottenVote` replaces its vote. After a restart, the mark keeps the node
+    /// from voting in that term.
     var storedHardState: HardState { isHealing ? HardState(term: term, votedFor: HardState.forgottenVote) : hardState }
 
     // MARK: Steps 2 and 3
@@ -90,13 +92,14 @@ extension RaftNode {
             listen(to: message, from: sender, after: hearing)
             return false
         case .givingUp: return false
-        // A reply would depose an earlier leader. A disk that cannot store the new term would otherwise cost an election at each start.
+        // Ignore messages of earlier terms until the new term is durable, because a reply would depose their leader. A node whose disk
+        // cannot store the new term would otherwise cause an election at each start.
         case .catchingUp(let first): return message.term >= first || isHardStateDurable
         case nil: return true
         }
     }
 
-    /// Nil until every other voter has been heard.
+    /// The latest pre-vote request of each other voter. Nil until all of them have sent one.
     private var allCandidacies: [Candidacy]? {
         let others: [NodeID] = voters.filter { $0 != id }
         let heard: [Candidacy] = others.compactMap { candidacies[$0] }
@@ -118,7 +121,8 @@ extension RaftNode {
 
     // MARK: Steps 4 and 5
 
-    /// Why a store that heals may not support a candidate, which can be this node. Nil when it may.
+    /// Why this node must not vote for a candidate while it heals. The candidate can be this node itself. Nil if healing does not prevent
+    /// the vote.
     func healingRefusal(of candidate: VoteRequest) -> VoteRefusal? {
         guard let healing else { return nil }
         guard case .catchingUp(let first) = healing, let all = allCandidacies, all.allSatisfy({ $0.term > first }) else {
@@ -127,7 +131,7 @@ extension RaftNode {
         return all.contains { candidate.hasOlderLog(than: $0.request) } ? .logBehind : nil
     }
 
-    /// Takes the steps that wait for the disk.
+    /// Finishes healing, or reports that the node has given up, once the necessary write is durable.
     mutating func continueHealing() {
         switch healing {
         case .catchingUp(let first):

@@ -15,11 +15,16 @@ extension RaftNode {
         return mayHeal(below: hearing.floor, besideLeaderOf: run.term) ? silentVoters(in: hearing) : []
     }
 
-    /// Takes a message in step 2.
+    /// Handles a message while this node takes part in nothing (step 2 in `RaftNode+Healing.swift`). Pre-vote replies tell the voters'
+    /// terms, and heartbeats show that a leader works.
     mutating func listen(to message: Message, from sender: NodeID, after earlier: Healing.Hearing) {
         var hearing: Healing.Hearing = earlier
         if case .preVoteReply(let reply) = message.body, voters.contains(sender) {
             // A refusal carries the voter's own term, and a grant carries a later one.
+            //
+            // The reply is not tied to a request, so it may answer one from before the rollback. That is safe only because a voter's
+            // messages arrive in order and at most once. The voter then sent this reply after every request that led to a forgotten vote or
+            // acknowledgement, so the reply's term is at least the term of those requests.
             hearing.freeTerms[sender] = max(hearing.freeTerms[sender] ?? .zero, reply.granted ? message.term : message.term.next)
             healing = .listening(hearing)
         }
@@ -36,7 +41,7 @@ extension RaftNode {
         if silentVoters(in: hearing).isEmpty { depose(leaderOf: run.term, hearing) }
     }
 
-    /// Nil after a pause, because a leader that was frozen may not know yet that its majority is gone.
+    /// The current series of heartbeats. Nil after a pause, because a leader that was frozen may not know yet that its majority is gone.
     private func leaderRun(in hearing: Healing.Hearing) -> Healing.LeaderRun? {
         hearing.leaderRun.flatMap { now < $0.latest + silenceLimit ? $0 : nil }
     }

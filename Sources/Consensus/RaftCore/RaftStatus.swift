@@ -21,7 +21,8 @@ public struct RaftStatus: Equatable, Sendable {
     public var proposalsPending: Int
     /// The replication progress of each peer. Empty unless this node leads.
     public var progress: NodeMap<PeerProgress>
-    /// Set while there is no leader and a voter's rolled-back store is waiting to heal.
+    /// Set while this node follows no leader, and knows of a voter whose rolled-back store waits to heal. If that voter is this node, the
+    /// other voters may have a leader meanwhile (`HealingStatus.hasLeader`).
     public var healing: HealingStatus?
 
     public enum RoleName: UInt8, Equatable, Sendable, CaseIterable {

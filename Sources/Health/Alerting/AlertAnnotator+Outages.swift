@@ -37,8 +37,8 @@ extension AlertAnnotator {
     func isAboutPresentOutage(_ alert: Alert) -> Bool {
         guard let outage = presentOutage(of: alert) else { return false }
         guard let start = alert.start, start != outage.since.alertLabel else { return true }
-        // The start may differ for the same outage, because an earlier version may have taken it from a row that an edit has since
-        // replaced.
+        // The alert may be about this outage although its start differs. An earlier version took the start from the target's row, and an
+        // edit of the list may have replaced that row since.
         return outage.isAssumed && hasNotRecovered(alert, since: start)
     }
 
@@ -48,7 +48,7 @@ extension AlertAnnotator {
         return !history.isEmpty && history.allSatisfy { ($0.end?.alertLabel ?? time) <= time }
     }
 
-    /// The latest closed page that has the same target name and outage start as `alert`.
+    /// The view's record of `alert` after the alert has ended. It is the latest `ClosedPage` with the same target name and outage start.
     func closedPage(of alert: Alert) -> ClosedPage? {
         let (pages, name): ([ClosedPage], String) = (view.uptime?.targets.closedPages ?? [], alert.subject.member)
         let own: ArraySlice<Int> = closedByName[closedByName.firstPosition { pages[$0].name < name }...].prefix { pages[$0].name == name }

@@ -117,14 +117,14 @@ extension AlertAnnotator {
         return hasData ? Ending(.down, "\(name) is still down") : Ending(.unknown, "\(name) has no data")
     }
 
-    /// The ending of an alert whose target is no longer in the list. Only a page follows its target through a rename, so any other alert's
-    /// target may have been renamed.
+    /// The ending of an alert whose target is no longer in the list. `QuorumServerDown` follows its target through a rename, so its target
+    /// must have been removed. For any other alert, the target may have been removed or renamed.
     private func ending(ofUnlisted alert: Alert) -> Ending {
         Ending(.removed, "\(title(of: alert)) was \(alert.name == .serverDown ? "" : "renamed, or ")removed from the targets")
     }
 
-    /// Whether the target is flapping, or close to it. The resolved notification says so, because it may be the owner's last message before
-    /// the longer hold applies.
+    /// Whether the target is flapping, or has had several outages recently. The resolved notification says so, because a flapping target
+    /// must be down for longer before it alerts, and its owner may hear nothing of further short outages.
     private func hasFailedRepeatedly(_ row: TargetRow, _ history: [Outage]) -> Bool {
         let recent: Int = history.count { row.sinceWall.milliseconds &- $0.start.milliseconds < Self.repetitionMilliseconds }
         return recent > 1 || view.clusterTime.map(row.isFlapping) == true

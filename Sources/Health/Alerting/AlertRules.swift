@@ -65,8 +65,10 @@ public struct AlertRules: Sendable {
     /// latest view.
     public func resolved(_ alert: Alert) -> Alert { annotator.resolved(alert) }
 
-    /// Like `resolved`, but nil while the target or member is down again and has no new alert yet. If that new outage ends within its hold,
-    /// no further notification follows, and the last one must not say that the target is down.
+    /// Like `resolved`, but returns nil while the target or member is down again and its new outage has no alert yet.
+    ///
+    /// A resolved notification sent now would say that the target is down. If the new outage ended before it alerted, no later notification
+    /// would correct that.
     func finalResolve(_ alert: Alert) -> Alert? {
         let resolve: Alert = resolved(alert)
         let awaitsPage: Bool = annotator.presentOutage(of: alert).map { $0.page == nil } ?? false
@@ -77,7 +79,8 @@ public struct AlertRules: Sendable {
     /// it could not read Alertmanager.
     func counterpart(of alert: Alert) -> Alert? {
         guard let own = entry(about: alert.subject)?.alert else { return nil }
-        // Different due times mean that `alert` is an earlier page of this outage, which a maintenance or an edit has closed.
+        // One outage can alert twice, if a maintenance or an edit of the list ends its first alert. The two alerts then have different due
+        // times, and are not counterparts.
         let dues: [String] = [alert, own].compactMap { $0.annotations.value(of: "due_since") }
         guard dues.first == dues.last else { return nil }
         guard alert.start != own.start, alert.name == .serverDown || alert.name == .nodeDown else { return own }
@@ -93,8 +96,8 @@ public struct AlertRules: Sendable {
         entry(about: Alert.Subject(name: name.rawValue, member: member))
     }
 
-    /// The alert that already fires for an outage that began while a member ran an earlier version. It keeps firing, even if the history
-    /// has no page for the outage.
+    /// The alert that already fires for an outage with reconstructed details (`isAssumed`), or nil if there is none. A leader of an earlier
+    /// version may have sent the alert, so it keeps firing even if the view does not say that it is due.
     private func held(_ name: String, _ member: String, about outage: Outage.Details) -> Alert? {
         guard outage.isAssumed, let alert = entry(about: Alert.Subject(name: name, member: member))?.alert else { return nil }
         return annotator.isAboutPresentOutage(alert) ? alert : nil
@@ -132,8 +135,8 @@ public struct AlertRules: Sendable {
         return alerting.map(\.entry) + [Entry(alert: sender.mostServersDown(newestFirst, mass))]
     }
 
-    /// The current mass failure. It comes from the history, unless the alerts may differ from the history's pages and it has to be
-    /// recomputed.
+    /// The current mass failure. It normally comes from the history. It is recomputed when this node's alerts may differ from those that
+    /// the history has recorded as due: if all waits are skipped, or if an outage's details were reconstructed.
     private func massFailure(_ view: ClusterHealthView, _ overview: RosterOverview, alerting: [OpenOutages.Item]) -> MassFailure? {
         let stored: MassFailure? = view.uptime?.massFailure
         guard sender.isImmediate || alerting.contains(where: \.details.isAssumed) else { return stored }

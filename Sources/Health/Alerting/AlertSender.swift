@@ -105,8 +105,8 @@ public struct AlertSender: Equatable, Sendable {
 }
 
 extension [Target.Label] {
-    /// These labels, with the `quorum_` settings of the already firing `alert` in place of the current ones. Changing a label would make it
-    /// a different alert.
+    /// Replaces the `quorum_` settings among these labels by those of `alert`, which already fires. An edit of a setting must not change
+    /// the alert's labels, because Alertmanager would see a new alert.
     fileprivate func continuing(_ alert: Alert?) -> [Target.Label] {
         guard let alert else { return self }
         return filter { !$0.isKept } + alert.labels.filter(\.isKept)

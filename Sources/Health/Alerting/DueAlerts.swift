@@ -42,7 +42,8 @@ public struct DueAlerts: Sendable {
 
     public func alerts(in scope: SilenceScope) -> [Alert] { all.filter { scope.includes($0.subject) } }
 
-    /// The alert about `subject`. For a renamed target, `subject` may have the current name, as the alerts of the Prometheus rules do.
+    /// The alert about `subject`. The alert of a renamed target keeps the former name, but is also found by the current name, which the
+    /// Prometheus rules use.
     func alert(about subject: Alert.Subject) -> Alert? {
         if let position = all.position(of: subject, by: \.subject) { return all[position] }
         guard let page = annotator.position(named: subject.member).flatMap(annotator.outages.details)?.page else { return nil }
@@ -54,8 +55,8 @@ public struct DueAlerts: Sendable {
         annotator.renamedPosition(of: member).map { annotator.view.roster.targets[$0].name } ?? member
     }
 
-    /// Whether an alert about this outage could have `time` as its label `since` or `incident`, if it came from the Prometheus rules or
-    /// from an earlier version.
+    /// Whether `time` is a possible value of the label `since` or `incident` for the outage that `alert` is about. The Prometheus rules and
+    /// earlier versions may give the same outage other times than `alert` has.
     func mayHaveKept(_ time: String, as label: String, _ alert: Alert) -> Bool {
         guard let outage = annotator.presentOutage(of: alert) else { return time == alert.labels["incident"] }
         if time == outage.since.alertLabel || time == outage.verdictWall.alertLabel { return true }

@@ -4,7 +4,7 @@ struct ProcessAdvice {
     let whetherItExited: String
     let whyItDoesNotRun: String
 
-    /// - Parameter address: the member's. That of a StatefulSet's pod is `POD.SERVICE.NAMESPACE.svc:PORT`.
+    /// - Parameter address: the member's address. A pod of a StatefulSet is recognised by the form `POD.SERVICE.NAMESPACE.svc:PORT`.
     init(address: String) {
         let labels: [Substring] = address.prefix { $0 != ":" }.split(separator: ".")
         let domain: String = labels.dropFirst(3).joined(separator: ".")

@@ -91,8 +91,8 @@ struct WarningRules: Sendable {
     private func unwatched(_ due: DueAlert, at moment: Moment) -> Result {
         let roster: Roster = moment.view.roster
         var finding: Finding = finding(due.name, "", at: moment)
-        // Count from when too few probers were first ready, so that changes of leader do not postpone the page. This is skipped if all
-        // targets name their probers, because `QuorumProbersMissing` may have covered that time.
+        // Start the wait when the probers stopped being ready, so that a change of leader does not postpone the alert. That does not apply
+        // if all targets name their probers, because `QuorumProbersMissing` may already have alerted for that time.
         if roster.isBlind, roster.proberGroups.contains(where: { $0.names == nil }),
             let event = roster.events.last(where: { $0.kind == .blind })
         {

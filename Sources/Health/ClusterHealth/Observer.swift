@@ -72,7 +72,8 @@ public struct Observer: Equatable, Sendable {
         watched[member]?.refused()
     }
 
-    /// The member has said whether it waits to heal. Call it before `contact` for the same frame.
+    /// Records whether the member says that it waits to heal, because its store was rolled back. Call this before `contact` for the same
+    /// frame.
     public mutating func said(by member: NodeID, waitsToHeal: Bool) { watched[member]?.said(waitsToHeal: waitsToHeal) }
 
     /// Handles one tick of the timer. Call this at `nextTick`.
@@ -111,14 +112,15 @@ public struct Observer: Equatable, Sendable {
         return report
     }
 
-    /// Whether each member's process is heard, even if the member cannot take part.
+    /// This observer's contact with each member's process. Unlike in `report`, a member that waits to heal counts as reached if it
+    /// responds.
     public var contacts: NodeMap<Observation> {
         var contacts: NodeMap<Observation> = NodeMap()
         for (member, entry) in watched { contacts[member] = entry.observation(configuration, patience: patienceThousandths, now: latest) }
         return contacts
     }
 
-    /// The members whose last word was that they wait to heal.
+    /// The members whose latest hello or ping said that they wait to heal.
     public var waitingToHeal: [NodeID] { watched.compactMap { $0.value.waitsToHeal ? $0.id : nil } }
 
     public func waitsToHeal(_ member: NodeID) -> Bool { watched[member]?.waitsToHeal ?? false }

@@ -2,12 +2,13 @@ public import RaftCore
 
 /// One observer's opinion of one member.
 public enum Observation: UInt8, Equatable, Sendable, CaseIterable {
-    /// Not in contact, or waiting to heal, for less than `down-after`: no say either way.
+    /// The observer counts neither for nor against the member. For example, it has not heard from the member yet, or the member has only
+    /// just begun to wait to heal.
     case noOpinion = 0
     /// The observer is in contact with the member.
     case reaching = 1
-    /// Lost: the last contact is `down-after` of the observer's awake time old, stretched by its patience. A contact does not count
-    /// while the member waits to heal.
+    /// The member has timed out, because there was no contact for `down-after` of the observer's awake time. `AwakeClock` stretches the
+    /// timeout after missed deadlines. A contact does not count while the member waits to heal.
     case lostBySilence = 2
     /// The member's connection broke at least `refusalDelay` ago, and a redial since then was refused.
     case lostByRefusal = 3

@@ -12,7 +12,8 @@ struct Watched: Equatable, Sendable {
     /// The member does not count as lost before this instant, because this node's own links are only just returning.
     private var reprievedUntil: Int64?
     private var reprievesSinceContact: Int = 0
-    /// Set while the member waits to heal: the last contact before it said so. It outlasts the member's restarts.
+    /// The last contact before the member said that it waits to heal. Nil while the member does not wait. The value is kept when the member
+    /// restarts.
     private var tookPartUntil: Int64?
 
     /// Limits the grace periods between two contacts, so that a flapping link cannot hide a dead member.
@@ -51,14 +52,15 @@ struct Watched: Equatable, Sendable {
         reprievesSinceContact += 1
     }
 
-    /// What the observer reports. A member that waits to heal is lost as if it had fallen silent, and nobody vouches for it until then.
+    /// The opinion that goes into the observer's report. It differs from `observation` only for a member that responds but waits to heal.
+    /// The observer has no opinion of that member until `down-after` has passed, and then reports it as timed out.
     func reported(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
         let contact: Observation = observation(configuration, patience: patience, now: now)
         guard contact == .reaching, let due = absenceDue(configuration, patience: patience) else { return contact }
         return now >= due ? .lostBySilence : .noOpinion
     }
 
-    /// Whether the member's process is heard.
+    /// The observer's contact with the member's process, regardless of whether the member waits to heal.
     func observation(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
         let heard: Observation = heard(configuration, patience: patience, now: now)
         guard heard.isLost else { return heard }
@@ -75,7 +77,7 @@ struct Watched: Equatable, Sendable {
         return lastContact == nil ? .noOpinion : .reaching
     }
 
-    /// The earliest instant after another at which `reported` may change by itself; nil when it will not.
+    /// The earliest instant after `instant` at which `reported` may change through the passage of time alone. Nil if there is none.
     func nextChange(_ configuration: ObserverConfiguration, patience: UInt32, after instant: Int64) -> Int64? {
         var earliest: Int64?
         func note(_ due: Int64?) {

@@ -19,7 +19,7 @@ public struct EventPage: Codable, Equatable, Sendable {
         case tooOld = "too_old"
         case noRecord = "no_record"
 
-        /// The predicate of a sentence that begins with the node's name.
+        /// The reason in words, to follow the node's name in a sentence.
         var words: String {
             switch self {
             case .silent: "does not respond, so its events are missing"

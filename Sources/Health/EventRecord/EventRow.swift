@@ -2,8 +2,8 @@
 public struct EventRow: Sendable {
     /// The event. For many subjects, it names only the first few.
     public let event: RecordedEvent
-    /// Whose share of the record the row counts against. This is the event's one subject, or empty if it has none. A shared row has
-    /// `sharedPrefix`, followed by its kind and size class.
+    /// Whose quota the row counts against when the record is full (see `Eviction`). The owner is the event's only subject, or empty if the
+    /// event has none. The owner of a shared row is `sharedPrefix`, followed by the row's kind and size class.
     let owner: String
     /// All subjects of a shared row, so that each subject's own timeline stays complete. Each is written as a line feed, its name, a tab
     /// and its detail.
@@ -28,11 +28,11 @@ public struct EventRow: Sendable {
 
     private init(_ events: [RecordedEvent]) {
         event = events[0].joined(with: events.dropFirst())
-        // Changes of the list are always shared, because service discovery can add new names without end, and each name would get its own
-        // share.
+        // Changes of the target list always count against a shared quota. Service discovery can add new names without end, and each name
+        // would otherwise get a quota of its own.
         let isShared: Bool = event.count > 1 || event.kind == .list || event.kind == .gap
-        // Rows have a separate share for each power of two of their size, so that thousands of flapping targets do not push out one rack's
-        // outage.
+        // Shared rows have a separate quota for each size class, where a class is a power of two of the number of subjects. So the rows of
+        // thousands of flapping targets do not push out the row of one rack's outage.
         let size: String = event.kind == .gap ? "" : " \(Int.bitWidth - event.count.leadingZeroBitCount)"
         owner = isShared ? Self.sharedPrefix + event.kind.rawValue + size : event.subjects.first ?? ""
         var lines: String = ""

@@ -4,7 +4,8 @@ public import StatusDocuments
 /// targets at once.
 public struct Timeline {
     private let pages: [(node: String, page: EventPage)]
-    /// The start of the timeline. Before this time some node's page is incomplete, so a line would wrongly seem to lack that node.
+    /// The start of the timeline. Some node has not sent its events from before this time, so an earlier line would wrongly suggest that
+    /// the node did not record the event.
     private let older: Int64?
 
     private struct Line {

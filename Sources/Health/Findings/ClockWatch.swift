@@ -27,8 +27,10 @@ public struct ClockWatch: Sendable {
         lifetime = .milliseconds(2 * HealthSample.maximumAgeMilliseconds) + interval * 3
     }
 
-    /// Reports each member whose clock is over a minute away from those of most other members. A member without recent samples counts as
-    /// agreeing with all. But its absence does not clear a member that is already reported.
+    /// Reports each member whose clock is over a minute away from those of most other members.
+    ///
+    /// A member without recent samples counts as agreeing with every clock, so that missing samples raise no finding. It is left out of the
+    /// count for a clock that is already reported, so that missing samples end no finding either.
     public mutating func findings(in view: ClusterHealthView, at now: MonotonicInstant) -> [Finding] {
         clocks.keep { id, _ in view.rows[id] != nil }
         for (id, row) in view.rows {

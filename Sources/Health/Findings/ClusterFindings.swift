@@ -89,8 +89,8 @@ extension ClusterHealthView {
             rows.values.contains { row in
                 row.role == .voter && row.isUp == true && !all.contains { $0.kind == .proberNotReady && $0.subject == row.name }
             }
-        // A prober that has results cannot tell why the others have none. So this cause counts only for unknown targets that no other cause
-        // explains.
+        // A prober that has results reports the cause `votes`, because it cannot tell why the other probers have none. So `votes` counts
+        // only if there are more unknown targets than the other causes explain.
         case .targetsUnknown where finding.subject == UnknownCause.votes.rawValue:
             (clusterTime.map { RosterOverview(roster, at: $0).count(.unknown) } ?? 0)
                 > all.filter { $0.kind == finding.kind && $0.subject != finding.subject }.reduce(0) { $0 + $1.count }

@@ -86,8 +86,8 @@ extension DueAlert {
             summary: "no data on \(loss.titles { titles[$0] }): \(loss.missing)")
     }
 
-    /// Creates the alert of a warning. The target's `quorum_` labels are left out, because the view does not keep their values from the
-    /// warning's start, and editing one would restart the alert.
+    /// Creates the alert of a warning. The target's `quorum_` labels are left out, because editing one would otherwise restart the alert.
+    /// The view does not keep the values that they had when the warning began.
     public init(_ warning: DueList.Warning) {
         let severity: String = warning.target.severity
         self.init(

@@ -31,7 +31,8 @@ public struct DueList: Sendable {
     public struct TargetDown: Sendable {
         public let item: OpenOutages.Item
         public let title: String
-        /// The outage's page, or the page that it would get if it were due now.
+        /// The values for the labels of the outage's alert. If the view has not stored them yet, they are made from the target as it is
+        /// now.
         public let page: Outage.Page
     }
 
@@ -49,9 +50,10 @@ public struct DueList: Sendable {
 
     /// - Parameters:
     ///   - titles: the title of each target, by position.
-    ///   - isProbed: whether a probe of the target at a position has ended on this node.
-    ///   - firesAlready: whether an earlier version has sent the alert of an outage that has no page. Such an outage is due.
-    ///   - listsWaitingPages: also lists the outages whose pages are not due yet.
+    ///   - isProbed: whether this node has finished a probe of the target at a position.
+    ///   - firesAlready: whether an outage's alert is already firing, because a leader of an earlier version has sent it. The outage is
+    ///     then listed even if the view does not say that its alert is due.
+    ///   - listsWaitingPages: whether to also list the outages whose alerts are not due yet.
     /// - Complexity: O(targets), with a small constant for the healthy ones.
     public init(
         _ view: ClusterHealthView, _ overview: RosterOverview, _ open: OpenOutages, titles: [String], isProbed: (Int) -> Bool,

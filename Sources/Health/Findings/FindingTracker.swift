@@ -13,10 +13,11 @@ public struct FindingTracker: Sendable {
 
     private struct Entry {
         var finding: Finding
-        /// Since when the finding has been present without a break, since when nothing has explained it, and since when something has. Each
-        /// is nil while its condition does not hold.
+        /// Since when the finding has been present without a break. Nil while it is absent.
         var since: UInt64?
+        /// When the finding's wait for its alert began. It is reset once another problem has explained the finding for some time.
         var unexplainedSince: UInt64?
+        /// Since when another problem has explained the finding. Nil while none does.
         var explainedSince: UInt64?
         var seenAt: UInt64
         /// `hasSettled` and `isDue` stay true until the finding is over.
@@ -72,8 +73,8 @@ public struct FindingTracker: Sendable {
             (entry.finding, entry.since, entry.seenAt) = (finding, entry.since ?? now, now)
             entry.explainedSince = finding.isExplained ? entry.explainedSince ?? now : nil
             if let start = entry.explainedSince {
-                // A consequence outlasts its cause by a moment, so an explained finding restarts its hold. But a cause that is too brief to
-                // alert itself must not postpone this alert.
+                // Restart the finding's wait while another problem explains it, because the finding may outlast that problem by a moment. A
+                // problem that is too brief to alert does not restart the wait, or it could postpone the only alert.
                 if age(start) >= scaled(Self.briefCauseSeconds) { entry.unexplainedSince = nil }
             } else if entry.unexplainedSince == nil {
                 entry.unexplainedSince = now

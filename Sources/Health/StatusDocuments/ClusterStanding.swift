@@ -32,13 +32,13 @@ public struct ClusterStanding: Sendable {
     /// The members that do not respond to this node.
     public var unreached: [MemberStanding] { members.filter { !$0.responds } }
 
-    /// The names of the `unreached` members, except for those that still send to this node. A member whose new address is not known yet
-    /// does that.
+    /// The names of the `unreached` members from which this node also receives nothing. A member that has moved can still send to this
+    /// node, although this node cannot dial it yet.
     public var unheard: [String] {
         unreached.filter { member in !status.peers.contains { $0.id == member.id && $0.dialError != nil } }.map(\.name)
     }
 
-    /// What is said about a member that waits to heal beside a leader.
+    /// The explanation for a member whose store was rolled back, and that waits to heal while the cluster has a leader.
     public var healingText: String {
         let awaited: [String] = unreached.filter(\.isVoter).map(\.name)
         let state: String = awaited.isEmpty ? "has not healed" : "cannot heal without \(Words.list(awaited))"
@@ -93,9 +93,10 @@ public struct ClusterStanding: Sendable {
 
     private func counts(_ voter: String, _ contact: MemberStanding.Contact, _ verdict: MemberStateDocument?) -> Bool {
         guard status.leader != nil else { return contact == .responds && !isHealing(voter) }
-        // A voter stops counting as soon as it does not respond to this node. The leader still counts it for an election timeout after it
-        // has exited, and a script may ask about stopping the next voter sooner. A learner waits for the verdict instead. The leader
-        // reports only broken links between voters, so a learner cannot tell an exit from a fault of its own link.
+        // If this node is a voter, it stops counting another voter as soon as that voter does not respond. The leader counts an exited
+        // voter for one more election timeout, and a script may ask sooner whether it can stop the next one.
+        // If this node is a learner, it waits for the verdict. The leader reports only broken links between voters, so a learner cannot
+        // tell an exit from a fault of its own link.
         let own: String = status.node.member
         let canTell: Bool = status.members.contains { $0.member == own && $0.role == "voter" } || verdict?.isAway == true
         if contact != .responds, canTell, !brokenLinks.contains([own, voter].sorted()) { return false }

@@ -47,9 +47,9 @@ extension HeadlineDocument {
         adding([FindingDocument(level: "warning", title: title, detail: cause, runbook: runbook)])
     }
 
-    /// Appends the other findings to `detail`, where scripts search for them. If all is well, `others` is then dropped.
+    /// Appends the other findings to `detail`, where scripts search for them. If the headline's level is `ok`, `others` is then dropped.
     ///
-    /// - Parameter targets: the findings about targets. That all targets are up is left out while the members have a problem.
+    /// - Parameter targets: the findings about targets. If they only say that all targets are up, they are not appended.
     func withWholeDetail(targets: [FindingDocument]) -> HeadlineDocument {
         guard var appended: [FindingDocument] = others else { return self }
         if appended.filter({ $0.level == "ok" }) == targets { appended.removeAll { $0.level == "ok" } }

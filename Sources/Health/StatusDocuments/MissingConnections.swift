@@ -50,8 +50,8 @@ struct MissingConnections {
             runbook: "link_broken")
     }
 
-    /// Whether this node has dialled all other members, and none has ever dialled back. If only some have not, or if one has responded
-    /// before, a hanging process is the likelier cause.
+    /// Whether this node has dialled all other members, and none of them has ever dialled back. The test is this strict because a hanging
+    /// peer is the likelier cause if only some connections are missing, or if a peer has responded before.
     var isUndialled: Bool { status.peers.allSatisfy { $0.lacksInbound == true && $0.roundTripSeconds == nil } }
 
     var topics: [HeadlineTopic] { pairs.map { .brokenLink([$0.from, $0.to].sorted()) } }

@@ -38,7 +38,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var members: [MemberDocument]
     /// The nodes that this one waits for before there can be a leader; absent when it waits for none.
     public var waitingFor: [WaitingDocument]?
-    /// The voters whose stores were rolled back. Present only while they wait to heal and there is no leader.
+    /// The voters whose stores were rolled back, and that wait to heal. Present only while this node follows no leader. If this node is
+    /// itself waiting to heal, the other voters may have a leader meanwhile.
     public var healing: HealingDocument?
     /// A summary of the targets. Absent if the cluster has never had any.
     public var targets: TargetsSummaryDocument?
@@ -197,7 +198,7 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     public var roundTripSeconds: Double?
     /// True if a node with a different store responds in the peer's place, because its disk was emptied or replaced. Absent otherwise.
     public var hasLostStore: Bool?
-    /// It responds, and says that its store went back and it cannot take part yet. Missing otherwise.
+    /// True if the peer responds, but says that its store was rolled back and that it cannot take part yet. Absent otherwise.
     public var waitsToHeal: Bool?
     /// Why this node cannot dial the peer, although it hears from the peer. Absent otherwise.
     public var dialError: String?

@@ -2,8 +2,8 @@
 public struct ToleranceDocument: Codable, Equatable, Sendable {
     /// How many voters may fail without the loss of the quorum.
     public var quorum: Int
-    /// How many voters may fail without a target becoming unknown, among the targets for which some prober has no results. Absent if there
-    /// are no such targets.
+    /// How many voters may fail before a target becomes unknown. Only targets for which some prober has no results are considered. Absent
+    /// if there are no such targets.
     public var targets: Int?
     /// How many of the targets that lack a prober's results would become unknown if a single node failed.
     public var dependent: Int

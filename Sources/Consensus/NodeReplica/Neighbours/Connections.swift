@@ -24,7 +24,7 @@ public enum LinkDirection: UInt8, Equatable, Sendable, CaseIterable {
 public struct PeerEndpoint: Equatable, Sendable {
     /// The peer's incarnation. Nil until a configuration or a hello has supplied it.
     public var id: NodeID?
-    /// The peer's name. Nil for an address to join by, at which any node is acceptable.
+    /// The peer's name. Nil for an address that this node dials in order to join, because any node may respond there.
     public var name: String?
     /// The `host:port` to dial.
     public var address: String
@@ -64,9 +64,10 @@ public enum NetworkEvent: Equatable, Sendable {
     case closed(ConnectionID)
     /// A frame on an accepted connection. The transport answers pings itself.
     case frame(Frame, on: ConnectionID)
-    /// A ping. It arrives on the connection that the peer dialled, so it proves that the peer's replies arrive.
+    /// A peer's ping. It arrives on the connection that the peer has dialled, which also carries the peer's replies. So it proves that
+    /// those replies can reach this node. `waitsToHeal` is the value of `Ping.waitsToHeal`.
     case pinged(ConnectionID, waitsToHeal: Bool)
-    /// The answer to a ping, which proves the same. The round trip is nil if the ping is too old.
+    /// A peer's response to this node's ping, which proves that the peer's replies arrive. The round trip is nil if the ping is too old.
     case contact(ConnectionID, roundTrip: Duration?)
     /// More bytes of a large frame have arrived on an accepted connection. This is reported at most about once per heartbeat interval.
     ///

@@ -39,7 +39,8 @@ struct Neighbours: Equatable, Sendable {
 
         var id: NodeID { greeting.hello.incarnation }
         var name: String { greeting.hello.memberName }
-        /// It takes two failures, because the first dial may have begun before the member ran.
+        /// Whether the stored address counts as failed. That takes two failed dials, because the first may have begun before the member
+        /// ran.
         var hasStoredAddressFailed: Bool { failuresAtStoredAddress >= 2 }
     }
 
@@ -77,7 +78,7 @@ struct Neighbours: Equatable, Sendable {
     /// The hellos of the nodes that have dialled this node, and so can send to it.
     var senders: [Hello] { inbound.map(\.greeting.hello) }
 
-    /// The members among `senders` that give another address than the stored one.
+    /// The members among `senders` that advertise an address other than the one in the configuration.
     var moves: [Move] {
         senders.filter { hello in
             !hello.listenAddress.isEmpty && policy.governing?.member(hello.incarnation).map { $0.address != hello.listenAddress } == true
@@ -126,10 +127,12 @@ struct Neighbours: Equatable, Sendable {
         connections.contains { $0.id == member && $0.hasStoredAddressFailed && isProvisional($0) }
     }
 
-    /// Whether a connection leads to a guess, while the member's stored address is still dialled because it may work too.
+    /// Whether a connection leads to an address that the member has only guessed, while this node still dials the member's stored address.
     ///
-    /// A guess that can replace the stored address waits until that has failed. A guessed name never replaces it, so a stored IP address is
-    /// dialled until it responds again. A stored name is not, because each dial would ask the name server.
+    /// If the guess may replace the stored address, the connection is provisional until the stored address has failed.
+    ///
+    /// A guessed host name never replaces the stored address. A stored IP address is then dialled until it responds again. A stored host
+    /// name is not dialled any more, because each dial would query the name server.
     private func isProvisional(_ neighbour: Neighbour) -> Bool {
         let hello: Hello = neighbour.greeting.hello
         guard hello.isAddressGuessed, let dialled = neighbour.greeting.dialled,
@@ -245,9 +248,7 @@ struct Neighbours: Equatable, Sendable {
         return news
     }
 
-    /// Another node has passed on the address that a member gives.
-    ///
-    /// Records the address that a node gives in its request to join.
+    /// Records a member's address that was learnt indirectly: from a request to join, or from another member's `Frame.moves`.
     ///
     /// - Returns: whether the endpoints to dial have changed.
     mutating func heard(_ move: Move) -> Bool {
@@ -332,7 +333,7 @@ struct Neighbours: Equatable, Sendable {
 
     /// Changes the web URL in the hello of new connections.
     ///
-    /// - Returns: the inbound connections, whose hellos still show the former URL to a leader.
+    /// - Returns: the inbound connections. Their peers have received the former URL, and learn the new one only if they dial again.
     mutating func tell(webURL: String) -> [ConnectionID] {
         hello.webURL = webURL
         return inbound.map(\.connection)
@@ -347,9 +348,9 @@ struct Neighbours: Equatable, Sendable {
         return true
     }
 
-    /// Tells in further hellos and pings whether this node waits to heal.
+    /// Sets whether further hellos and pings say that this node waits to heal.
     ///
-    /// - Returns: whether that has changed.
+    /// - Returns: whether the value has changed.
     mutating func tell(waitsToHeal: Bool) -> Bool {
         defer { hello.waitsToHeal = waitsToHeal }
         return waitsToHeal != hello.waitsToHeal

@@ -88,8 +88,8 @@ struct PeerPolicy: Equatable, Sendable {
         return true
     }
 
-    /// Records a member's address from a request to join. It is ignored while the member is connected, because its own hello takes
-    /// precedence.
+    /// Records a member's address that was learnt indirectly: from a request to join, or from another member's `Frame.moves`. The address
+    /// is ignored while the member has an inbound connection, because its own hello takes precedence.
     ///
     /// - Returns: whether the peers have changed.
     mutating func heard(of peer: Peer) -> Bool {

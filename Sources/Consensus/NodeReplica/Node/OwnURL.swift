@@ -1,25 +1,27 @@
 import ClusterHealth
 public import RaftCore
 
-/// Chooses the URL in the hello of a node that has no better one than `http://HOSTNAME:PORT`.
+/// Chooses the web URL that a node advertises when its configured URL is only the default, `http://HOSTNAME:PORT`.
 ///
-/// The stored address is the better guess, because an operator may have chosen it. But it outlasts a new name or IP address of the machine.
-/// So the host name returns while all other running members report the stored address as stale.
+/// The node normally uses the host of its address in the Raft configuration, because an operator may have chosen that address. But the
+/// stored address goes stale when the machine gets a new name or IP address. So the node falls back to the default URL while all other
+/// running members report the stored address as stale.
 struct OwnURL: Equatable, Sendable {
     private let configured: String
     /// When the stored address last counted as stale. Nil while it works.
     private var staleAt: MonotonicInstant?
 
-    /// The others need a while to notice a stale address again after a restart. Each change of the URL changes the label `instance`.
+    /// How long the default URL stays after the stored address last counted as stale. After a restart, the other members need a while to
+    /// report the address again. The URL should not change meanwhile, because each change alters the label `instance`.
     static let memory: Duration = .seconds(60)
 
-    /// - Parameter status: at the start. Its stored URL tells what the former process has chosen.
+    /// - Parameter status: the node's status at its start. The URL in its Raft configuration shows what the previous process had chosen.
     init(configured: String, status: RaftStatus, at now: MonotonicInstant) {
         self.configured = configured
         if status.dialledMember?.webURL == configured { staleAt = now }
     }
 
-    /// - Returns: nil while this node is no member.
+    /// - Returns: the URL to advertise now, or nil while this node is not a member.
     mutating func follow(_ snapshot: ReplicaSnapshot, at now: MonotonicInstant) -> String? {
         guard snapshot.status.membership?.member(snapshot.status.id) != nil else { return nil }
         guard let own = snapshot.status.dialledMember else {
@@ -32,7 +34,8 @@ struct OwnURL: Equatable, Sendable {
         return staleAt == nil ? AddressRule.url(configured, withHostOf: own.address) : configured
     }
 
-    /// One member is not enough, because it may only lack a search domain or a route.
+    /// Whether all other running members report this node's stored address as stale. A report from only some of them is not enough, because
+    /// those members may just lack a search domain or a route.
     private static func isStale(_ own: Membership.Member, in view: ClusterHealthView) -> Bool {
         let others: [MemberRow] = view.rows.compactMap { $0.id != own.id && $0.value.isUp == true ? $0.value : nil }
         return !others.isEmpty
@@ -43,7 +46,7 @@ struct OwnURL: Equatable, Sendable {
 }
 
 extension RaftStatus {
-    /// The URL that this node gives for its pages. It follows what `OwnURL` has had the leader store.
+    /// The base URL for links to this node's web pages. It follows the choice of `OwnURL`, once the leader has stored that choice.
     ///
     /// - Parameter prefersStoredHost: whether `configured` is only the default `http://HOSTNAME:PORT`, so that the host of the stored
     ///   address is the better choice.
@@ -52,7 +55,8 @@ extension RaftStatus {
         return AddressRule.url(configured, withHostOf: own.address)
     }
 
-    /// This node's entry. Nil for the only member: nobody dials it, so its stored address may be long out of date.
+    /// This node's entry in the Raft configuration. Nil if the node is the only member, because nobody then dials it, and its stored
+    /// address may be long out of date.
     fileprivate var dialledMember: Membership.Member? { membership.flatMap { $0.members.count > 1 ? $0.member(id) : nil } }
 }
 

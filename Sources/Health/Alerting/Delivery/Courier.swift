@@ -21,14 +21,14 @@ struct Courier: Sendable {
     private(set) var watched: [Alert] = []
     private(set) var errors: UInt64 = 0
     private(set) var sent: UInt64 = 0
-    /// When Alertmanager last accepted a post. Other responses do not count, because a proxy that refuses this node's certificate responds
-    /// too, and may allow reads.
+    /// When Alertmanager last accepted a post. A successful read or an error response does not count, because a proxy may allow reads while
+    /// it refuses this node's posts, for example because of the node's certificate.
     private(set) var acceptedAt: MonotonicInstant?
     private(set) var clock: AlertmanagerClock?
     /// How far `clock` is ahead of Alertmanager's own. Nil until a read has shown a heartbeat.
     private var secondsAhead: Int64?
-    /// Until when resolved alerts wait for `secondsAhead` to become known, which is long enough for a new leader's first two reads. A
-    /// resolved alert with an end in the future would page.
+    /// Resolved alerts are held back until `secondsAhead` is known, but at most until this time. Without `secondsAhead`, a resolved alert
+    /// could get an end in the future, and Alertmanager would treat it as firing. The wait covers a new leader's first two reads.
     private var resolvesWaitUntil: MonotonicInstant?
     private var lastNumber: UInt64 = 0
     /// When a read last listed all alerts. Nil if the next read should list them all.
@@ -36,8 +36,8 @@ struct Courier: Sendable {
     /// Whether Alertmanager may have restarted, because pulses have failed or the heartbeat's start has changed. A later read settles the
     /// question.
     private var mayHaveRestarted: Bool = false
-    /// The time of the last successful read minus one request timeout, by Alertmanager's clock. While Alertmanager lists an alert that
-    /// started earlier, it has not restarted since that read.
+    /// A reference time for detecting a restart: the start of the last successful read minus one request timeout, by Alertmanager's clock.
+    /// If Alertmanager still lists an alert that started before this time, it has not restarted since that read.
     private var knownSince: WallTime?
     /// The earliest start among the alerts of the last full read, by Alertmanager's clock. Nil if that read failed or listed no alerts.
     private var oldestStart: WallTime?
@@ -111,8 +111,10 @@ struct Courier: Sendable {
         clock.flatMap { oldestStart?.age(at: $0.time(0, from: now)) }.map { .milliseconds($0) + Self.interval }
     }
 
-    /// Adds the resolved alerts of pages that closed under a former leader. One is sent only if Alertmanager may have restarted since the
-    /// page was posted. Otherwise Alertmanager has already received it, or it would still list the alert.
+    /// Adds the resolved alerts of outages that ended under a former leader.
+    ///
+    /// A resolved alert is sent only if Alertmanager may have restarted since the firing alert was posted. An Alertmanager that has kept
+    /// running, and no longer lists the firing alert, has already received the resolved one.
     ///
     /// - Parameter wall: the wall-clock time of the last round.
     mutating func recall(_ pages: [PastOutages.Page], wall: WallTime, at now: MonotonicInstant) {

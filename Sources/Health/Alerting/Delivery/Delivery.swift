@@ -124,7 +124,8 @@ public struct Delivery: Sendable {
         else {
             return
         }
-        // If any Alertmanager has run since a page closed, it has received the resolved alert, and one is enough to notify the receivers.
+        // An Alertmanager that has been running since an alert ended has received the resolved alert. One Alertmanager is enough to notify
+        // the receivers, so the longest uptime counts.
         let uptime: Duration = couriers.compactMap { $0.uptime(at: now) }.max() ?? .zero
         let recalled: [PastOutages.Page] = decision.recalled.filter { $0.earlyEnd.map { $0 > uptime } ?? true }
         for position in couriers.indices {
@@ -160,8 +161,8 @@ public struct Delivery: Sendable {
         guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
         func isAboutOutage(_ alert: Alert) -> Bool { alert.name?.isOutage == true || alert.warning?.standsInForPage == true }
         return couriers.indices.filter { position in
-            // An Alertmanager before 0.30 is not reloaded while an outage fires. Its absence is kept for a later call, because the outage
-            // of the machine that has just returned will end in a moment.
+            // An Alertmanager before 0.30 is not reloaded while an alert about an outage fires. The reload is only postponed, because that
+            // alert is often about the Alertmanager's own machine, and then ends in a moment.
             let hasOutage: Bool = couriers[position].poster.outbox.records.contains { $0.isFiring && isAboutOutage($0.alert) }
             let mayCloseIncident: Bool = hasOutage && !receivers.sites[position].reloadsWholeGroups
             guard !mayCloseIncident else { return false }

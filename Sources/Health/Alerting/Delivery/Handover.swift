@@ -15,9 +15,10 @@ struct Handover: Sendable {
 
     init(at now: MonotonicInstant) { startedAt = now }
 
-    /// Whether a follower's posts have worked steadily enough for it to take over. The leader must not hand over when Alertmanager goes
-    /// away or returns for all nodes at once. So this turns false before the leader's `silence` ends, and turns true only after the leader
-    /// has had time for a request of its own.
+    /// Whether a follower's posts have worked steadily enough for it to take over from the leader.
+    ///
+    /// An Alertmanager that fails or returns for all nodes at once must not cause a handover. After a failure, the result turns false
+    /// before the leader has waited for `silence`. After a return, the result turns true only once the leader has had time to post too.
     static func isSteady(_ worked: ClosedRange<MonotonicInstant>?, at now: MonotonicInstant) -> Bool {
         guard let worked else { return false }
         return worked.lowerBound + DeliveryRequest.timeout + .seconds(2) <= now && now < worked.upperBound + Courier.interval * 2

@@ -1,10 +1,10 @@
 import ClusterHealth
 import RaftCore
 
-/// The pages that closed under a former leader, and for which no Alertmanager has an alert any more.
+/// The alerts that ended under a former leader, and that no Alertmanager lists any more.
 ///
-/// A restart clears Alertmanager's alerts, but not its notification log. So a resolved alert that is rebuilt from the history still closes
-/// the page. It notifies nobody if its group has never paged, or is already closed.
+/// A restart clears Alertmanager's alerts, but not its notification log. So a resolved alert that is rebuilt from the history still reaches
+/// the receivers that were paged. It notifies nobody if its group has never paged, or is already resolved.
 struct PastOutages: Sendable {
     private var waiting: [Page]
 
@@ -12,8 +12,8 @@ struct PastOutages: Sendable {
         let alert: Alert
         /// When a leader first posted the alert.
         let postedAt: WallTime
-        /// How long ago the page closed, if its incident continued for long afterwards. The page's group may still be firing, and would
-        /// notify again about a repeated resolved alert.
+        /// How long ago the alert ended. It is set only if other alerts of the same incident kept firing for long afterwards. Their
+        /// notification group may still be active, and would notify again if the resolved alert were repeated.
         var earlyEnd: Duration?
     }
 
@@ -42,8 +42,8 @@ struct PastOutages: Sendable {
         }
     }
 
-    /// The key by which a page is matched with an existing alert. For a member or the quorum it is only the subject, because all such
-    /// alerts share a group, and any of them closes it.
+    /// The key by which a rebuilt alert is matched with an existing one. Alerts about targets must agree in all label values. For a member
+    /// or the quorum, the name and the subject are enough, because those alerts share a notification group, and any of them resolves it.
     private static func identity(of alert: Alert) -> String {
         let isAboutTargets: Bool = alert.name == .serverDown || alert.name == .mostServersDown
         return (isAboutTargets ? alert.labels.map(\.value) : [alert.subject.name, alert.subject.member]).joined(separator: " ")

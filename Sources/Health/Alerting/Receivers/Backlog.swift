@@ -22,9 +22,11 @@ struct Backlog: Sendable {
         var requestSeconds: Double = 0
         var succeededAt: MonotonicInstant?
 
-        /// Whether finished requests explain the unfinished notifications. To keep `fewest` notifications in flight, they must have taken
-        /// `fewest` times as long as the stretch, and a hanging request adds no time. The factor is reduced by 0.25 for requests that have
-        /// not finished yet.
+        /// Whether the receiver is only busy, so that notifications overlap although none hangs.
+        ///
+        /// If `fewest` notifications were always in flight and none hung, the durations of the finished requests add up to `fewest` times
+        /// the length of the stretch. A hanging request adds nothing to that sum. The factor is reduced by 0.25 to allow for requests that
+        /// have not finished yet.
         func isBusy(at now: MonotonicInstant) -> Bool { requestSeconds >= (Double(fewest) - 0.25) * ((now - since) / .seconds(1)) }
     }
 

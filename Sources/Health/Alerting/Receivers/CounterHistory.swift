@@ -26,8 +26,8 @@ struct CounterHistory: Sendable {
 
     /// Tracks failures whose notifications may still be retried.
     private struct Retries: Sendable {
-        /// How many notifications were unfinished before these failures. This matters for a counter in which skipped resolved notifications
-        /// stay unfinished.
+        /// How many notifications were unfinished before these failures. The number need not be 0, because Alertmanager never counts a
+        /// resolved notification as finished if `send_resolved: false` skips it.
         let baseline: Int64
         /// The streaks before these failures, which are restored if the retries succeed. Nil once the failures can no longer be forgiven.
         var former: (acute: Streak?, lasting: Streak?)?
@@ -85,15 +85,22 @@ struct CounterHistory: Sendable {
         if let last = lasting?.lastAt, last + max(quietTime, Self.warningLasts) <= now { lasting = nil }
     }
 
-    /// The lowest number of unfinished notifications since before the requests in `change` began. This looks further back for slow
-    /// requests, because they were unfinished in earlier reads too.
+    /// How many notifications were unfinished before the requests in `change` began. The result is based on the lowest number among the
+    /// recent reads. The longer the requests took, the more reads are included, because a slow request already counted as unfinished in
+    /// earlier reads.
     private func unfinishedBefore(_ change: NotificationCounters.Count) -> Int64 {
         let reads: Double = min(Double(Self.maximumRecent), 2 + change.requestSeconds / (Courier.interval / .seconds(1)))
         return (recent.suffix(Int(reads)).min() ?? 0) - change.abandoned
     }
 
-    /// Extends both streaks by a failure that began no later than `start` and ended no earlier than `end`. With these bounds, the time
-    /// between two reads never makes a streak look longer than it is.
+    /// Adds a failure to the streaks `acute` and `lasting`.
+    ///
+    /// The counter is read only every few seconds, so the failure's exact times are unknown. The two bounds are chosen so that a streak
+    /// never looks longer than it is.
+    ///
+    /// - Parameters:
+    ///   - start: the latest time at which the failure can have begun.
+    ///   - end: the earliest time at which the failure can have ended.
     private mutating func failed(from start: MonotonicInstant, until end: MonotonicInstant, at now: MonotonicInstant) {
         func extended(_ streak: Streak?) -> Streak {
             let since: MonotonicInstant = streak?.since ?? start

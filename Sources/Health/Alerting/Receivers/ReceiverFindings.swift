@@ -39,8 +39,9 @@ struct ReceiverFindings: Sendable {
         }
     }
 
-    /// Whether some receiver of pages shows a sign of failure at every Alertmanager that notifies it. Every paging Alertmanager must also
-    /// show some failure.
+    /// Whether a pager fails everywhere. Two conditions must hold:
+    /// - Every Alertmanager in `paging` has a pager whose counter satisfies `hasSign`.
+    /// - One of those pagers satisfies `hasSign` at every Alertmanager that may notify it.
     func doesAPagerFail(by hasSign: (CounterHistory) -> Bool) -> Bool {
         let failing: [[NotificationCounters.Key]] = paging.map { $0.pagers.filter(hasSign).map(\.key) }
         guard !failing.contains(where: \.isEmpty) else { return false }

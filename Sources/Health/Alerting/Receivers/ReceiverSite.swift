@@ -9,7 +9,7 @@ struct ReceiverSite: Sendable {
     private(set) var roles: ReceiverRoles?
     private(set) var unread: Trouble?
     private(set) var histories: [CounterHistory] = []
-    /// Since when this node would have noticed a successful page. A page may have succeeded before this time without its knowledge.
+    /// Since when this node's record of successful notifications is complete. An earlier page may have succeeded unnoticed.
     private(set) var knownSince: MonotonicInstant
     private var readAt: MonotonicInstant
 

@@ -5,7 +5,7 @@ public struct FiringAlerts: Sendable {
     public private(set) var chosen: [Alert]
     /// The targets and members of the scope that are down, and have no alert yet.
     public let waiting: [String]
-    /// Whether `QuorumMostServersDown` is left out, because the outage of another target still notifies.
+    /// Whether `QuorumMostServersDown` stays unsilenced, because a target outside the scope is down and has no silence.
     public private(set) var leavesMass: Bool = false
     private let due: DueAlerts
 

@@ -19,9 +19,11 @@ struct SilenceFilter {
         }.flatMap { $0.filter { covers($0, due) } }
     }
 
-    /// Whether the silence covers `alert`. Alertmanager's "Silence" button copies all labels of an alert, including some that the view does
-    /// not know: those that the alert started with, and those that Prometheus added. Such matchers count as met if the other matchers
-    /// single out the alert.
+    /// Whether the silence covers `alert`.
+    ///
+    /// Alertmanager's "Silence" button makes a matcher of every label of an alert. The view does not know some of those labels: the values
+    /// that the alert started with, and the labels that Prometheus added. A matcher on an unknown label counts as met, provided that the
+    /// other matchers identify the alert.
     private func covers(_ alert: Alert, _ due: DueAlerts) -> Bool {
         let isOutage: Bool = alert.name?.isOutage ?? false
         var times: [LabelFilter.Test] = []

@@ -70,9 +70,11 @@ public struct SilencePlan: Equatable, Sendable {
         endings.removeAll { active.position(of: $0) == nil }
     }
 
-    /// The matchers of a silence for `alerts`. A later outage has a later `since`, so it matches neither the listed values nor an empty
-    /// one. Other labels are left out, so that the silence holds when a target's labels change, or when Prometheus takes over a target's
-    /// alert from the cluster.
+    /// The matchers of a silence for `alerts`.
+    ///
+    /// The matcher on `since` limits the silence to the current outages, because a later outage has another `since`. The target's other
+    /// labels get no matcher. So the silence still holds when those labels change, or when Prometheus sends the alert instead of the
+    /// cluster.
     private static func matchers(of alerts: ArraySlice<Alert>, named name: String, _ cluster: Target.Label) -> [Silence.Matcher] {
         let matchers: [Silence.Matcher] = ["alertname", Alert.subjectLabel(of: name), "since", "incident", "cluster", "job"].map { label in
             Silence.Matcher(label, anyOf: alerts.map { $0.labels[label] })

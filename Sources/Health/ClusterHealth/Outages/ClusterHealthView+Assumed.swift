@@ -1,10 +1,14 @@
 import RaftCore
 
 // Reconstructs the details of outages from the rows. This fallback is needed while a member is below `FeatureLevel.outages`, because the
-// history then keeps no details. The reconstructed incident is wrong for a target that joined another target's incident, and whose row has
-// been replaced since.
+// history then keeps no details.
+//
+// The fallback has one known error. If a target joined another target's incident, and an edit of the list has replaced its row since, the
+// target gets the wrong incident.
 extension ClusterHealthView {
-    /// - Parameter holds: this node's holds. They are used only while the history keeps no details.
+    /// The recently ended alerts about targets, from which a new leader can build resolved notifications.
+    ///
+    /// - Parameter holds: this node's alert delays. They are used only while the history keeps no outage details.
     public func closedPagesOfTargets(holds: PageHolds) -> [ClosedPage] {
         guard let ledger = uptime?.targets, !keepsOutageDetails else { return uptime?.targets.closedPages ?? [] }
         return zip(roster.rows, roster.targets).compactMap {
@@ -44,7 +48,8 @@ extension ClusterHealthView {
         return details
     }
 
-    /// Reconstructs the closed page of the latest outage, if that outage lasted longer than the hold and ended recently.
+    /// Reconstructs the record from which a new leader can resolve the alert of the latest outage. Returns nil unless that outage has ended
+    /// recently, and lasted long enough to alert (`--alert.for`).
     private func assumedPage(_ id: UInt64, in ledger: UptimeLedger, _ subject: Target, closedAt: ClusterTime, _ holds: PageHolds)
         -> ClosedPage?
     {

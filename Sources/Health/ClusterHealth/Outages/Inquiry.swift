@@ -16,8 +16,8 @@ struct Inquiry: Equatable, Sendable {
     }
 }
 
-/// A request for a probe of a target that begins after the round at `askedAt`. In a prober's report, it confirms that such a probe has had
-/// a clear result.
+/// A request for a new probe of a target. The probe must begin after the round at `askedAt`. A prober repeats the request in its report
+/// once the probe has had a clear result.
 public struct WantedProbe: Equatable, Sendable {
     public let target: TargetID
     public let askedAt: ClusterTime

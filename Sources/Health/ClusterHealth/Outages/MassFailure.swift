@@ -35,7 +35,8 @@ extension MassFailure {
             // After an edit of the list, all targets may be waiting for a verdict. Count them in the total, so that the few targets that
             // alert do not become a majority.
             let edited: Int = rows.count { $0.isUp == nil && $0.timesUp > 0 }
-            // The mass failure begins only when a target of the latest incident alerts, so that both alerts share a notification.
+            // The mass failure begins only once a target of the latest incident alerts. The mass failure's alert and that target's alert
+            // then share a notification.
             guard overview.count(.down) > 0, overview.isMost(alerting.count, unknownAsDown: max(unknown, edited)), latest <= latestAlert
             else { return nil }
             incident = latest

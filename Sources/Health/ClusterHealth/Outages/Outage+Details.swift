@@ -20,7 +20,8 @@ extension Outage {
         public internal(set) var lastReason: String?
         /// Why the outage's page is not due. Nil once the page is due, and before the first decision.
         public internal(set) var wait: PageWait?
-        /// The outage's page. It is set from when the page becomes due until the target recovers, enters maintenance or is removed.
+        /// The values for the labels of the outage's alert. They are set from when the alert becomes due until the target recovers, enters
+        /// maintenance or is removed.
         public internal(set) var page: Page?
         /// Whether the details were reconstructed from the row, because the outage began before the history kept details. An alert with
         /// other labels may already be firing.
@@ -29,7 +30,8 @@ extension Outage {
         var followsMaintenance: Bool = false
         /// Whether no probe has failed since the maintenance ended. Until one fails, the time does not count as downtime.
         public internal(set) var isUnconfirmed: Bool = false
-        /// Whether a parent's alert or maintenance, or a twin's alert, covers this outage. The hold restarts when the cover ends.
+        /// Whether the outage needs no alert of its own for now, because the parent alerts or is in maintenance, or because a twin alerts.
+        /// A twin is the same target under another name (see `Succession`). The hold restarts when this turns false.
         var isCovered: Bool = false
         /// Whether the target's parent is down, and so may be the cause. The hold restarts when the parent is no longer down.
         var isBehind: Bool = false
@@ -73,7 +75,8 @@ extension Outage {
     }
 }
 
-/// A page that is no longer due. A new leader builds the resolved notification from it, if the Alertmanagers have lost the alert.
+/// The record of an outage's alert that has ended. A new leader builds the resolved notification from this record, if the Alertmanagers
+/// have lost the alert.
 public struct ClosedPage: Equatable, Sendable {
     /// The ID of the target or member. It is updated when the target is moved or renamed.
     public internal(set) var owner: UInt64

@@ -3,8 +3,8 @@ import RaftCore
 extension HealthRound {
     /// Adds the leader's `OutageRound` to this round. Call this after `roster` is set.
     ///
-    /// After a downgrade, the rule of version 0.6.0 may have to page for a target that has only raised a warning so far. Under that rule,
-    /// replicas examine covered targets only in a round that has a `RosterRound`, so this adds an empty one.
+    /// After a downgrade, the page rule of version 0.6.0 applies again. A target that has been waiting for its parent may then have to
+    /// page. That rule examines waiting targets only in a round that has a `RosterRound`, so this method adds an empty one if needed.
     public mutating func planOutages(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport]) {
         outages = OutageRound(after: view, holds: holds, reports: reports, at: clusterTime)
         guard roster == nil, outages?.restsOnProbes == false, let ledger = view.uptime?.targets else { return }

@@ -73,14 +73,15 @@ struct PageRule {
     }
 
     static let flappingMilliseconds: UInt64 = 300_000
-    /// The most that a recovery in progress adds to the hold. `parentMilliseconds` is the same limit for a wait for a parent.
+    /// How much longer than its hold a page may wait while the probers confirm a recovery.
     static let recoveringMilliseconds: UInt64 = 120_000
+    /// How much longer than its hold a page may wait for the parent's alert, or for new probes.
     static let parentMilliseconds: UInt64 = 60_000
     /// The minimum hold after a maintenance or a parent's outage, because the probers need a moment to see that a repaired target is up.
     static let afterMaintenanceMilliseconds: UInt64 = 10_000
-    /// The minimum hold while no probe has failed since the end of a maintenance. `releasedMilliseconds` is the same minimum after a
-    /// parent's outage.
+    /// The minimum hold while no probe has failed since the end of a maintenance.
     static let unconfirmedMilliseconds: UInt64 = 60_000
+    /// How long a page waits for new probes after a parent or twin has stopped explaining the outage, unless its hold is longer.
     static let releasedMilliseconds: UInt64 = 120_000
     /// How long after its verdict a target may wait for a parent before its owner is warned.
     static let warningMilliseconds: UInt64 = 300_000
@@ -114,8 +115,11 @@ struct PageRule {
             outage.isUnconfirmed ? Self.unconfirmedMilliseconds : 0)
     }
 
-    /// Whether the outage has waited so long that it would page without any further probe. This ignores covering alerts. A wait for
-    /// ancestors counts up to its timeout, because one that ends earlier requests a new probe of the target anyway.
+    /// Whether the outage's waits for probes and for a parent have timed out, so that it would page without a new probe of the target.
+    /// Alerts of a parent or twin that cover the outage are ignored here.
+    ///
+    /// A wait for probes of the ancestors counts with its full timeout. If that wait ends earlier, a new probe of the target is requested
+    /// anyway.
     func mayPageWithoutNewProbe(_ outage: Outage.Details, _ situation: Situation) -> Bool {
         let hold: UInt64 = hold(of: outage, situation)
         let forParent: UInt64 = outage.isBehind ? hold + Self.parentMilliseconds : hold
@@ -150,8 +154,8 @@ struct PageRule {
         guard outage.page == nil else { return nil }
         guard situation.hasData else { return .noData }
         let (elapsed, hold): (UInt64, UInt64) = (time.millisecondsSince(outage.heldSince), hold(of: outage, situation))
-        // These reasons take precedence over `.hold`, because Prometheus's rules have their own `for`, and must see the reason before that
-        // ends. An assumed outage skips them, because it may already have paged under a version that did not know them.
+        // These reasons take precedence over `.hold`. The Prometheus rules have their own `for`, and must see the reason before their `for`
+        // ends. An outage with reconstructed details skips these reasons, because an earlier version may already have paged for it.
         if !outage.isAssumed {
             let awaitsProbes: Bool = outage.inquiry != nil && elapsed < inquiryTimeout(of: outage, hold: hold)
             let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds

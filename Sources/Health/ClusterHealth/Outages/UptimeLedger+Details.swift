@@ -5,8 +5,9 @@ extension UptimeLedger {
         open.contains { index in
             guard tracks[index].isDown, let details = tracks[index].details, details.page == nil else { return false }
             guard restsOnProbes else { return !details.isCovered }
-            // Skip a target that has already raised its warning and waits only for its parent, because its page can change only in a round
-            // in which the parent's does. Do not skip a target with a twin, because the twin may be decided after it.
+            // Skip a target that waits only for its parent and has already raised its warning. Its page can become due only in a round that
+            // changes the parent's page. A target with a twin is not skipped, because a round may decide the twin's page after the
+            // target's.
             let hangsOnParent: Bool = details.isCovered && details.isBehind && details.twin == nil
             return !(hangsOnParent && details.hasWaitedLong)
         }

@@ -16,8 +16,8 @@ public struct MaintenancePlanner: Equatable, Sendable {
         case membership(MembershipChange)
     }
 
-    /// Nothing is due before the wall time `wall` or the cluster time `milliseconds`, as long as the offset between the two clocks stays at
-    /// `distance`.
+    /// The planner's next deadline, both as a wall time (`wall`) and as a cluster time (`milliseconds`). The deadline is valid only while
+    /// the offset between the two clocks stays at `distance`.
     private struct Rest: Equatable, Sendable {
         let wall: WallTime
         let milliseconds: UInt64

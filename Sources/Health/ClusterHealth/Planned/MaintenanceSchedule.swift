@@ -68,10 +68,9 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return adding(NameKey.all(of: targets.map(\.name)).map { Exemption(name: $0, start: start) })
     }
 
-    /// The schedule after renames. Wherever a former name is chosen or exempt, the new name is too.
+    /// The schedule after targets were renamed. A new name joins every plan that has chosen the former name, and inherits its exemption.
     ///
-    /// - Parameter listed: all target names after the change. A plan that would exceed the size limit drops the names that are not among
-    ///   them.
+    /// - Parameter listed: all target names after the change. If a plan would get too many names, it keeps only these.
     func following(_ renames: [(former: String, new: String)], listed: @autoclosure () -> [String]) -> MaintenanceSchedule {
         guard plans.contains(where: { $0.given != nil }) else { return self }
         let keys: [(former: UInt64, new: UInt64)] = renames.filter { $0.former != $0.new }.map { (NameKey.of($0), NameKey.of($1)) }

@@ -30,8 +30,8 @@ public struct ProberSet: Equatable, Sendable {
         isAll = voters.count == count && (fewest == 1) == (count == 1)
     }
 
-    /// How many probers must agree on a verdict if `voting` of them vote. The others do not count, so that they cannot keep a dead target
-    /// up.
+    /// How many probers must agree on a verdict, given the number of probers that vote. Probers that do not vote are left out of the total,
+    /// so that their absence cannot keep a dead target up.
     func needed(voting: Int) -> Int { max(fewest, voting / 2 + 1) }
 
     /// How many probers must agree on a warning. Unlike for a verdict, probers that do not vote count towards the total.

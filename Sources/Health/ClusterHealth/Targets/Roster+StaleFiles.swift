@@ -4,14 +4,18 @@ extension Roster {
     /// The targets of the active list, without the imported ones.
     public var listedTargets: [Target] { zip(rows, targets).filter { !$0.0.isImported }.map(\.1) }
 
-    /// Whether a node's files have changed although they were not known to match the active list before the change. `--watch.protect` holds
-    /// back such content.
+    /// Whether a node's target files may be an outdated copy, so that `--watch.protect` holds them back.
+    ///
+    /// Only `content` that differs from the active list can be stale. It is stale in two cases:
+    /// - The roster has no record of the node's files.
+    /// - The files have changed, and their previous content did not match the active list either.
     public func isStale(_ content: ListDigest, of node: NodeID) -> Bool {
         guard let active = list?.digest, active.differs(from: content) else { return false }
         return files[node].map { accepted in accepted.differs(from: content) && accepted.differs(from: active) } ?? true
     }
 
-    /// Whether a node's files only seem to have changed, while a newer list is active. Such content is neither applied nor held back.
+    /// Whether a node's target files look stale only because the node now reads the same files differently. The active list then stays, and
+    /// the files are neither applied nor held back.
     ///
     /// - Parameter formerReadings: the digests that the same files had with other modules, or when another version read them.
     public func supersedes(_ content: ListDigest, formerReadings: [ListDigest], of node: NodeID) -> Bool {

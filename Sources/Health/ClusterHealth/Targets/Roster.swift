@@ -160,8 +160,8 @@ public struct Roster: Equatable, Sendable {
         hasWaitingChecks = requiredLevel < FeatureLevel.checks && targets.contains(where: \.hasChecks)
     }
 
-    /// Forgets a node's file if it matches the active list. Different content from that node then does not count as an edit of the active
-    /// list. The same content changes nothing.
+    /// Forgets the digest of a node's target file, if that file matches the active list. The next file that the node reports then does not
+    /// count as an edit, and so does not replace the active list.
     mutating func forgetFile(ifActive node: NodeID) {
         guard let active = list?.digest else { return }
         files.keep { other, digest in other != node || digest.differs(from: active) }

@@ -32,9 +32,11 @@ public struct TargetVerdict: Equatable, Sendable {
     public var target: TargetID
     /// Why the target is down, or nil if it is up.
     public var problem: TargetProblem?
-    /// The probers that support the verdict: they have lost the target, or reach it if it is up. This is a bit mask like `RosterRound.fit`.
+    /// The probers that agree with the verdict, as a bit mask like `RosterRound.fit`. For "down" these are the probers whose probes fail,
+    /// and for "up" those that reach the target.
     public var places: UInt8
-    /// The probers of this target that abstain on it, but are in `RosterRound.fit` because they vote in another `ProberSet`.
+    /// The probers that abstain on this target, as a bit mask. They are still in `RosterRound.fit`, because they vote on the targets of
+    /// another `ProberSet`.
     public var abstaining: UInt8
 
     public var isUp: Bool { problem == nil }

@@ -122,9 +122,10 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes + encodedDeparted
     }
 
-    /// How many milliseconds the history reaches back, summed over all targets and nodes. Of two copies at the same index, the one with
-    /// more coverage is the more complete. Rounds with details count too, except while a member of an earlier version could never catch up
-    /// with them.
+    /// A measure of how complete the history is. Of two copies at the same log index, the one with more coverage is the more complete.
+    ///
+    /// The value is how many milliseconds the history reaches back, summed over all targets and nodes. `detailedRounds` is added only while
+    /// the history keeps details, because a member of an earlier version could never catch up with that count.
     ///
     /// - Complexity: O(targets)
     public var coverage: UInt64 { nodes.coverage &+ targets.coverage &+ (keepsDetails ? UInt64(detailedRounds) : 0) }

@@ -141,8 +141,10 @@ public struct UptimeLedger: Equatable, Sendable {
         return (gone, arrived)
     }
 
-    /// Chooses whose history a new target continues: that of a departed target with the same name, or that of its twin. The twin wins if
-    /// its history reaches back as far, as after a rename and a rename back. It then also covers the time in between.
+    /// Chooses the history that a new target continues: either that of a removed target with the same name, or that of its twin.
+    ///
+    /// The twin's history wins if it reaches back at least as far, because it also covers the time in which the name was absent. That
+    /// happens when a target is renamed, and later renamed back.
     private func predecessor(named keys: [UInt64], or twin: UptimeTrack?) -> UptimeTrack? {
         guard let namesake = departed.entry(named: keys, now: timeline.now)?.track else { return twin }
         guard let twin, twin.spans.start <= max(namesake.spans.start, timeline.now - UptimeTimeline.retention) else { return namesake }

@@ -6,8 +6,8 @@ struct UptimeSpans: Equatable, Sendable {
     /// The packed spans. Each is a bit mask that says which of its totals are not 0, followed by those totals.
     private var bytes: [UInt8] = []
 
-    /// How many spans `merge` leaves. This is always reachable, because 115 boundaries force at most 116 spans between them and 115 across
-    /// them.
+    /// The number of spans that `merge` reduces the list to. Merging can always get this far. There are 115 boundaries, so at most 116
+    /// merged spans lie between boundaries, and at most 115 spans cross one.
     static let mergedCount = 240
     static let maximumCount = 336
     private static let maximumSpanBytes = 36

@@ -205,9 +205,9 @@ private struct TargetEvidence {
             case .unprobed, .wavering: break
             case .failing: failing |= bit
             case .lost where isDisputed && exception.silenceTenths < limits.disputed(witnessCycle: places[number].witnessCycle):
-                // This prober may have lost its own uplink, so its vote does not count yet. Other targets may still wait for this one,
-                // unless it has responded since it was lost, which a silence below `missed` shows. `missed` is at most 1.25 intervals,
-                // because "no route" arrives long before a module's timeout.
+                // This prober may have lost its own uplink, so its vote does not count yet. The verdicts of other targets may still wait
+                // for this target. They do not wait if the silence is shorter than `missed`, because the target has then responded since it
+                // was lost. `missed` is at most 1.25 intervals, because "no route" arrives long before a module's timeout.
                 let missed: UInt32 = min(limits.cycle, limits.interval + limits.interval / 4)
                 let isWorthWaitingFor: Bool = exception.silenceTenths >= missed && exception.silenceTenths < limits.together
                 if isWorthWaitingFor { failing |= bit }

@@ -75,10 +75,12 @@ struct TimingClasses {
         ofRow = runs.flatMap { repeatElement(distinct.position(of: $0.limits) ?? 0, count: $0.count) }
     }
 
-    /// How long a prober would need to notice the loss of its uplink. This is the shortest cycle for which the prober reaches a tenth of
-    /// the targets with that cycle or a shorter one.
+    /// How long a prober would need to notice the loss of its uplink, in tenths of a second.
     ///
-    /// - Returns: 0 if that is the shortest cycle among all targets that the prober has probed, or if the prober is isolated.
+    /// Only targets that the prober reaches can reveal the loss. So the classes are added up from the shortest cycle on, until the prober
+    /// reaches a tenth of the targets counted so far. The result is the cycle of the last class added.
+    ///
+    /// - Returns: 0 if the first class with probed targets is enough, or if the prober is isolated.
     /// - Complexity: O(targets)
     func witnessCycle(of report: TargetReport, _ rows: [TargetRow], at positions: [Int]) -> UInt32 {
         guard limits.count > 1, !report.exceptions.isEmpty else { return 0 }
