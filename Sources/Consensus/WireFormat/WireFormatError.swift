@@ -20,7 +20,7 @@ public enum WireFormatError: Error, Equatable, Sendable {
     case unknownKind(what: String)
     /// A row of the store whose checksum does not match its content and the rows before it.
     case checksum(row: StoreRow)
-    /// A row of the store is missing, or is there and should not be: the state row names exactly which there must be.
+    /// A row is missing or unexpected. The state row determines which rows the store must have.
     case wrongRows(expected: StoreRow, found: StoreRow?)
     /// A row's term is lower than the previous row's, or higher than the stored term.
     case wrongTerm(row: StoreRow, term: UInt64)

@@ -3,8 +3,8 @@ import Findings
 import RaftCore
 import StatusDocuments
 
-/// The identity and settings of the node that sends alerts, with what all its alerts have in common. Only annotations depend on the node,
-/// so every leader makes the same labels.
+/// The sending node's identity and alert settings. The node's identity appears only in annotations, so an alert keeps its labels when the
+/// leader changes.
 public struct AlertSender: Equatable, Sendable {
     /// How long a target or a member is down before it alerts.
     public var hold: Duration = .seconds(30)

@@ -16,7 +16,7 @@ struct Timers: Equatable, Sendable {
         case askToJoin
         /// The wait is over for an existing cluster to respond at the `--cluster.join` addresses.
         case laterMembersWaitedFor
-        /// The wait is over for the leader to tell this node that it was part of the bootstrap.
+        /// This node has waited long enough to learn whether the bootstrap included it.
         case foundersWaitedFor
         case joinForwarded(UInt64)
         case proof(UInt64)

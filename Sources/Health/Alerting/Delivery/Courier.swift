@@ -69,7 +69,8 @@ struct Courier: Sendable {
         /// When the newest heartbeat that a read has listed was posted, by Alertmanager's clock. All nodes that read this Alertmanager get
         /// the same time.
         var newest: LeaderlessAlarm.Sign?
-        /// Until when the last listed heartbeat counts as a sign that there is a leader. The period outlasts one read that times out.
+        /// Until this time, the node assumes that a leader exists, because a read has listed the heartbeat. The time is late enough that
+        /// one read that times out does not end the assumption.
         var countsUntil: MonotonicInstant?
         /// Since when successful reads have listed no heartbeat, while this node has a view.
         var missingSince: MonotonicInstant?

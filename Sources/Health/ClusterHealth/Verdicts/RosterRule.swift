@@ -132,7 +132,8 @@ enum RosterRule {
         }
     }
 
-    /// Targets with the same interval and the same speed of failing. The lost ones wait for those that are about to be lost.
+    /// Targets with the same probe interval and the same `isSlow`. The down verdicts of lost targets are delayed while another target in
+    /// the cohort is about to be lost.
     private struct Cohort {
         let interval: UInt32
         let isSlow: Bool
@@ -222,8 +223,8 @@ private struct TargetEvidence {
         }
     }
 
-    /// For how long at least `places` probers have missed the target. So a single prober that has had no route to the target for an hour
-    /// does not end the wait for other targets.
+    /// How long the target has been silent for at least `places` probers. This time shortens the cohort's wait. With the longest silence
+    /// instead, a single prober that has had no route to the target for an hour would end that wait.
     ///
     /// - Precondition: at least `places` probers have lost the target.
     func silence(sharedBy places: Int) -> UInt32 { silences.sorted(by: >)[places - 1] }
