@@ -50,21 +50,22 @@ import Testing
     @Test(
         arguments: [
             ("ProtectHome=no", true, true), ("ProtectHome=yes", false, false), ("ProtectHome=read-only", true, false),
-            ("ProtectHome=tmpfs", false, false), ("ProtectHome=yes\nReadWritePaths=/home/q\nBindPaths=/home/q", false, false),
-            ("ProtectHome=read-only\nReadWritePaths=-/home/q", true, true), ("ProtectHome=tmpfs\nReadWritePaths=/home/q", false, false),
-            ("ProtectHome=tmpfs\nBindPaths=/home/q", true, true), ("ProtectHome=tmpfs\nBindReadOnlyPaths=/home/q", true, false),
+            ("ProtectHome=tmpfs", false, false), ("ProtectHome=yes\nReadWritePaths=/run/user/q\nBindPaths=/run/user/q", false, false),
+            ("ProtectHome=read-only\nReadWritePaths=-/run/user/q", true, true),
+            ("ProtectHome=tmpfs\nReadWritePaths=/run/user/q", false, false),
+            ("ProtectHome=tmpfs\nBindPaths=/run/user/q", true, true), ("ProtectHome=tmpfs\nBindReadOnlyPaths=/run/user/q", true, false),
             ("ProtectHome=yes\nProtectSystem=no", false, false),
         ] as [(String, Bool, Bool)])
     func protectHomeAloneDecidesAboutHomeDirectories(settings: String, reads: Bool, writes: Bool) throws {
         let dropIn: [String: String] = ["/etc/systemd/system/quorum-exporter.service.d/a.conf": "ProtectSystem=strict\n" + settings]
         let found: InstalledService = try #require(try service(unit.merging(dropIn) { $1 }))
-        let disk: ConfigurationFiles = files(["/home/q/web.yml": "", "/homework/web.yml": ""])
+        let disk: ConfigurationFiles = files(["/run/user/q/web.yml": "", "/run/users/web.yml": ""])
         let seen: ConfigurationFiles = found.sandboxing(disk, isInside: false)
-        #expect((seen.folderProblem("/home/q/store") == nil) == writes)
-        #expect(((try? seen.read("/home/q/web.yml")) != nil) == reads)
-        #expect(try seen.read("/homework/web.yml").isEmpty)
-        #expect(try found.sandboxing(disk, isInside: true).read("/home/q/web.yml").isEmpty, "what the service can read is not hidden")
-        let listing: NodeConfiguration = try load(["--watch.file=icmp=/home/q/*.yml", "--watch.file=/etc/q.yml"])
+        #expect((seen.folderProblem("/run/user/q/store") == nil) == writes)
+        #expect(((try? seen.read("/run/user/q/web.yml")) != nil) == reads)
+        #expect(try seen.read("/run/users/web.yml").isEmpty)
+        #expect(try found.sandboxing(disk, isInside: true).read("/run/user/q/web.yml").isEmpty, "what the service can read is not hidden")
+        let listing: NodeConfiguration = try load(["--watch.file=icmp=/run/user/q/*.yml", "--watch.file=/etc/q.yml"])
         #expect(((try? found.checkInputs(of: listing)) != nil) == reads)
     }
 
