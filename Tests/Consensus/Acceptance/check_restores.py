@@ -109,7 +109,7 @@ def test_a_store_waits_for_a_fifth_voter_that_starts_a_minute_late(unhurried):
     for name in "abcd":
         cluster.says(name, "went back, and cannot heal without e")
         assert "quorum-exporter recover" not in cluster.run("status", name=name).stdout
-    cluster.says("a", "are down: b and e")
+    cluster.says("a", "2 of 5 members are down: b, e.")
     cluster.says("b", "b cannot take part: the store of b went back")
     cluster.start("e")
     cluster.expect_healing("b")

@@ -74,7 +74,7 @@ class Restorable(Cluster):
     def expect_whole(self, targets=None):
         """All voters are up and keep up, and each has these targets. By default, those of `apply`."""
         def check():
-            assert self.status(self.leader())["failure_tolerance"] == len(self.web) // 2
+            assert self.status(self.leader())["failure_tolerance"] == len(set(self.web.values())) // 2
             for name in self.web:
                 assert self.status(name)["ready"] and sorted(self.targets(name)) == (self.listed if targets is None else targets), name
                 assert all(peer["link_up"] for peer in self.status(name)["peers"]), name
