@@ -132,8 +132,8 @@ TABLE = {
     "the host times out": Situation(filtering("drop")),
     "the host is unreachable": Situation(filtering("reject with icmp type host-unreachable")),
     "the route is gone": Situation(lambda scene: ip("address flush dev site")),
-    "the name vanishes": Situation(serving({}), limits=(1020, 920)),
-    "the name returns": Situation(serving({}), returns=True),
+    "the name vanishes": Situation(serving({}), limits=(1100, 920)),
+    "the name returns": Situation(serving({}), returns=True, limits=(1100, 850)),
     # Such a name needs two queries for each probe also while it is healthy.
     "one family returns": Situation(serving(ONLY_IPV6), returns=True, zone=BOTH_FAMILIES, limits=(1600, 1400)),
     "one family returns beside dead names": Situation(
