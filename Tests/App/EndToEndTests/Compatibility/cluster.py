@@ -171,7 +171,7 @@ class Cluster:
     def probe(self) -> None:
         self.observe("metric quorum_target_source_targets gauge", "json /api/v1/target .history.outages[].start string")
         self.succeed("GET", f"/probe?module=port&target={self.web['a']}", admin=False)
-        for path in ["/api/v1/backup", "/api/v1/targets/settings", "/api/v1/timeline/responses"]:
+        for path in ["/api/v1/backup", "/api/v1/targets/settings"]:
             self.succeed("GET", path)
         self.source.is_failing = True
         self.observe("json /api/v1/status .target_sources[].error string")
@@ -234,6 +234,7 @@ class Cluster:
                     self.request(name, "GET", page, admin=name == "d")
             for page in PUBLIC_PAGES:
                 self.request("public", "GET", page)
+            self.request("a", "GET", "/api/v1/timeline/responses", admin=True)
             return self.seen.issuperset(lines)
 
         self.until(has_all, lambda: "\n".join(sorted(set(lines) - self.seen)))
