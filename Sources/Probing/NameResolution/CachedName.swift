@@ -27,6 +27,10 @@ struct CachedName {
     private var failedAt: Int64 = CachedName.never
     /// Whether a probe has failed since the latest lookup began.
     private var isDoubted: Bool = false
+    /// What the `SearchBudget` has charged for the latest lookup.
+    private var chargedQueries: Int = 0
+    /// Whether the latest lookup has found the name in another search domain, or in a family that had no address.
+    private var hasNewRecord: Bool = false
     private var v4 = Records()
     private var v6 = Records()
 
@@ -81,15 +85,24 @@ struct CachedName {
     /// - Returns: nil if a whole search is due.
     mutating func shortcut(among candidates: [String], budget: inout SearchBudget) -> NameLookup.Shortcut? {
         defer { isDoubted = false }
+        (chargedQueries, hasNewRecord) = (0, false)
         if let shortcut = knownQueries(among: candidates) {
             // The working address may be in the other family or another search domain. A missing name pays triple for that search,
             // because its regular ones go through all domains, and so leave less room below a name server's limit.
             let searched: Int = shortcut.isFinal ? 3 * candidates.count : (candidates.firstIndex { $0 == qualifiedName } ?? 0) + 1
             let isYoung: Bool = isRecent(failingSince)
             guard isDoubted, budget.take(queries: 2 * searched, isRecentFailure: isYoung, at: askedAt) else { return shortcut }
+            chargedQueries = 2 * searched
         }
         searchedAt = askedAt
         return nil
+    }
+
+    /// A search that has found a new record is free. Other names have probably moved too, so their searches must not wait for it.
+    mutating func refundSuccessfulSearch(to budget: inout SearchBudget) {
+        guard hasNewRecord else { return }
+        budget.refund(queries: chargedQueries)
+        chargedQueries = 0
     }
 
     /// The queries that have found the name's addresses. After a failed probe, those for its vanished records are added.
@@ -135,7 +148,7 @@ struct CachedName {
     }
 
     mutating func wasFound(as name: String, at now: Int64) {
-        if let qualifiedName, qualifiedName != name { former = (qualifiedName, now) }
+        if let qualifiedName, qualifiedName != name { (former, hasNewRecord) = ((qualifiedName, now), true) }
         qualifiedName = name
         note(nil, askedAt: now)
     }
@@ -161,6 +174,7 @@ struct CachedName {
             records.addresses = Array((first + last).prefix(CachedName.maximumAddresses))
             records.routable = UInt8(min(first.count, CachedName.maximumAddresses))
             (records.missesInARow, records.vanishedAt) = (0, CachedName.never)
+            if !hadAddresses { hasNewRecord = true }
             seconds = Int64(max(1, min(ttl, CachedName.longestTTLSeconds)))
         } else {
             // The address of a deleted name may belong to another machine now.

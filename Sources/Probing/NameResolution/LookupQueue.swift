@@ -182,9 +182,7 @@ final class LookupQueue {
             routable.formUnion(addresses.prefix(LookupQueue.maximumRouteChecks).filter(\.isRoutable))
         }
         let now = loop.now
-        resolver.cache.withLock { cache in
-            for (family, reply) in replies { cache.names[host]?.record(reply, for: family, routable: routable, askedAt: askedAt, at: now) }
-        }
+        resolver.cache.withLock { $0.record(replies, of: host, routable: routable, askedAt: askedAt, at: now) }
         let name = cached(host)
         for (id, waiter) in waiters[host] ?? [:] {
             let grace = now < waiter.timers[0].deadline ? waiter.grace : 0

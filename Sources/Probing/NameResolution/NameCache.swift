@@ -31,6 +31,12 @@ struct NameCache {
         names[host]?.shortcut(among: candidates, budget: &searches)
     }
 
+    /// - Parameter routable: those of the replies' addresses that have a route.
+    mutating func record(_ replies: NameLookup.Replies, of host: String, routable: Set<NetworkAddress>, askedAt: Int64, at now: Int64) {
+        for (family, reply) in replies { names[host]?.record(reply, for: family, routable: routable, askedAt: askedAt, at: now) }
+        names[host]?.refundSuccessfulSearch(to: &searches)
+    }
+
     mutating func expireAll() {
         for index in names.values.indices { names.values[index].expire() }
         control = nil

@@ -18,4 +18,6 @@ struct SearchBudget {
         paidAt = max(paidAt, now) + Int64(queries) * SearchBudget.timePerQuery
         return true
     }
+
+    mutating func refund(queries: Int) { paidAt -= Int64(queries) * SearchBudget.timePerQuery }
 }

@@ -74,6 +74,19 @@ struct NameTableTests {
         #expect(names.results(of: own) == [true])
     }
 
+    /// A search for a missing name uses up the budget for 9 s, and then each name needs its next probe.
+    @Test(arguments: [["a.test": ["127.0.0.2"]], ["lan": ["::2"]]], [[:], ["lan": ["127.0.0.9"]]])
+    func fiftyNamesThatGetNewRecordsDuringTheirOutageAreFoundTogether(records: [String: [String]], failing: [String: [String]]) {
+        for seconds: Int64 in [8, 14, 21, 100] {
+            let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
+            serve(failing, for: hosts, on: names)
+            names.pass(seconds: seconds)
+            serve(failing.merging(records, uniquingKeysWith: +), for: hosts, on: names)
+            names.pass(seconds: 15)
+            #expect(names.results(of: hosts).count { $0 == true } == 50, "after \(seconds) s")
+        }
+    }
+
     @Test func fiftyHostsThatMoveToAnEarlierDomainFailOnlyOneProbe() {
         let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
         serve(["a.test": ["127.0.0.2"], "lan": ["127.0.0.9"]], for: hosts, on: names)

@@ -81,11 +81,9 @@ final class SimulatedNames: NameQueries {
     private func lookUp(_ host: String) {
         let shortcut = cache.shortcut(for: host, among: configuration.candidates(for: host))
         func record(_ replies: NameLookup.Replies) {
-            for (family, reply) in replies {
-                var routable: Set<NetworkAddress> = []
-                if hasRoutes, case .found(let addresses, _) = reply { routable = Set(addresses) }
-                cache.names[host]?.record(reply, for: family, routable: routable, askedAt: now, at: now)
-            }
+            var routable: Set<NetworkAddress> = []
+            for case .found(let addresses, _) in replies.values where hasRoutes { routable.formUnion(addresses) }
+            cache.record(replies, of: host, routable: routable, askedAt: now, at: now)
         }
         func ended(_ replies: NameLookup.Replies, foundAs name: String?) {
             if let name { cache.names[host]?.wasFound(as: name, at: now) }
