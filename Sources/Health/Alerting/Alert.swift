@@ -51,7 +51,8 @@ public struct Alert: Equatable, Sendable {
         }
     }
 
-    /// Many receivers print only the description, so its first line is the summary. `rules/alertmanager.tmpl` leaves that line out.
+    /// Builds the annotation `description`. Its first line repeats the summary, because many receivers print only the description.
+    /// `rules/alertmanager.tmpl` leaves that line out.
     static func description(_ summary: String, advice: String) -> String { advice.isEmpty ? "\(summary)." : "\(summary).\n\(advice)" }
 
     var withoutAdvice: Alert { setting(["description": Self.description(annotations["summary"], advice: "")]) }
@@ -64,7 +65,8 @@ public struct Alert: Equatable, Sendable {
     /// Whether the alert fires until it is resolved. The heartbeat and the test alert expire instead.
     public var isLasting: Bool { name.map { $0 != .heartbeat && $0 != .test } ?? (warning != nil || finding != nil) }
 
-    /// When the alert's outage began. The annotation takes precedence, because in a mass failure the label `since` is the incident's start.
+    /// When the alert's outage began. The annotation `down_since` takes precedence over the label `since`, because in a mass failure that
+    /// label has the start of the whole incident.
     var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }
 
     /// When the page of the alert's outage became due, by the leader's clock and rounded down to a second.

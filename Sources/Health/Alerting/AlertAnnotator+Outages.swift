@@ -61,7 +61,7 @@ extension ClosedPage {
 }
 
 extension ClusterHealthView {
-    /// Whether every member, as leader, would keep firing alerts that have this version's labels. Version 0.3 would replace them, and so
-    /// page again.
+    /// Whether alerts may carry the labels that identify an outage, such as `since`. They may once every member would keep such an alert
+    /// firing after becoming leader. A leader of version 0.3 would replace the alert, and so page again.
     public var identifiesOutages: Bool { member(below: FeatureLevel.outageIdentity) == nil }
 }

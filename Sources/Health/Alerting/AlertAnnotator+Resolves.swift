@@ -2,8 +2,8 @@ import ClusterHealth
 import RaftCore
 import StatusDocuments
 
-// Explains in a resolved notification why the alert has ended. Alertmanager replaces an alert's annotations with those of the resolved
-// alert.
+// Explains in a resolved notification why the alert has ended. This works because Alertmanager replaces an alert's annotations with those
+// that are posted when the alert is resolved.
 extension AlertAnnotator {
     /// The values of the annotation `outcome`.
     enum Outcome: String {
@@ -37,7 +37,7 @@ extension AlertAnnotator {
         }
     }
 
-    /// The window in which changes count for flapping.
+    /// An outage counts as recent for `hasFailedRepeatedly` if it began within this time before the target's last change of state.
     private static let repetitionMilliseconds: Int64 = 600_000
 
     /// The alert with the same labels, and with annotations that say how it ended. Those annotations are left out if the view does not
@@ -52,8 +52,8 @@ extension AlertAnnotator {
         ])
     }
 
-    /// Rewrites the alert's texts with the outage's last cause. The texts may come from a former leader, or may say that the target
-    /// responds again.
+    /// Rewrites the alert's texts with the outage's last cause. The existing texts may be outdated, because a former leader wrote them.
+    /// They may also say only that the target responds again, and so name no last cause.
     private func withLastCause(_ alert: Alert) -> Alert {
         guard alert.name == .serverDown, let outage = closedPage(of: alert)?.details, let page = outage.page, let last = outage.lastReason,
             outage.respondsAgain || last != outage.reason

@@ -10,8 +10,8 @@ import StatusDocuments
 ///     annotator.annotated(alert, probes: probes)
 ///     annotator.resolved(formerAlert)
 ///
-/// An alert that changes is posted again. To keep posts rare, only a parent's alert counts the targets that are down behind it, and a
-/// figure changes at most once a minute.
+/// An alert that changes is posted again. Two rules keep such posts rare. Only a parent's alert has a count of other down targets, namely
+/// those that wait behind it. And a measured figure changes at most once a minute.
 struct AlertAnnotator: Sendable {
     private(set) var view: ClusterHealthView = ClusterHealthView()
     /// The state of each target, by position. Empty before the first round.
@@ -20,7 +20,7 @@ struct AlertAnnotator: Sendable {
     /// The positions of the targets, ascending by name.
     private(set) var byName: [Int] = []
     private(set) var outages: OpenOutages = OpenOutages(undecided: ClusterHealthView())
-    /// The pages that still have a former name of their target, sorted by that name.
+    /// The renamed targets whose page still has the former name. `member` is that former name, by which the array is sorted.
     private(set) var renamed: [(member: String, position: Int)] = []
     /// The indexes of the targets' closed pages, ascending by name.
     private(set) var closedByName: [Int] = []

@@ -135,8 +135,9 @@ public struct AlertRules: Sendable {
         return alerting.map(\.entry) + [Entry(alert: sender.mostServersDown(newestFirst, mass))]
     }
 
-    /// The current mass failure. It normally comes from the history. It is recomputed when this node's alerts may differ from those that
-    /// the history has recorded as due: if all waits are skipped, or if an outage's details were reconstructed.
+    /// The current mass failure. It normally comes from the history. But this node's alerts may differ from those that the history has
+    /// recorded as due, if all waits are skipped or if an outage's details were reconstructed. The mass failure is then computed again from
+    /// `alerting`.
     private func massFailure(_ view: ClusterHealthView, _ overview: RosterOverview, alerting: [OpenOutages.Item]) -> MassFailure? {
         let stored: MassFailure? = view.uptime?.massFailure
         guard sender.isImmediate || alerting.contains(where: \.details.isAssumed) else { return stored }

@@ -37,8 +37,8 @@ public struct AlertSender: Equatable, Sendable {
     /// Matchers that select this cluster's own alerts in Alertmanager's API.
     public var matchers: [String] { [#"sender="cluster""#, #"\#(Self.clusterIDLabel)="\#(clusterID)""#] }
 
-    /// A matcher's name and pattern that select this cluster's own alerts, and also those of the Prometheus rules, which lack the cluster
-    /// ID label.
+    /// The label name and the pattern of a matcher for this cluster's ID. The pattern also accepts an empty value, so that it selects the
+    /// alerts of the Prometheus rules, which lack that label.
     var ownOrRules: Target.Label { Target.Label(name: Self.clusterIDLabel, value: clusterID + "|") }
 
     /// Whether the leader that sent `heartbeat` has the same alert settings as this node.
@@ -58,8 +58,8 @@ public struct AlertSender: Equatable, Sendable {
     /// The cluster's name in texts. As in the Prometheus rules, the label `cluster` or `job` is preferred.
     var title: String { labels.value(of: "cluster") ?? labels.value(of: "job") ?? clusterName }
 
-    /// - Parameter listed: a target's labels. They override the fixed labels, except for names that Prometheus would prefix with
-    ///   `exported_`.
+    /// - Parameter listed: a target's labels. They override the operator's fixed labels. A name that the alert sets itself gets the prefix
+    ///   `exported_`, as do `cluster`, `job` and `instance`. The target's `severity` is left out.
     func alert(
         _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [],
         texts: KeyValuePairs<String, String?> = KeyValuePairs()
@@ -68,7 +68,8 @@ public struct AlertSender: Equatable, Sendable {
     }
 
     /// - Parameters:
-    ///   - held: the alert that already fires. It keeps the labels that it began with, except for those used for routing.
+    ///   - held: the alert that already fires. The values of `due.own` and the `quorum_` settings are taken from that alert. The target's
+    ///     other labels, by which Alertmanager routes, are the current ones.
     ///   - settings: the target's `quorum_` labels, which `due` leaves out.
     func alert(
         _ due: DueAlert, settings: [Target.Label] = [], continuing held: Alert? = nil, texts: KeyValuePairs<String, String?>
@@ -79,7 +80,7 @@ public struct AlertSender: Equatable, Sendable {
             listed: (due.listed + settings.filter(\.isKept)).continuing(held), texts: texts)
     }
 
-    /// - Parameter texts: the annotations. Their `description` has only the advice, and the summary is put in front of it.
+    /// - Parameter texts: the annotations. Pass only the advice as `description`, because this method puts the summary in front of it.
     func alert(
         named name: String, runbook: String?, _ own: [Target.Label], listed: [Target.Label] = [], texts: KeyValuePairs<String, String?>
     ) -> Alert {
@@ -131,7 +132,7 @@ extension AlertSender {
             ])
     }
 
-    /// The alert `QuorumNoLeader`. The caller adds the label `since`, on which the surviving nodes must agree.
+    /// The alert `QuorumNoLeader`. The caller adds the label `since`, which must have the same value on all surviving nodes.
     func noLeader(unreached: [String], reachesMajority: Bool, healing: HealingDocument?, canRead: Bool) -> Alert {
         let effect: String =
             canRead

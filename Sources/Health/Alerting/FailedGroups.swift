@@ -15,8 +15,9 @@ struct FailedGroups: Sendable {
 
         var isAllDown: Bool { down == size }
 
-        /// How well the group explains an outage. As on the status page, a group that is completely down beats a larger group that contains
-        /// it.
+        /// How well the group explains an outage. The weight grows with the number of the group's targets that are down, and with their
+        /// share of the group. So a dead rack beats its data centre, unless many more targets are down there. The status page uses the same
+        /// weight.
         fileprivate var weight: Double { Double((down - 1) * down) / Double(size) }
     }
 

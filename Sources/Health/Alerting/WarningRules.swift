@@ -45,8 +45,9 @@ struct WarningRules: Sendable {
 
     private typealias Result = (finding: Finding, alert: Alert?)
 
-    /// How long a warning waits before it alerts. The waits match those of the Prometheus rules, unless the operator has set a shorter
-    /// hold. `unwatchedWait` has a minimum, because a restart of all probers must not page.
+    /// How long a warning waits before it alerts. This wait and `unwatchedWait`, which is for `QuorumServersUnwatched`, match the
+    /// Prometheus rules unless the operator has set a shorter hold. `unwatchedWait` has a minimum, because a restart of all probers must
+    /// not page.
     private var targetWait: Duration { min(sender.hold * 2, .seconds(60)) }
     private var unwatchedWait: Duration { max(targetWait * 2, .seconds(30)) }
 
@@ -91,8 +92,8 @@ struct WarningRules: Sendable {
     private func unwatched(_ due: DueAlert, at moment: Moment) -> Result {
         let roster: Roster = moment.view.roster
         var finding: Finding = finding(due.name, "", at: moment)
-        // Start the wait when the probers stopped being ready, so that a change of leader does not postpone the alert. That does not apply
-        // if all targets name their probers, because `QuorumProbersMissing` may already have alerted for that time.
+        // Start the wait when the probers stopped being ready, so that a change of leader does not postpone the alert. Do not date the wait
+        // back if all targets name their probers, because `QuorumProbersMissing` may already have alerted for that time.
         if roster.isBlind, roster.proberGroups.contains(where: { $0.names == nil }),
             let event = roster.events.last(where: { $0.kind == .blind })
         {
@@ -122,7 +123,7 @@ struct WarningRules: Sendable {
 }
 
 extension ClusterHealthView {
-    /// Whether every member, as leader, would keep firing and then resolve the alerts about warnings. Version 0.2.0 ignores them until they
-    /// expire.
+    /// Whether every member would take over the alerts about warnings after becoming leader, by renewing and later resolving them. A leader
+    /// of version 0.2.0 ignores such alerts, so they expire.
     public var supportsWarningAlerts: Bool { member(below: FeatureLevel.warningAlerts) == nil }
 }

@@ -71,7 +71,8 @@ extension AlertSender {
 }
 
 extension TargetWarnings {
-    /// The summary of each warning's alert, in the order of `labels`. The summaries omit since when the warning has lasted.
+    /// The summary of each warning's alert, in the order of `labels`. Unlike in the alerts, the summaries do not say when the warning
+    /// began.
     public func summaries(of title: String, probes: OwnProbes?, at now: WallTime) -> [String] {
         labels.compactMap(WarningRow.of).map { probes?.summary($0, of: title, at: now) ?? $0.summary(of: title) }
     }

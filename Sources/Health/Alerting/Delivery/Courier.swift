@@ -41,8 +41,8 @@ struct Courier: Sendable {
     private var knownSince: WallTime?
     /// The earliest start among the alerts of the last full read, by Alertmanager's clock. Nil if that read failed or listed no alerts.
     private var oldestStart: WallTime?
-    /// The last period in which Alertmanager accepted no posts for longer than a restart takes. It stays set until `takeEndedAbsence`
-    /// clears it, which happens when a reload is considered after Alertmanager has caught up.
+    /// The last period in which Alertmanager accepted no posts for longer than a restart takes. `Delivery.reloads` uses the period to
+    /// decide on a reload. It calls `takeEndedAbsence`, which clears the period once Alertmanager has caught up.
     private var absence: ClosedRange<MonotonicInstant>?
 
     /// The state of a request that is repeated for ever, with at most one in flight.
@@ -265,8 +265,9 @@ struct Courier: Sendable {
         }
     }
 
-    /// Decides from a read whether Alertmanager has restarted. Repeating a resolved alert without need would notify again. But if the read
-    /// has failed, assuming a restart is the safer guess.
+    /// Decides from a read whether Alertmanager has restarted. After a restart, the outbox sends all its alerts again. A wrong guess has a
+    /// cost, because a resolved alert that is repeated without need notifies again. Even so, a suspected restart is assumed to have
+    /// happened if the read has failed.
     private mutating func judgeRestart(
         _ listed: [ListedAlert]?, _ duty: Duty, isComplete: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant
     ) {

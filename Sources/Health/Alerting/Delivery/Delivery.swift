@@ -58,8 +58,8 @@ public struct Delivery: Sendable {
 
     /// How long a passed leadership check is valid. A leader that was deposed or frozen stops posting after this time.
     private static let confirmationLasts: Duration = .seconds(3)
-    /// How long a node must lack a view before it pages that there is no leader. A frozen machine wakes up with an old view and an expired
-    /// heartbeat, and its peers need this long to reach it again.
+    /// How long a node must lack a view before it pages that there is no leader. A machine that was frozen wakes up with an old view, and
+    /// the last heartbeat that it read has expired. It must not page before its peers have had time to reach it again.
     private static let shortestSearch: Duration = .seconds(12)
     /// How long Alertmanager may keep retrying a stale notification. This is the `group_interval` of the bundled routes for pages.
     private static let staleCopiesLast: Duration = .seconds(60)
@@ -281,8 +281,8 @@ public struct Delivery: Sendable {
         return !standIns[position].isEmpty ? .standIn : standing?.hasView == true ? .follow : .look
     }
 
-    /// Posts `QuorumNoLeader` to one Alertmanager. The node does so even if it cannot read that Alertmanager, and so would miss a leader's
-    /// heartbeat, because a needless page is better than a lost one.
+    /// Posts `QuorumNoLeader` to one Alertmanager. If the node cannot read that Alertmanager, it would not see the heartbeat of a leader
+    /// elsewhere. It posts the alert even then, because a needless page is better than a lost one.
     private mutating func standIn(at position: Int, _ standing: Standing, unreached: [String], at now: MonotonicInstant) {
         if standIns[position].isEmpty {
             // Wait after a restart of Alertmanager. A leader needs one interval to post its heartbeat again, and this node needs one read

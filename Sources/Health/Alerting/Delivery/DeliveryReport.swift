@@ -5,7 +5,8 @@ public import StatusDocuments
 public struct DeliveryReport: Equatable, Sendable {
     /// Why the heartbeat or a critical alert does not arrive. Nil if they do.
     public let error: String?
-    /// A lesser problem. Pages are still delivered, so the Prometheus rules do not take over. Nil while there is an `error`.
+    /// A problem that does not stop pages, such as a refused warning. The Prometheus rules do not take over the alerting because of it. Nil
+    /// while there is an `error`.
     public let warning: String?
     /// The number of failed requests.
     public let errors: UInt64

@@ -19,9 +19,9 @@ struct LeaderAlerts: Sendable {
     private var waitsUntil: MonotonicInstant
     private var evaluated: (index: LogIndex, at: MonotonicInstant)?
     private var past: PastOutages?
-    /// The pause that follows a slow evaluation, starting with the next leadership check. During the pause, checks only confirm the
-    /// leadership. Nothing is posted during an evaluation, or once the confirmation has expired. Without the pause, an overloaded machine
-    /// with thousands of alerts might never post.
+    /// The length of the pause that follows a slow evaluation. The pause starts with the next leadership check, and checks during the pause
+    /// evaluate no view. The pause leaves time for posts: a leader posts only between evaluations, and only while its last check is recent.
+    /// Without the pause, an overloaded machine with thousands of alerts might never post.
     private var owedRest: Duration?
     private var restsUntil: MonotonicInstant
 
@@ -71,8 +71,8 @@ struct LeaderAlerts: Sendable {
     /// Alerts that were read after the check began wait for the next check. They may come from a newer leader, and this view might wrongly
     /// resolve them.
     ///
-    /// - Parameter isBacklogged: whether every outbox is backlogged. A further page would then only queue up, and evaluating it would delay
-    ///   the posts. Those must arrive within one `group_wait` to form one notification.
+    /// - Parameter isBacklogged: whether every outbox is backlogged. Views are then evaluated less often, because a new page would only
+    ///   queue up, and each evaluation delays the posts. The queued alerts must arrive within one `group_wait` to form one notification.
     /// - Returns: nil if no view was evaluated.
     mutating func confirm(
         _ check: LeadershipCheck, _ findings: ReceiverFindings, isBacklogged: Bool, at now: MonotonicInstant,

@@ -4,8 +4,9 @@ import RaftCore
 /// Chooses the label `since` of `QuorumNoLeader`. The label must be the same on all surviving nodes, and different for each loss of the
 /// quorum.
 ///
-/// A node adopts the label of an alert that an Alertmanager already lists. The first nodes to alert use the time of the last heartbeat,
-/// because their last rounds can differ. A node that has read no heartbeat uses the time of its last round.
+/// A node adopts the label of an alert that an Alertmanager already lists. The first nodes to alert find no such alert. They use the time
+/// of the last heartbeat, which is the same for all of them, whereas their last rounds can differ. A node that has read no heartbeat uses
+/// the time of its last round.
 struct LeaderlessAlarm: Sendable {
     /// The label for the current loss of the quorum, if any. It is empty while a member runs version 0.3.
     private var since: String?

@@ -44,8 +44,9 @@ struct Outbox: Sendable {
             (self.alert, self.isFiring, isCritical, since, retryAt) = (alert, isFiring, alert.isCritical, now, now)
         }
 
-        /// The priority for posting, lowest first. Resolved alerts come after firing ones, because after a restart a resolved alert on its
-        /// own would resolve its whole group.
+        /// The order of posting, lowest rank first. Critical alerts come before the others. An alert comes last once failures have shrunk
+        /// its batch to that alert alone. Among alerts of the same urgency, resolved ones follow firing ones. A restarted Alertmanager that
+        /// had only a resolved alert would report its whole group as resolved.
         fileprivate var rank: Int {
             (company == 1 && trouble != nil ? 8 : 0) + (isCritical ? 0 : 4) + (!isFiring ? 2 : need == .renewal ? 1 : 0)
         }
@@ -63,8 +64,8 @@ struct Outbox: Sendable {
     private static let batchSize: Int = 500
     /// The size limit of a batch, which is half of what nginx accepts by default.
     private static let batchBytes: Int = 512 << 10
-    /// How long a resolved alert is kept after it was accepted. Alertmanager loses it if it restarts before the group's next notification,
-    /// so this is the default `group_interval`.
+    /// How long a resolved alert is kept after it was accepted. If Alertmanager restarts before the group's next notification, the alert
+    /// must be sent again. That notification comes within one `group_interval`, whose default is this time.
     static let resolvesLast: Duration = .seconds(300)
     /// How long Alertmanager may take to notify about a resolved alert. This is the `group_interval` of the bundled routes for pages, plus
     /// the waits of peers.
@@ -164,14 +165,16 @@ struct Outbox: Sendable {
     /// Call this when Alertmanager has restarted and lost its alerts. Resolved alerts are sent again too, because their pages have already
     /// gone out.
     ///
-    /// - Parameter isListed: whether a read has confirmed the restart, which may then be as old as `hiddenSince`. An assumed restart does
-    ///   not extend how long resolved alerts are kept, or they would pile up.
+    /// - Parameter isListed: whether a read has confirmed the restart. A confirmed restart may have happened as early as `hiddenSince`, so
+    ///   resolved alerts that were accepted around then or later are kept longer. A restart that is only assumed is not dated back like
+    ///   that, because resolved alerts would pile up.
     mutating func restarted(isListed: Bool = false, at now: MonotonicInstant) {
         renew(at: now)
         forgetSupersededResolves(alsoUnsent: isListed)
         let ranUntil: MonotonicInstant = min(awaySince ?? now, isListed ? hiddenSince ?? now : now)
         for position in records.indices {
-            // Alertmanager did not run long enough to notify, as in a crash loop. So the time for which the record is kept starts again.
+            // Alertmanager may have stopped before it notified anybody of this alert, as in a crash loop. Forget the first acceptance, so
+            // that a resolved alert is kept for the full time after it is accepted again.
             if let acceptedAt = records[position].acceptedAt, ranUntil < acceptedAt + Self.resolvesLeave {
                 records[position].firstAcceptedAt = nil
             }

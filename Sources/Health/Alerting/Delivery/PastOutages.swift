@@ -17,7 +17,7 @@ struct PastOutages: Sendable {
         var earlyEnd: Duration?
     }
 
-    /// The range of the time from the last round until a surviving node has paged that there is no leader.
+    /// The shortest and the longest time after the last round until a surviving node pages that there is no leader.
     private static let leaderlessMilliseconds: ClosedRange<Int64> = 20_000...45_000
 
     /// - Parameter rules: the rules after they have evaluated this leader's first view.

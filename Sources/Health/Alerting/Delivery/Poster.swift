@@ -2,11 +2,11 @@ import RaftCore
 
 /// Decides when the next batch of an outbox is sent.
 ///
-/// Batches are sent one after another, so that thousands of alerts do not share a slow link until all requests time out. But a new critical
-/// alert waits neither for a hanging batch nor for the pause after a failure.
+/// Batches are sent one after another. In parallel, the batches of thousands of alerts would share a slow link, and could all time out. But
+/// a new critical alert waits neither for a hanging batch nor for the pause after a failure.
 struct Poster: Sendable {
     var outbox: Outbox = Outbox()
-    /// The batches in flight. At most one starts per second, so the request timeout bounds their number.
+    /// The batches in flight. Their starts are at least a second apart, so the request timeout bounds their number.
     private var flights: [Flight] = []
     private var lastStart: MonotonicInstant?
     private var pausedUntil: MonotonicInstant?

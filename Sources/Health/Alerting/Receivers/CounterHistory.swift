@@ -3,8 +3,8 @@ import RaftCore
 /// Judges one notification counter of one Alertmanager. The counter is failing once its failures span 45 s, and until a quiet time has
 /// passed without failures.
 ///
-/// A success proves nothing, because several URLs can share the counter. But failures are forgiven once no notification is unfinished and
-/// none was abandoned, because every retry has then arrived.
+/// A success alone does not end the failure, because several URLs can share the counter and only one of them may work. But a streak is
+/// undone once no notification is unfinished and none was abandoned, because the retries have then delivered every notification.
 struct CounterHistory: Sendable {
     let key: NotificationCounters.Key
     /// The current streak of failures that follow each other as closely as the retries of a page do.

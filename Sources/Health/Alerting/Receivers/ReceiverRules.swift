@@ -5,7 +5,8 @@ import RaftCore
 ///
 /// - `QuorumReceiverFailing` warns people about a failing receiver, with one alert per integration.
 /// - `QuorumPagesAtRisk` inhibits the heartbeat while any pager fails.
-/// - `QuorumPagesFailing` is a page that Alertmanager retries, so it tests a dead pager for as long as it fires.
+/// - `QuorumPagesFailing` says that a page was lost. It is a page itself, which Alertmanager keeps retrying, so it arrives as soon as the
+///   pager works again.
 ///
 /// An alert that fires, even one from a former leader, lasts while there is any sign of its failure. A node that has just started cannot
 /// have seen a sign yet, so it keeps the alert for the quiet time.

@@ -39,8 +39,9 @@ struct ReceiverSite: Sendable {
         histories[position].inherit(since: writtenAt + .seconds(-Int64(note.firstAge)), lastAt: writtenAt + .seconds(-Int64(note.lastAge)))
     }
 
-    /// Whether this Alertmanager loads all alerts after a reload before it notifies. Before 0.30 it can flush a group of which only the
-    /// resolved alerts are loaded, which closes the pager's incident. An unknown version counts as an old one.
+    /// Whether this Alertmanager loads all alerts after a reload before it notifies. Before 0.30, Alertmanager can notify about a group
+    /// when it has loaded only the group's resolved alerts. That notification closes the incident at the pager, although other alerts still
+    /// fire. An unknown version counts as an old one.
     ///
     /// Source: Alertmanager, issue 3407 and pull request 4705.
     var reloadsWholeGroups: Bool {

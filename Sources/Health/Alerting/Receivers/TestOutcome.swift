@@ -56,8 +56,8 @@ public struct TestOutcome: Sendable {
         }
     }
 
-    /// How long to wait for a result. A second test waits for the `group_interval` of the first, and each peer waits for the peers before
-    /// it.
+    /// How long to wait for a result. The time allows for two delays. A test soon after another one is sent only after the
+    /// `group_interval`. And each Alertmanager in a cluster waits for its turn before it notifies.
     public static let timeout: Duration = .seconds(90)
     private static let retrying: Duration = .seconds(10)
     /// How long a notification may hang. This is short enough that even a second test gets its result within `timeout`.

@@ -21,9 +21,9 @@ struct SilenceFilter {
 
     /// Whether the silence covers `alert`.
     ///
-    /// Alertmanager's "Silence" button makes a matcher of every label of an alert. The view does not know some of those labels: the values
-    /// that the alert started with, and the labels that Prometheus added. A matcher on an unknown label counts as met, provided that the
-    /// other matchers identify the alert.
+    /// Alertmanager's "Silence" button makes a matcher of every label of an alert. The view does not know some of those labels: those that
+    /// Prometheus added, and those such as `reason` that keep their value from when the alert began. A matcher on an unknown label counts
+    /// as met, provided that the other matchers identify the alert.
     private func covers(_ alert: Alert, _ due: DueAlerts) -> Bool {
         let isOutage: Bool = alert.name?.isOutage ?? false
         var times: [LabelFilter.Test] = []
