@@ -28,8 +28,8 @@ public enum FeatureLevel {
     /// From this level on, operators may add notices. The first notice prevents a downgrade.
     public static let notices: UInt32 = warningAlerts
 
-    /// From this level on, a leader keeps firing a former leader's alerts about receivers, and its alerts about members that have the label
-    /// `since`. No log entry requires this level.
+    /// From this level on, a new leader keeps two more kinds of a former leader's alerts firing: alerts about receivers, and alerts about
+    /// members that carry the label `since`. No log entry requires this level.
     public static let outageIdentity: UInt32 = 5
 
     /// From this level on, probers apply the labels of `Target.Check`. Below it no prober does, because their results would differ.
@@ -82,8 +82,8 @@ extension ClusterHealthView {
     /// Whether the member has reported `level` or a higher one.
     public func member(_ id: NodeID, hasLevel level: UInt32) -> Bool { rows[id]?.sample?.featureLevel ?? 0 >= level }
 
-    /// The level to raise the roster to, so that check or prober labels that it already has take effect. Nil if no such label is waiting,
-    /// or if a member is still too old.
+    /// The level to which the leader should raise the roster. Targets may already have check labels or `quorum_probers`, which take effect
+    /// only at that level. Nil if no such label is waiting, or if a member is still too old.
     public var dueLevel: UInt32? {
         [(roster.hasWaitingChecks, FeatureLevel.checks), (roster.hasWaitingProbers, FeatureLevel.probers)]
             .first { $0.0 && member(below: $0.1) == nil }?.1

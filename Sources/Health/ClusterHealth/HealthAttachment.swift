@@ -6,7 +6,8 @@ public struct HealthAttachment: Equatable, Sendable {
     public var sample: HealthSample?
     /// In a reply: the sender's report on the other members. Nil if the sender is not a voter.
     public var report: ObserverReport?
-    /// A checksum of the view. A reply carries that of the sender's own view, and a heartbeat the one that a majority of the voters has.
+    /// A checksum of the view. A reply carries the checksum of the sender's own view. A heartbeat carries the checksum on which a majority
+    /// of the voters agree.
     public var digest: ViewDigest?
     /// In a reply: the sender's report about targets, if it is newer than the last one attached.
     public var targets: TargetReport?

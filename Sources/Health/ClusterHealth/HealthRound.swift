@@ -7,7 +7,7 @@ public import RaftCore
 public struct HealthRound: Equatable, Sendable {
     /// The cluster time of the round; never below the previous round's.
     public var clusterTime: ClusterTime
-    /// The leader's wall clock at the proposal, for display.
+    /// The leader's wall clock at the proposal. The uptime history and the times in alerts use it, but verdicts do not.
     public var wallTime: WallTime
     /// The version of the verdict rule that made the decisions.
     public var ruleVersion: UInt32

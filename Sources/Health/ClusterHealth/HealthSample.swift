@@ -35,7 +35,7 @@ public struct HealthSample: Equatable, Sendable {
 
     /// The CPU, memory and disk figures of the member's machine.
     public struct Resources: Equatable, Sendable {
-        /// The share of all CPU time that was not idle since the previous measurement, from 0 to 1,000,000.
+        /// The share of all CPU time that was not idle during about the last minute, from 0 to 1,000,000.
         public var cpuUsageMillionths: UInt32?
         /// One-minute load average, in thousandths.
         public var load1Thousandths: UInt64?

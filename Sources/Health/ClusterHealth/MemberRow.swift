@@ -29,8 +29,8 @@ public struct MemberRow: Equatable, Sendable {
     /// The latest sample.
     public var sample: HealthSample?
 
-    /// How many up/down changes are remembered. This covers the greatest flap limit and the longest stretch of `up-after`, so more changes
-    /// would not affect a decision.
+    /// How many up/down changes are remembered. This many changes exceed the greatest flap limit, and already stretch `up-after` to its
+    /// maximum. So further changes would not affect a decision.
     public static let maximumRecentChanges = 64
 
     /// Creates the row of a member whose state is not known yet.

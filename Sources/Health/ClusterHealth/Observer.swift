@@ -14,8 +14,8 @@ public import RaftCore
 /// Any contact or new connection cancels both. No member is lost during the first `downAfter` of being watched, because an observer that
 /// has just started may simply not have heard from it yet. A contact during that time is reported at once.
 ///
-/// The same grace period applies when an observer that has lost a majority of the voters hears one of them again. The fault may have been
-/// the observer's own, and its links return one by one.
+/// The same grace period applies when an observer that has lost a majority of the voters hears one of them again. The observer's own
+/// network may have been at fault, and its links to the other members then return one by one.
 ///
 /// A member that says that it waits to heal cannot take part. The report treats it as silent, although `contacts` shows that it responds.
 public struct Observer: Equatable, Sendable {

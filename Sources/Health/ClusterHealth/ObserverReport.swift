@@ -12,7 +12,7 @@ public enum Observation: UInt8, Equatable, Sendable, CaseIterable {
     case lostBySilence = 2
     /// The member's connection broke at least `refusalDelay` ago, and a redial since then was refused.
     case lostByRefusal = 3
-    /// The connection of a member that dials in closed at least two seconds ago, and the member has not reconnected.
+    /// The member's connection has closed, and the member has not reconnected. `Observer` never reports this value.
     case lostByClosing = 4
 
     /// Whether the observer has lost the member.

@@ -24,8 +24,8 @@ public struct SourcePlanner: Equatable, Sendable {
 
     /// Records a poll.
     ///
-    /// - Returns: whether the poll counts. A successful poll counts unless another node is the reporter and still reaches the source. A
-    ///   failed poll counts only if no node reaches the source.
+    /// - Returns: whether the poll counts. Every poll of a new or stale source counts. For any other source, a successful poll counts
+    ///   unless another node is the reporter and still reaches the source. A failed poll counts only if no node reaches the source.
     public mutating func admits(_ report: SourceReport, view: ClusterHealthView, at now: MonotonicInstant) -> Bool {
         polls.removeAll {
             ($0.source, $0.node) == (report.source, report.node) || view.roster.source(named: $0.source) == nil

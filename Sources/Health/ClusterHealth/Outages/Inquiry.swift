@@ -1,5 +1,5 @@
-/// A request for new probes that a target's page waits for. The last results may be older than a failure or recovery of the target's
-/// parent.
+/// A request for new probes that a target's page waits for. The page cannot rest on the existing results, because the target's parent may
+/// have failed or recovered since those probes.
 ///
 /// Each prober reads the `WantedProbe`s from its own view, and reports which ones it has completed. The leader's `OutageRound` ends the
 /// inquiry once most probers have completed them.
@@ -33,8 +33,8 @@ extension ClusterHealthView {
 
     /// The probes that pages wait for, ascending by target. Each target has only its latest request.
     ///
-    /// A parent is probed repeatedly while targets wait behind it. Otherwise one extra probe that hits a short outage would leave a gateway
-    /// with an hourly interval down for an hour.
+    /// A parent is probed repeatedly while targets wait behind it. Without that, an extra probe could find an hourly probed gateway down
+    /// during a short outage. The gateway would then count as down until its next regular probe, and its targets would wait as long.
     ///
     /// - Complexity: O(open outages), and O(targets) while a page waits for a probe or a parent.
     public var wantedProbes: [WantedProbe] {

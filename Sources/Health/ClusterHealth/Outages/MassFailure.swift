@@ -1,6 +1,7 @@
 /// A period in which the alerts of most targets fire.
 public struct MassFailure: Equatable, Sendable {
-    /// The start of the incident in which most targets went down. If the remaining targets go down later, their incident replaces it.
+    /// The start of the incident in which most targets went down. If all remaining targets go down in a later incident, this becomes the
+    /// start of that incident.
     public let incident: WallTime
     public let down: Int
     /// The number of all targets, except for those in maintenance.

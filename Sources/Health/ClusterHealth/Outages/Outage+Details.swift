@@ -6,8 +6,8 @@ extension Outage {
     /// The history keeps details while all members have `FeatureLevel.outages`. They are dropped when the outage ends, unless a
     /// `ClosedPage` keeps them.
     public struct Details: Equatable, Sendable {
-        /// The outage's start and first cause. A target whose name returns to the list after a long absence gets new details, and so a new
-        /// start.
+        /// `since` is the outage's start, and `reason` is its first cause. A target whose name returns to the list after a long absence
+        /// gets new details, and so a new start.
         public let since: WallTime
         public let reason: String
         public let incident: WallTime
@@ -43,8 +43,8 @@ extension Outage {
         /// Whether the page has waited five minutes for a parent, so that the target's owner gets a warning. The warning lasts until the
         /// target recovers, enters maintenance or pages.
         public internal(set) var hasWaitedLong: Bool = false
-        /// The position on the `UptimeTimeline` at which the outage will have ended, if the current run of successes brings the target back
-        /// up.
+        /// When the target counts as having recovered, as a position on the `UptimeTimeline`. If its probes keep succeeding until the
+        /// verdict "up", the history records this as the end of the outage. Nil while the target fails.
         var recoveredAt: Int64?
         /// The ID of the twin from which the target inherited this outage, while both were in the list.
         var twin: UInt64?
@@ -64,7 +64,8 @@ extension Outage {
         /// The target as its alert shows it. The name, the address and the `quorum_` labels are from when the page became due, and the
         /// other labels are current.
         public internal(set) var subject: Target
-        /// The label `since`. In a mass failure it is the incident's start, for routes that group by it.
+        /// The label `since`. In a mass failure it is the incident's start, so that a route that groups by `since` sends one notification
+        /// for all targets.
         public let since: WallTime
         public internal(set) var dueAt: WallTime
 

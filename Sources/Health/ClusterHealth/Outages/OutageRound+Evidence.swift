@@ -2,7 +2,8 @@ import RaftCore
 
 // What the probers' reports prove about the dependencies of the targets that are down.
 extension OutageRound {
-    /// A probe that succeeds this long after the parent's verdict cannot have been in flight while the parent died.
+    /// A success counts as proof that a target works without its parent only if it came this long after the parent's "down" verdict. An
+    /// earlier probe may have been in flight when the parent failed.
     private static let independenceMilliseconds: UInt64 = 60_000
 
     /// Works out `answered` and `independent` from the probers' reports.

@@ -1,5 +1,5 @@
-/// The part of a round about outages. It has only what the leader alone knows, and each replica derives the rest, such as when a page is
-/// due.
+/// The part of a round about outages. It carries what only the leader knows: the leader's holds, and what the probers report. Each replica
+/// derives the rest, such as when a page is due.
 ///
 /// Every round has this part while all members have `FeatureLevel.outages`. No digest includes the state that is derived from it.
 ///

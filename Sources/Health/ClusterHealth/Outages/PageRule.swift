@@ -154,8 +154,9 @@ struct PageRule {
         guard outage.page == nil else { return nil }
         guard situation.hasData else { return .noData }
         let (elapsed, hold): (UInt64, UInt64) = (time.millisecondsSince(outage.heldSince), hold(of: outage, situation))
-        // These reasons take precedence over `.hold`. The Prometheus rules have their own `for`, and must see the reason before their `for`
-        // ends. An outage with reconstructed details skips these reasons, because an earlier version may already have paged for it.
+        // These reasons take precedence over `.hold`. The Prometheus rules have their own `for`. They must learn of such a reason before
+        // that `for` ends, or they would page. An outage with reconstructed details skips these reasons, because an earlier version may
+        // already have paged for it.
         if !outage.isAssumed {
             let awaitsProbes: Bool = outage.inquiry != nil && elapsed < inquiryTimeout(of: outage, hold: hold)
             let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds

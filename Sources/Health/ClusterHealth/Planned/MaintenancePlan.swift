@@ -41,8 +41,9 @@ public struct MaintenancePlan: Equatable, Sendable {
         }
     }
 
-    /// How much longer than its plan a maintenance lasts, because cluster time and the wall clock drift slightly. So the leader ends a plan
-    /// before its maintenance expires, and a plan that follows immediately leaves no gap.
+    /// How much longer than its plan a maintenance lasts. A plan ends by the wall clock and a maintenance by cluster time, and the two
+    /// clocks drift slightly. The margin lets the leader end the plan before the maintenance expires, so a plan that follows immediately
+    /// leaves no gap.
     static let marginMilliseconds: UInt64 = 500
     /// How far the end of an assigned maintenance may drift before it is assigned again. This must be less than the margin.
     static let toleranceMilliseconds: UInt64 = 400

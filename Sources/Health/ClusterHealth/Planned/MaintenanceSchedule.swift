@@ -45,7 +45,8 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return with(others + [plan])
     }
 
-    /// The schedule without the given operator plans. A plan that has begun since the operator saw it is not cancelled.
+    /// The schedule without the given operator plans. A plan is not cancelled if it is still waiting in `cancelled`, but has begun in the
+    /// schedule.
     func cancelling(_ cancelled: [MaintenancePlan]) throws(RosterRefusal) -> MaintenanceSchedule {
         let left: MaintenanceSchedule = withdrawing { plan in
             !plan.isRecurring && cancelled.contains { $0.isSame(as: plan) && ($0.given != nil || plan.given == nil) }

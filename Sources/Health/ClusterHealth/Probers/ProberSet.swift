@@ -2,8 +2,9 @@ public import RaftCore
 
 /// The voters that probe some targets. Every rule about verdicts, warnings and isolation applies within one set.
 ///
-/// One or two targets cannot show that a prober is isolated. For such a small set, the targets that all voters probe decide that, if there
-/// are at least three of them. A report lists the targets that its prober skips, because the prober may not have applied an edit yet.
+/// One or two targets cannot show that a prober is isolated. In a set with so few targets, a prober's isolation is judged by the targets
+/// that all voters probe, if there are at least three of those. A prober may not have applied the latest edit of the list yet, so its
+/// report says which targets it skips.
 public struct ProberSet: Equatable, Sendable {
     /// The IDs of the probers, sorted. A name in the label that belongs to no voter is left out.
     public let voters: [NodeID]

@@ -28,7 +28,7 @@ extension Roster {
 }
 
 extension ClusterHealthView {
-    /// Stops treating a member's next files as an edit of the active list, because its machine may be new. The files were not in the
-    /// backup, so they may be the template or an old copy.
+    /// Keeps a member's next target files from counting as an edit of the active list. This is for a restore from a backup, possibly on a
+    /// new machine. A backup has no target files, so the files on that machine may be the template or an old copy.
     public mutating func distrustFiles(of node: NodeID) { roster.forgetFile(ifActive: node) }
 }

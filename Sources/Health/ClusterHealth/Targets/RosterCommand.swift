@@ -2,7 +2,8 @@ public import RaftCore
 
 /// A request to change the roster, which is sent to the leader.
 public enum RosterCommand: Equatable, Sendable {
-    /// Reports the content of a node's own target file. It takes effect if the node had different content before, or if no list is active.
+    /// Reports the content of a node's own target file. The content becomes the active list if the node has reported different content
+    /// before, or if no list is active.
     case file(TargetList, of: NodeID, name: String)
     /// Like `file`, but with only the digest. The leader refuses it with `listNeeded` if the list would take effect. It needs a leader at
     /// `FeatureLevel.decisions`.

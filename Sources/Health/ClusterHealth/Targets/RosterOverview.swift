@@ -37,8 +37,8 @@ public struct RosterOverview: Sendable {
 
     public func count(_ state: TargetState) -> Int { counts[Int(state.rawValue)] }
 
-    /// Whether `some` targets are most of all targets, so that a common cause is likely. The recording rule `job:quorum_servers:most_down`
-    /// uses the same threshold.
+    /// Whether a count of `some` targets is so large that a common cause is likely. That takes at least three targets, and 55 % of those
+    /// that are counted. The recording rule `job:quorum_servers:most_down` uses the same threshold.
     ///
     /// - Parameter unknownAsDown: how many targets without data still count as down.
     public func isMost(_ some: Int, unknownAsDown: Int = 0) -> Bool {
@@ -48,7 +48,8 @@ public struct RosterOverview: Sendable {
         return some > 2 && some * 100 >= (count(.down) + count(.up) + count(.flapping) + unknown) * 55
     }
 
-    /// The positions of the matching targets, worst state first. Within a state, the target that has been in it longest comes first.
+    /// The positions of the matching targets, worst state first. A target that is up with a warning follows the flapping ones. Within each
+    /// of these ranks, the target that has been in it longest comes first.
     public func positions(matching filter: TargetFilter) -> [Int] {
         var found: [(order: UInt64, position: Int)] = []
         for position in states.indices where filter.matches(roster.targets[position], states[position], warnings[position]) {

@@ -2,10 +2,10 @@ import RaftCore
 
 /// Decides what a new target inherits from an existing one when the target set changes, as in a rename.
 ///
-/// Two targets are twins if they have the same address, module, hostname, probers and checks. The probers matter because other probers may
-/// see another machine at a private address. A new target starts with its twin's history and maintenance, whether the twin is removed in
-/// the same change or later. A target that reuses the address of a target removed earlier has no twin. A rename within one change may also
-/// edit the checks.
+/// Two targets are twins if they have the same address, kind of probe, module, hostname, probers and checks. The probers matter because
+/// other probers may see another machine at a private address. A new target starts with its twin's history and maintenance, whether the
+/// twin is removed in the same change or later. A target that reuses the address of a target removed earlier has no twin. A rename within
+/// one change may also edit the checks.
 struct Succession {
     /// Each new target that has a twin, sorted by the new target's ID.
     private var twins: [(new: TargetID, old: TargetID)] = []

@@ -50,7 +50,8 @@ extension RosterOverview {
     /// The groups that explain why targets are down, such as a rack without power. All groups are by the same label, and the worst comes
     /// first.
     ///
-    /// A label is a good explanation if most targets with one of its values are down, and few other targets are.
+    /// A group qualifies if at least half of its targets are down. It also qualifies if it has a quarter of all down targets, and its
+    /// targets are down at least twice as often as targets overall.
     ///
     /// - Complexity: O(targets) while any is down, otherwise O(1).
     public var explanation: [TargetGroup] { groups(in: .down, where: explains) }

@@ -22,7 +22,7 @@ public struct TargetReport: Equatable, Sendable {
     /// The prober's intervals and timeouts. Nil in a report without exceptions, or from an earlier version. The leader then assumes its own
     /// flags and the default timeouts.
     public var timing: ProberTiming?
-    /// The prober's opinions about warnings. Nil unless `isReady`, and always nil from version 0.1.0.
+    /// The prober's opinions about warnings. Nil unless `isReady`. A prober of version 0.1.0 never sends them.
     public var opinions: WarningOpinions?
     /// Whether probes have had no result for some time, because the prober lacks CPU or file descriptors.
     public var isOverloaded: Bool = false
@@ -82,9 +82,9 @@ public struct TargetException: Equatable, Sendable {
     /// Whether the failed probe took longer than `TargetTiming.confirmation`. Verdicts about targets that fail quickly do not wait for such
     /// a target.
     public var isSlow = false
-    /// How long ago the outage ended, in tenths of a second, provided that the current run of successes continues. It is set only while the
-    /// prober is confirming the recovery of an unsteady target. It starts negative if the outage was declared late because it needed extra
-    /// failures.
+    /// How long ago the outage ended, in tenths of a second, provided that the target's probes keep succeeding. It is set only while the
+    /// prober is confirming the recovery of a target that has failed repeatedly. If the prober needed extra failures to declare the target
+    /// lost, the outage's start was recorded late. Its end is then put later too, so this value starts below zero.
     public var recoveryTenths: Int32?
     /// Whether the target is or was in maintenance, and no probe that began after the maintenance has failed.
     public var isFromMaintenance: Bool = false

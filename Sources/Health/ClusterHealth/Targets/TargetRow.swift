@@ -19,7 +19,7 @@ public struct TargetRow: Equatable, Sendable {
     var changeWeight: UInt32
     var changedAt: ClusterTime
 
-    /// More changes than this within a window make a target flapping.
+    /// A target is flapping while its score is above that of this many fresh changes.
     static let flapLimit: UInt32 = 5
     /// The time in which the score of `flapLimit` changes decays to zero.
     static let flapWindowMilliseconds: UInt64 = 600_000

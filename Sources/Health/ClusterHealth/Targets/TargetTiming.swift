@@ -5,8 +5,8 @@ public struct TargetTiming: Equatable, Sendable {
     public let connectTimeout: Duration
     /// The timeout for the whole probe.
     public let timeout: Duration
-    /// The interval, capped at five seconds. The probes after a failure are timed by this, so that a long interval does not delay the
-    /// verdict.
+    /// The interval, capped at five seconds. This value replaces the interval for the probes that follow a failure, so that a long interval
+    /// does not delay the verdict.
     public let pace: Duration
 
     /// The time from the start of a failed probe to the start of the probe that confirms the failure.

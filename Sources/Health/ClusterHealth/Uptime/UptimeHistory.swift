@@ -19,8 +19,8 @@ public struct UptimeHistory: Equatable, Sendable {
     /// Whether open outages have their `Outage.Details`.
     var keepsDetails: Bool = false
     /// How many rounds with an `OutageRound` the history has applied. A node that was downgraded for a while has missed some. A round with
-    /// `restsOnProbes` counts twice. Version 0.6.0 decides such a round differently and counts it once, so it falls behind and fetches
-    /// another replica's copy.
+    /// `restsOnProbes` counts twice. A replica of version 0.6.0 decides such a round differently, and counts it only once. So that
+    /// replica's `coverage` falls behind, which makes it fetch another replica's history.
     private var detailedRounds: Int64 = 0
     /// The recent mass failures, oldest first. Only the last one can still be ongoing.
     public private(set) var massFailures: [MassFailure] = []

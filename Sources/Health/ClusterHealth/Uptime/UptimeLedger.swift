@@ -155,7 +155,8 @@ public struct UptimeLedger: Equatable, Sendable {
     /// name is not available then, as for a node.
     private static func keys(of name: String) -> [UInt64] { [NameKey.of(name), checksum(of: name)] }
 
-    /// The checksum of the name that current tracks store, because version 0.1.0 relies on it. Similar names can collide.
+    /// The checksum of a name, as the tracks of present targets and nodes store it. Similar names can collide in it, unlike in a `NameKey`,
+    /// but it is kept because version 0.1.0 relies on it.
     private static func checksum(of name: String) -> UInt64 {
         var checksum = WordChecksum(purpose: 0x7570_7469_6d65)
         checksum.add(Array(name.utf8))

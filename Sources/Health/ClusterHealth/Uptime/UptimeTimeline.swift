@@ -67,7 +67,8 @@ struct UptimeTimeline: Equatable, Sendable {
     /// The real milliseconds since the clock was at `position`, including the gaps after it.
     func age(of position: Int64) -> Int64 { gaps.reduce(now - position) { $0 + ($1.position > position ? $1.length : 0) } }
 
-    /// The positions that a merged span must not cross, ascending: the last 25 full hours, and each UTC midnight before them.
+    /// The positions that a merged span must not cross, ascending: the starts of the last 25 clock hours, and the UTC midnights of the 90
+    /// days before today.
     func boundaries(wall: Int64) -> [Int64] {
         let (hour, day) = (UptimeTimeline.hour, UptimeWindow.day.milliseconds)
         let hours: [Int64] = (0...24).map { wall % hour + $0 * hour }

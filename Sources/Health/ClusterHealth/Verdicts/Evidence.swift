@@ -3,8 +3,9 @@ import RaftCore
 /// What the voters' reports of one round say of one member.
 ///
 /// Only voters' reports count, and a member's report about itself never does. A majority is always a majority of all voters, so a voter
-/// without a report counts as having lost nobody. `ClusterHealthView.apply` uses this counting regardless of the verdict rule's version. So
-/// the counting may change only together with the content of rounds.
+/// without a report counts as having lost nobody. Every replica counts this way when it applies a round, whichever version of the verdict
+/// rule made the round. So a change to the counting would make replicas of different versions diverge, unless the rounds themselves say
+/// which counting applies.
 struct Evidence: Equatable, Sendable {
     /// How many observers other than the member itself are in contact with it.
     private(set) var reaching = 0

@@ -12,8 +12,8 @@ public struct RosterPlanner: Equatable, Sendable {
     /// When this leader or the one before it last judged the targets.
     private var lastView: MonotonicInstant?
     private var warner: WarningPlanner
-    /// When the last round without a "down" verdict was planned. Such rounds are spaced out, so that a thousand targets that recover within
-    /// seconds do not get a round each.
+    /// When this planner last returned a round without a "down" verdict, such as one with only recoveries. Such rounds are spaced out, so
+    /// that a thousand targets that recover within seconds do not get a round each.
     private var lastRecovery: MonotonicInstant?
     /// The earliest instant at which `plan` must examine the targets again.
     private var lookAgain: MonotonicInstant

@@ -206,9 +206,10 @@ private struct TargetEvidence {
             case .unprobed, .wavering: break
             case .failing: failing |= bit
             case .lost where isDisputed && exception.silenceTenths < limits.disputed(witnessCycle: places[number].witnessCycle):
-                // This prober may have lost its own uplink, so its vote does not count yet. The verdicts of other targets may still wait
-                // for this target. They do not wait if the silence is shorter than `missed`, because the target has then responded since it
-                // was lost. `missed` is at most 1.25 intervals, because "no route" arrives long before a module's timeout.
+                // This prober may have lost its own uplink, so its vote does not count yet. The target still counts as failing, so that the
+                // verdicts of other targets wait for it. But a silence shorter than `missed` means that the target has responded since it
+                // was lost, and then no verdict waits. `missed` is capped at 1.25 intervals, because a probe can fail with "no route" long
+                // before its module's timeout.
                 let missed: UInt32 = min(limits.cycle, limits.interval + limits.interval / 4)
                 let isWorthWaitingFor: Bool = exception.silenceTenths >= missed && exception.silenceTenths < limits.together
                 if isWorthWaitingFor { failing |= bit }

@@ -102,7 +102,7 @@ public struct RoundPlanner: Equatable, Sendable {
     /// - Parameters:
     ///   - view: the view, with every entry of the log applied.
     ///   - clusterTime: the time by this node's `ClusterClock`.
-    ///   - wall: the wall-clock time, for display only.
+    ///   - wall: the wall-clock time, which becomes the round's `wallTime`.
     ///   - isPressed: whether the caller has something urgent for the round that is not about members.
     public func plan(
         view: ClusterHealthView, clusterTime: ClusterTime, at now: MonotonicInstant, wall: WallTime, isPressed: Bool = false

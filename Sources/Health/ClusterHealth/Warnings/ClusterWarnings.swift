@@ -2,8 +2,8 @@ public import RaftCore
 
 /// All committed warnings.
 ///
-/// A round that changes any warning carries all warnings. Version 0.1.0 drops them, so a node that was just upgraded could not apply a
-/// difference.
+/// A round that changes any warning carries all warnings. Sending only the changes would not work, because version 0.1.0 stores no
+/// warnings. A node that was just upgraded from it has none to which it could apply the changes.
 public struct ClusterWarnings: Equatable, Sendable {
     /// The targets that have warnings, sorted by ID.
     public var targets: [Item] = []

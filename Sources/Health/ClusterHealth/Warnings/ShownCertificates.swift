@@ -4,8 +4,8 @@
 public final class ShownCertificates: Sendable {
     /// The certificate that expires first.
     public let earliest: One
-    /// The certificate that is first to need a warning, relative to its lifetime. A CA with ten days left is more urgent than a fresh
-    /// certificate that is valid for six days.
+    /// The certificate whose warning is due first, when the time of each warning depends on the certificate's lifetime. A CA with ten days
+    /// left is more urgent than a fresh certificate that is valid for six days.
     private let mostUrgent: One
     private let warningTime: Int64
 

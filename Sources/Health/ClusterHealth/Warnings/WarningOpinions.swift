@@ -1,6 +1,7 @@
 /// One prober's vote on one target's warnings. For a kind that it neither raises nor clears, the prober votes for no change.
 ///
-/// This puts the hysteresis into the committed state, so a restarted prober changes nothing until it has evidence.
+/// So a warning stays as it was committed until enough probers vote for a change. A restarted prober, which has no evidence yet, neither
+/// raises nor clears anything.
 public struct WarningOpinion: Equatable, Sendable {
     public private(set) var raises: TargetWarnings = []
     public private(set) var clears: TargetWarnings = []
