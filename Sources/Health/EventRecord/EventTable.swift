@@ -30,7 +30,8 @@ final class EventTable {
     }
 
     /// Unlike the store, the record may lose its last seconds. So it uses a write-ahead log, whose commits cause no sync on the disk that
-    /// Raft uses. The exclusive lock keeps SQLite from memory-mapping a file, which would kill the process on an I/O error.
+    /// Raft uses. The exclusive lock keeps SQLite from memory-mapping the log's index, because an I/O error in a mapped file would kill the
+    /// process.
     private static let settings: [String] = [
         "locking_mode=EXCLUSIVE", "auto_vacuum=FULL", "journal_mode=WAL", "synchronous=NORMAL", "wal_autocheckpoint=0",
         "cache_size=-256", "cell_size_check=ON",

@@ -22,8 +22,8 @@ struct Eviction {
         /// lose rows before thousands of noisy targets do.
         case landmarks
 
-        /// How many eighths of the record are reserved for this tier, even if more valuable tiers need room. Without a reserve, the
-        /// verdicts of noisy targets would push out the history of a quiet target.
+        /// How many eighths of the record this tier may keep, even if more valuable tiers need room. Without a reserve, the verdicts of
+        /// noisy targets would push out the history of a quiet target.
         fileprivate var reserve: Int64 {
             switch self {
             case .loneProbes, .oldDecisions: 2

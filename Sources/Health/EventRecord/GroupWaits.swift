@@ -16,8 +16,9 @@ struct GroupWaits: Sendable {
         var changedAt: Int64
     }
 
-    /// With a shorter `group_wait`, another alert's resolution may make the group notify early. Resolved alerts are dated back by up to six
-    /// seconds, and an alert that is older than `group_wait` makes its group notify at once.
+    /// The shortest `group_wait` that a group with several alerts is sure to wait in full. Alertmanager notifies at once when it gets an
+    /// alert that is older than `group_wait`, and resolved alerts are dated back by up to six seconds. So with a shorter `group_wait`,
+    /// resolving one alert may make the whole group notify early.
     private static let shortestSteadyWait: Duration = .seconds(7)
 
     mutating func join(_ own: [Routing.Group], with alert: Alert, at now: Int64) {

@@ -37,8 +37,8 @@ public struct RecordFile {
     /// corrected.
     private static let jumpMilliseconds: Int64 = 3_600_000
     private static let distrustMilliseconds: Int64 = 86_400_000
-    /// The time between checkpoints. One flipped bit loses the rest of the write-ahead log, and with a write every 10 s this limits the
-    /// loss to under a minute.
+    /// The time between checkpoints. After one flipped bit, SQLite drops the rest of the write-ahead log. With a write every 10 s,
+    /// checkpoints this often limit such a loss to under a minute of events.
     private static let checkpointMilliseconds: Int64 = 45_000
 
     /// - Parameter isExpected: whether a missing file means that a record was lost.

@@ -4,8 +4,8 @@ public import StatusDocuments
 /// targets at once.
 public struct Timeline {
     private let pages: [(node: String, page: EventPage)]
-    /// The start of the timeline. Some node has not sent its events from before this time, so an earlier line would wrongly suggest that
-    /// the node did not record the event.
+    /// The time from which all nodes' pages are complete, or nil if no page was cut off. The timeline starts here. An earlier line would
+    /// lack the node whose page was cut off, and so wrongly suggest that this node did not record the event.
     private let older: Int64?
 
     private struct Line {
