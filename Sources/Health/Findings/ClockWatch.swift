@@ -29,8 +29,8 @@ public struct ClockWatch: Sendable {
 
     /// Reports each member whose clock is over a minute away from those of most other members.
     ///
-    /// A member without recent samples counts as agreeing with every clock, so that missing samples raise no finding. It is left out of the
-    /// count for a clock that is already reported, so that missing samples end no finding either.
+    /// A member without recent samples counts as agreeing with every clock, so that missing samples raise no finding. For a clock that is
+    /// already reported, such a member is left out of the count instead, so that missing samples end no finding either.
     public mutating func findings(in view: ClusterHealthView, at now: MonotonicInstant) -> [Finding] {
         clocks.keep { id, _ in view.rows[id] != nil }
         for (id, row) in view.rows {

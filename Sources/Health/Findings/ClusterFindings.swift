@@ -5,8 +5,8 @@ import Remarks
 // Joins the findings of all members, and decides which of them another alert explains.
 
 extension ClusterHealthView {
-    /// How long a silent member's findings about the cluster still count. They survive a restart, but a member that stays down must not
-    /// contradict the members that see the problem fixed.
+    /// How long a silent member's findings about the cluster still count. The time is long enough for the member to restart. It is limited
+    /// because a member that stays down would keep a finding alive after the other members have seen the problem fixed.
     private static let lastWordMilliseconds: UInt64 = 300_000
     /// The most findings that are read from one member. The limit is needed because merging and explaining compare each finding with every
     /// other.
@@ -78,7 +78,7 @@ extension ClusterHealthView {
 
     private var lacksAVoter: Bool { rows.values.contains { $0.role == .voter && $0.isExcused } }
 
-    /// Whether a finding is real. It is not if it only looks like a problem from one node's point of view.
+    /// Whether a finding is a real problem of the cluster. Some findings only look like a problem from the reporting node's point of view.
     private func isProblem(_ finding: Finding, among all: [Finding]) -> Bool {
         switch finding.kind {
         case .noTolerance: !lacksAVoter

@@ -17,8 +17,8 @@ public struct DueAlert: Sendable {
     public var title: String = ""
     /// Why a target or member is down now. The label `reason` keeps the first cause.
     public var cause: String = ""
-    /// The alert's summary. It has no figures, because each change would begin another time series. It is a sentence for a target, and a
-    /// phrase otherwise.
+    /// The alert's summary. It has no measured figures, because it is also a metric label, and each new value would begin another time
+    /// series. It is a sentence for a target, and a phrase otherwise.
     public let summary: String
     public var posting: Posting = Posting()
 
@@ -36,8 +36,8 @@ public struct DueAlert: Sendable {
 
     public static let nodeDown: String = "QuorumNodeDown"
     public static let serverDown: String = "QuorumServerDown"
-    /// The label that gives the page's severity on a warning that stands in for a page, unless that severity is critical. With it, routes
-    /// keep the warning as quiet as the page would be.
+    /// A label on a warning that stands in for a page. Its value is the severity that the page would have, and it is left out if that
+    /// severity is critical. Routes use the label to keep the warning as quiet as the page would be.
     public static let outageSeverityLabel: String = "quorum_outage_severity"
     static let unwatched: DueAlert = DueAlert(name: "QuorumServersUnwatched", severity: "critical", summary: "no data about its targets")
 

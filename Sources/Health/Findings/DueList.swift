@@ -23,8 +23,8 @@ public struct DueList: Sendable {
     public struct MemberDown: Sendable {
         public let member: Target
         public let outage: Outage.Details
-        /// Whether the member is flapping and responds again. Any other member that responds will be up in a moment, so its alert need not
-        /// change.
+        /// Whether the member is flapping and responds again, which its alert then says. A member that is not flapping is up a moment after
+        /// it responds, so its alert need not change.
         public let isBack: Bool
     }
 

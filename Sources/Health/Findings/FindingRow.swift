@@ -16,7 +16,8 @@ public struct FindingRow: Sendable {
     var postedFrom: UInt32 = FeatureLevel.findings
     /// How long the finding must last before it is shown or logged. This is for conditions that are normal for a moment.
     var settlingSeconds: UInt64 = 0
-    /// How long the finding must last before it alerts. An `--alert.for` below 30 s shortens this and `lingeringSeconds` in proportion.
+    /// How long the finding must last before it alerts. An `--alert.for` below 30 s shortens this and `lingeringSeconds` in proportion. A
+    /// finding never alerts before `settlingSeconds` have passed.
     public var holdSeconds: UInt64 = 300
     /// How long the finding must be gone before its alert resolves. This is for conditions that come and go.
     var lingeringSeconds: UInt64 = 0

@@ -73,8 +73,9 @@ public struct FindingTracker: Sendable {
             (entry.finding, entry.since, entry.seenAt) = (finding, entry.since ?? now, now)
             entry.explainedSince = finding.isExplained ? entry.explainedSince ?? now : nil
             if let start = entry.explainedSince {
-                // Restart the finding's wait while another problem explains it, because the finding may outlast that problem by a moment. A
-                // problem that is too brief to alert does not restart the wait, or it could postpone the only alert.
+                // Restart the finding's wait while another problem explains it. The finding may outlast that problem by a moment, and
+                // should not alert then. A problem that is too brief to alert does not restart the wait, because the finding's alert is
+                // then the only one.
                 if age(start) >= scaled(Self.briefCauseSeconds) { entry.unexplainedSince = nil }
             } else if entry.unexplainedSince == nil {
                 entry.unexplainedSince = now

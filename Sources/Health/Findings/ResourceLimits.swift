@@ -20,8 +20,9 @@ public struct ResourceLimits: Equatable, Sendable {
     }
 
     private func finding(about disk: HealthSample.Filesystem, _ headroom: Headroom, of member: String) -> Finding? {
-        // Assume a minimum size for a pooled filesystem. A small dataset shrinks with its pool, and so looks almost empty until the pool is
-        // full. The limit in MiB cannot apply alone, because a dataset with a small quota would always be under it.
+        // Assume a minimum size for a pooled filesystem. Its reported size is only its own data plus the pool's free space. So a filesystem
+        // with little data shows a high percentage of free space until the pool is full. The limit in MiB cannot apply alone, because a
+        // dataset with a small quota would always be under it.
         let size: UInt64 = max(disk.sizeBytes, headroom.isPooled ? Self.smallestPoolBytes : 0)
         let space: Headroom.Supply = Headroom.Supply(available: disk.availableBytes, total: size)
         if space.isUnder(percent: diskPercent), disk.availableBytes >> 20 < diskMebibytes {
