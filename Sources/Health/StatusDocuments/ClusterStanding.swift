@@ -93,10 +93,10 @@ public struct ClusterStanding: Sendable {
 
     private func counts(_ voter: String, _ contact: MemberStanding.Contact, _ verdict: MemberStateDocument?) -> Bool {
         guard status.leader != nil else { return contact == .responds && !isHealing(voter) }
-        // If this node is a voter, it stops counting another voter as soon as that voter does not respond. The leader counts an exited
-        // voter for one more election timeout, and a script may ask sooner whether it can stop the next one.
-        // If this node is a learner, it waits for the verdict. The leader reports only broken links between voters, so a learner cannot
-        // tell an exit from a fault of its own link.
+        // If this node is a voter, it stops counting another voter as soon as that voter does not respond. The leader's figure would be too
+        // late, because it counts an exited voter for one more election timeout. A script may ask within that time whether it can stop the
+        // next voter. If this node is a learner, it waits for the verdict. The leader reports only broken links between voters, so a
+        // learner cannot tell an exit from a fault of its own link.
         let own: String = status.node.member
         let canTell: Bool = status.members.contains { $0.member == own && $0.role == "voter" } || verdict?.isAway == true
         if contact != .responds, canTell, !brokenLinks.contains([own, voter].sorted()) { return false }

@@ -27,8 +27,8 @@ extension HeadlineDocument {
         self.init(level: finding.level, title: finding.title, detail: finding.detail, concerns: concerns, runbook: finding.runbook)
     }
 
-    /// The headline's own finding, without the lines of `others` that are appended to `detail`. A node of version 0.3.0 sends only this
-    /// part.
+    /// The headline's own finding, without the lines of `others` that are appended to `detail`. A headline from a node of version 0.3.0 has
+    /// no `others`, so all of it is returned.
     var worst: FindingDocument {
         var own: Substring = " \(detail ?? "")"
         for other in (others ?? []).reversed() where own.hasSuffix(" \(other.line)") { own.removeLast(" \(other.line)".count) }

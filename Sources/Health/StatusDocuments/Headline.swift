@@ -30,7 +30,7 @@ public struct Headline {
         states.with(receiversOf: status.alerting).adding(findings).withWholeDetail(targets: targets)
     }
 
-    /// The rows of a headline that give the members' states. None if its title is the only one.
+    /// The findings about the members' states among `headline.others`. The finding that is the headline's title is not included.
     public func memberRows(of headline: HeadlineDocument) -> [FindingDocument] {
         let titles: [String] = members.map(\.title)
         return (headline.others ?? []).filter { titles.contains($0.title) }
@@ -282,7 +282,8 @@ public struct Headline {
 
     private var dependence: String? { status.dependence }
 
-    /// How many voters may fail before the cluster or a target suffers.
+    /// How many voters may fail while the cluster keeps its quorum and no target becomes unknown. Unlike `spare`, this also considers
+    /// targets that only some of the probers can judge.
     private var harmless: Int { min(spare, status.targets?.namedProbers?.failureTolerance ?? .max, status.tolerance?.targets ?? .max) }
 
     /// How many voters may still fail while the cluster keeps both its quorum and enough probers for a verdict.

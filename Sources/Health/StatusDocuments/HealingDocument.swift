@@ -6,7 +6,7 @@ public struct HealingDocument: Codable, Equatable, Sendable {
     public var awaited: [String]
     /// The running node with the newest data. Absent until this node has learnt the log position of every voter that it reaches.
     public var newest: String?
-    /// Whether the other voters have a leader. Absent before version 1.3.
+    /// Whether the other voters have a leader. Absent from a node before version 1.3.0.
     public var hasLeader: Bool?
 
     enum CodingKeys: String, CodingKey {

@@ -50,8 +50,8 @@ struct MissingConnections {
             runbook: "link_broken")
     }
 
-    /// Whether this node has dialled all other members, and none of them has ever dialled back. The test is this strict because a hanging
-    /// peer is the likelier cause if only some connections are missing, or if a peer has responded before.
+    /// Whether this node has dialled all other members, and none of them has ever dialled back. That suggests that this node's own address
+    /// cannot be reached. If only some connections are missing, or if a peer has responded before, a hanging peer is the likelier cause.
     var isUndialled: Bool { status.peers.allSatisfy { $0.lacksInbound == true && $0.roundTripSeconds == nil } }
 
     var topics: [HeadlineTopic] { pairs.map { .brokenLink([$0.from, $0.to].sorted()) } }

@@ -144,7 +144,8 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var cause: String?
     /// Why the group's pages wait. Present only with `fold=true`, and if all of them wait for the same reason.
     public var page: PageDocument?
-    /// How many down targets the group stands for. Present only with `fold=true`, and if that is fewer than `counts.down`.
+    /// How many down targets are folded into the group instead of being listed individually. Present only with `fold=true`, and if that is
+    /// fewer than `counts.down`.
     public var together: Int?
     /// The maintenance of the group's targets. Present only with `fold=true`, and if all of them are in the same maintenance.
     public var maintenance: MaintenanceDocument?
