@@ -13,7 +13,7 @@ enum Healing: Equatable, Sendable {
     struct Hearing: Equatable, Sendable {
         /// The highest floor that any peer has reported for this node's store.
         var floor: StoreFloor = StoreFloor(index: .zero, term: .zero)
-        /// For each voter that has replied to a pre-vote request, a term above the one that the voter was in.
+        /// For each voter that has replied to this node's pre-vote request, a term that the voter had not reached when it replied.
         var freeTerms: NodeMap<Term> = NodeMap()
         var leaderRun: LeaderRun?
     }
@@ -28,8 +28,8 @@ enum Healing: Equatable, Sendable {
 
 /// Why a store that was rolled back cannot heal.
 public enum HealingObstacle: Equatable, Sendable {
-    /// The other voters have a working leader, and this node may be a clone. It has lost more than its last seconds of entries, or the
-    /// terms suggest that two copies are healing in turn.
+    /// The other voters have a working leader, and this node may be a clone. Either its store has lost more than the last few seconds of
+    /// entries, or the terms suggest that two copies of the store are healing in turn.
     case leaderWorks
     /// This node does not know which voters it must hear from. It is not a voter, or is the only voter, or the set of voters has changed.
     case otherVoters
@@ -37,7 +37,8 @@ public enum HealingObstacle: Equatable, Sendable {
     case nameTaken
 }
 
-/// A voter's latest request for a pre-vote. It shows that the voter had no leader, and tells its term and its log.
+/// A voter's latest request for a pre-vote. The request shows that the voter had no leader, and gives the voter's term and the end of its
+/// log.
 struct Candidacy: Equatable, Sendable {
     /// The term that the voter would campaign for, which is one above its current term.
     let term: Term
@@ -52,7 +53,7 @@ public struct HealingStatus: Equatable, Sendable {
     /// The voters that this node still has to hear from. Without a leader, it waits for their pre-vote requests. If `hasLeader` is true, it
     /// waits for their replies to its own requests.
     public let awaited: [NodeID]
-    /// The node with the newest log, among this one and those that it hears.
+    /// The node with the newest log, among this node and the voters that it hears.
     public let newest: NodeID
     /// Whether this node waits to heal, and hears a leader of the other voters.
     public let hasLeader: Bool

@@ -8,8 +8,8 @@ public struct LogEntry: Equatable, Sendable {
     public let term: Term
     public let content: Content
 
-    /// The payload of an entry. Commands are opaque bytes, so the core need not be generic, and their checksums and unknown fields survive
-    /// unchanged.
+    /// The payload of an entry. A command is opaque bytes, so the core needs no generic parameter for it. The bytes are never encoded
+    /// again, which preserves their checksums and any fields that this version does not know.
     public enum Content: Equatable, Sendable {
         /// An empty entry. A new leader appends one first, so that it can commit the entries of earlier terms (§8).
         case noop

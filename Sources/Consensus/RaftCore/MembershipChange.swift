@@ -54,7 +54,8 @@ public enum MembershipRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case addressTaken = 16
     /// The change ends the maintenance of a member that is not in maintenance.
     case notInMaintenance = 17
-    /// The replacement would remove a voter that keeps up, in favour of a node that is already a member, and leave fewer than three voters.
+    /// The successor is already a member, so the replacement would only remove the old voter. That voter keeps up, and fewer than three
+    /// voters would remain without it.
     case needlessReplacement = 18
 }
 

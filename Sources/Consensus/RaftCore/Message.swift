@@ -76,12 +76,12 @@ public struct VoteReply: Equatable, Sendable {
 public enum VoteRefusal: UInt8, Equatable, Sendable, CaseIterable {
     /// The candidate's term is behind.
     case staleTerm = 1
-    /// A leader was heard from within the election timeout.
+    /// This node leads, or has heard from its leader within the election timeout.
     case leaderAlive = 2
     /// The candidate's log is older than this node's. A healing node also compares it with the logs of the other voters.
     case logBehind = 3
-    /// This node has voted for another candidate or knows a leader in the term, or its store may have forgotten a vote. A pre-vote also
-    /// gets this refusal while the election in which this node has just voted may still succeed.
+    /// This node has voted for another candidate in the term, already knows the term's leader, or has a store that may have forgotten a
+    /// vote. A pre-vote also gets this refusal if this node has just voted, and that election may still succeed.
     case alreadyVoted = 4
     /// This node cannot make a vote durable now.
     case storageStalled = 5
@@ -134,8 +134,8 @@ public struct Heartbeat: Equatable, Sendable {
 
 /// The response to a `Heartbeat`. The term of the enclosing message tells the leader whether it has been deposed.
 public struct HeartbeatReply: Equatable, Sendable {
-    /// The round that is acknowledged. 0 acknowledges no round. It is sent to a deposed leader, while a large message delays the leader's
-    /// heartbeats, and when a healing node announces its new term.
+    /// The round that is acknowledged, or 0 for none. A node sends 0 in three cases: to a deposed leader, while a large message delays the
+    /// leader's heartbeats, and to announce its new term while it heals.
     public var round: UInt64
 
     public init(round: UInt64) { self.round = round }
@@ -168,8 +168,10 @@ public struct SnapshotChunk: Equatable, Sendable {
     }
 }
 
-/// The response to a `SnapshotChunk` that leaves the snapshot incomplete, or completes a corrupt one. The final chunk of an intact
-/// snapshot, and a chunk that the follower does not need, get `AppendReply.accepted` instead, once the follower's state is durable.
+/// The response to a `SnapshotChunk` if the snapshot is still incomplete, or has turned out to be corrupt.
+///
+/// The follower responds with `AppendReply.accepted` instead if the chunk completes an intact snapshot, or if the follower does not need
+/// the snapshot. That response waits until the follower's state is durable.
 public struct SnapshotReply: Equatable, Sendable {
     public var position: LogPosition
     public var checksum: UInt64

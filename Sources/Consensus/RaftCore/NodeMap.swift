@@ -1,8 +1,8 @@
 /// A map from node to value, sorted by node.
 ///
 /// Pure code cannot use `Dictionary`, because its order differs from process to process. A cluster has few nodes, so a sorted array is
-/// enough: look-up in O(log n), insertion and removal in O(n). The methods are inlinable, because without specialisation a look-up from
-/// another module costs some thousand instructions.
+/// enough: look-up in O(log n), insertion and removal in O(n). The methods are inlinable so that the compiler can specialise them.
+/// Otherwise a look-up from another module costs a few thousand instructions.
 public struct NodeMap<Value> {
     @usableFromInline var storage: [(id: NodeID, value: Value)] = []
 
@@ -42,7 +42,7 @@ public struct NodeMap<Value> {
         }
     }
 
-    /// The value of a node, or a default that is stored when a change is made through it.
+    /// The value of a node, or `fallback` if the map has none. Changing the value through this subscript adds a missing node.
     @inlinable public subscript(id: NodeID, default fallback: @autoclosure () -> Value) -> Value {
         get { self[id] ?? fallback() }
         set { self[id] = newValue }

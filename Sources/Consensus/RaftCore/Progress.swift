@@ -17,7 +17,7 @@ struct Progress: Equatable, Sendable {
     private(set) var mode: Mode = .probe(sentAt: nil)
     /// When the leader sent the newest heartbeat that the peer has acknowledged.
     var acknowledgedSentAt: MonotonicInstant?
-    /// When the peer's last reply arrived. During a large message, this is set later by a grace period.
+    /// When the peer's last reply arrived. While a large message is in transit, a grace period is added, so the time may be in the future.
     var heardAt: MonotonicInstant?
     /// The response to an append is overdue. The next append then has no entries, and only asks whether the earlier ones arrived.
     private(set) var isInDoubt: Bool = false
@@ -90,14 +90,15 @@ struct Progress: Equatable, Sendable {
 
     /// Whether the peer's store has lost acknowledged entries, because an old copy was restored or the disk lost confirmed writes.
     ///
-    /// This takes several denials, because late responses to earlier appends may deny the same entry once or twice.
+    /// One denial is not enough to conclude this, because late responses to earlier appends may deny the same entry once or twice.
     var storeWentBack: Bool { denials >= Progress.denialsBelieved }
 
     private static let denialsBelieved = 3
 
     /// Records that the peer has stored everything through `index`. Returns whether `match` has advanced.
     mutating func acknowledged(through index: LogIndex) -> Bool {
-        // An acknowledgement below `match` does not show that the peer has the entry that it denied having, so probing continues.
+        // An acknowledgement below `match` does not show that the peer has the entry at `match`. If the peer has denied having that entry,
+        // the leader therefore keeps asking.
         guard index >= match || denials == 0 else { return false }
         let advanced = index > match
         denials = 0
@@ -124,8 +125,8 @@ struct Progress: Equatable, Sendable {
 
     /// Records that the peer rejected an append whose previous index was `rejected`. `resume` is the index to try next.
     ///
-    /// If the peer denies having an acknowledged entry, the leader does not go back further, because it can no longer trust that peer. The
-    /// denied append counts as in flight until it times out, so the leader asks again only slowly.
+    /// If the peer denies having an acknowledged entry, the leader does not try an earlier index, because it can no longer trust that peer.
+    /// The denied append counts as in flight until it times out, which limits how often the leader asks again.
     mutating func rejected(at rejected: LogIndex, resume: LogIndex) -> Rejection {
         switch mode {
         case .probe: guard rejected == next.previous else { return .late }

@@ -12,7 +12,7 @@ public enum Quorum {
     ///
     /// - Parameter values: one for each voter, in any order.
     /// - Returns: nil for no voters.
-    /// - Complexity: O(n log n). Inlinable, since it is many times slower where it is not specialised.
+    /// - Complexity: O(n log n). The function is inlinable, because it is many times slower without specialisation.
     @inlinable public static func reached<Value: Comparable>(_ values: [Value]) -> Value? {
         guard !values.isEmpty else { return nil }
         return values.sorted(by: >)[majority(of: values.count) - 1]

@@ -10,7 +10,7 @@ public struct QuorumReach: Equatable, Sendable {
 
     public init(voters: [NodeID], faults: VoterFaults) { (self.voters, self.faults) = (voters, faults) }
 
-    /// How many voters may fail, whichever they are. It is also 0 when the quorum is lost already.
+    /// How many voters may fail without the loss of the quorum, whichever voters they are. The value is 0 if the quorum is already lost.
     public var tolerance: Int {
         var count: Int = 0
         while survives(losing: [], andAny: count + 1) { count += 1 }

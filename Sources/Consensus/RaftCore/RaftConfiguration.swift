@@ -2,8 +2,8 @@
 public struct RaftConfiguration: Equatable, Sendable {
     /// How often a leader sends heartbeats.
     public let heartbeatInterval: Duration
-    /// How long a follower must hear no leader before it campaigns. The usual wait is between one and two times this duration. It is longer
-    /// on slow links, and shorter at a start or after a leader's crash.
+    /// How long a follower must hear no leader before it campaigns. The actual wait is usually between one and two times this duration. The
+    /// wait is longer on slow links, and shorter at a start or after a leader's crash.
     public let electionTimeout: Duration
     public let limits: Limits
 
@@ -31,8 +31,8 @@ public struct RaftConfiguration: Equatable, Sendable {
         public var tailBytes = 16 << 20
         /// The maximum size of a snapshot. A larger one is neither stored nor accepted from a leader.
         public var snapshotBytes = 512 << 20
-        /// The size of one snapshot chunk. Together with `snapshotChunksInFlight`, it limits how long a heartbeat waits behind chunks on a
-        /// slow link: a quarter of a second at 10 Mbit/s.
+        /// The size of one snapshot chunk. This size and `snapshotChunksInFlight` limit how long a heartbeat waits behind chunks on a slow
+        /// link. With the defaults, the wait is about a quarter of a second at 10 Mbit/s.
         public var snapshotChunkBytes = 64 << 10
         /// The maximum number of unacknowledged chunks to one peer.
         public var snapshotChunksInFlight = 4

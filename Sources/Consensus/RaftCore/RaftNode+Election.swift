@@ -6,8 +6,8 @@ extension RaftNode {
 
     // MARK: Campaigning
 
-    /// Asks the voters whether this node could win an election, without changing any term. The node first forgets its leader, because it
-    /// could not vote for itself otherwise.
+    /// Asks the voters whether this node could win an election, without changing any term. The node first forgets its leader, because a
+    /// node that follows a leader votes for nobody, not even for itself.
     mutating func startPreVote() {
         guard mayCampaign else {
             follow(leader: nil)
@@ -16,7 +16,8 @@ extension RaftNode {
         }
         follow(leader: nil)
         guard !isStorageStalled, voteWrite == nil, !isHeldBack else {
-            // The node cannot store a vote now, is still writing its last vote, or does not know whether it has voted. Retry later.
+            // The node must try again later: its disk cannot store a vote now, its last vote is still being written, or its store may have
+            // forgotten a vote.
             electionDeadline = now + randomTimeout()
             return
         }
@@ -181,8 +182,8 @@ extension RaftNode {
         case .won: if healingRefusal(of: voteRequest(transfer: false)) == nil { startElection(transfer: false) }
         case .lost: electionDeadline = now + (quickRetry() ?? (state.refusedForLiveLeader ? soonTimeout() : randomTimeout()))
         case .pending:
-            // The remaining voters may never respond, because they include the leader that another voter believes to be alive. So retry
-            // soon.
+            // A voter has refused because it still hears the leader. The outstanding responses include that leader's, which never comes if
+            // the leader is in fact gone. So retry soon instead of waiting.
             if state.refusedForLiveLeader { electionDeadline = min(electionDeadline, now + soonTimeout()) }
         }
     }
@@ -264,8 +265,8 @@ extension RaftNode {
 
     // MARK: Timeouts
 
-    /// The election deadline if nothing is heard from now on. At that deadline a node that may campaign does so, and any other node only
-    /// forgets its leader.
+    /// The election deadline that applies if this node hears nothing from now on. At that deadline, the node campaigns if it may. Otherwise
+    /// it only forgets its leader.
     mutating func deadlineForSilence() -> MonotonicInstant {
         if mayCampaign { return now + (leader == nil ? randomTimeout() : turnTimeout()) }
         return leader == nil ? .never : now + silenceLimit * 2

@@ -1,5 +1,6 @@
-// Every leader has all committed entries, unless it was elected by voters whose stores were rolled back unnoticed. Then the logs have
-// forked. A follower cannot undo what it has applied, so it reports the fork, and its process exits.
+// A leader has all committed entries, unless its voters' stores were rolled back and nobody noticed. In that case the leader's log can
+// contradict a follower's committed entries: the logs have forked. The follower cannot undo what it has applied, so it reports the fork,
+// and its process exits.
 
 extension RaftNode {
     /// Reports the first of the leader's log positions that contradicts the entries committed on this node.

@@ -31,8 +31,8 @@ extension RaftNode {
     /// What a leader has in flight. Each number is the maximum over all peers.
     package struct Window: Equatable, Sendable {
         package var messages = 0
-        /// The size of the entries in flight, without the newest append. The limit was checked before that append was sent, so only it may
-        /// exceed the limit.
+        /// The size of the entries in flight, without the newest append. The limit is checked before each append is sent, so the newest
+        /// append may take the total above the limit.
         package var bytesBeforeNewest = 0
         /// The number of snapshot chunks in flight.
         package var chunks = 0

@@ -164,8 +164,8 @@ extension RaftNode {
 
     // MARK: The removed node
 
-    /// Schedules the report that a committed change has removed this node. The report waits until no leader contacts the node any more,
-    /// because a node that is only replaying an old removal still hears from its leader.
+    /// Schedules the report that a committed change has removed this node. The report waits until no leader contacts the node any more. A
+    /// node that still hears a leader may only be replaying an old removal, and be a member again in a later entry.
     mutating func noteRemoval() {
         guard isRemoved else {
             removalDeadline = .never

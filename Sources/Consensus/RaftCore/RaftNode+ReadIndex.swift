@@ -53,8 +53,8 @@ extension RaftNode {
         send(.heartbeatReply(HeartbeatReply(round: heartbeat.round)), to: sender)
     }
 
-    /// Tells a deposed leader of the newer term. The reply acknowledges no round, because the sender might go on to lead the newer term,
-    /// and would then mistake the old round's number for one of its new rounds.
+    /// Tells a deposed leader of the newer term. The reply acknowledges no round, because the deposed leader might win the newer term. It
+    /// would then mistake the old round's number for one of its new rounds.
     private mutating func answerDeposed(_ sender: NodeID) { send(.heartbeatReply(HeartbeatReply(round: 0)), to: sender) }
 
     mutating func takeHeartbeatReply(_ reply: HeartbeatReply, term replyTerm: Term, from sender: NodeID) {
@@ -71,8 +71,8 @@ extension RaftNode {
         replicate(to: sender)
     }
 
-    /// A message counts as possibly lost once the peer acknowledges a heartbeat that was sent this many intervals after it. A message that
-    /// is still in transit would have delayed that heartbeat.
+    /// A message counts as possibly lost once the peer acknowledges a heartbeat that was sent this many intervals after the message. The
+    /// message cannot still be in transit then, because the heartbeat would have been queued behind it.
     private static let lostAfterHeartbeats = 5
 
     /// Completes the leadership checks whose round a majority of the voters has acknowledged. Learners do not count.

@@ -8,9 +8,10 @@ extension RaftNode {
 
     var isVoter: Bool { voters.contains(id) }
 
-    /// Whether this node may campaign: it is a voter, or an uncommitted change has just removed or demoted it. In the second case it may
-    /// have the only log that is new enough to win. It then wins without its own vote, commits the change and hands over. Source: thesis
-    /// §4.2.2.
+    /// Whether this node may campaign. A voter may, and so may a former voter whose removal or demotion is not committed yet.
+    ///
+    /// Such a former voter may have the only log that is new enough to win. It then wins without counting its own vote, commits the change,
+    /// and hands leadership over. Source: thesis §4.2.2.
     var mayCampaign: Bool {
         if isVoter { return true }
         guard let newest = memberships.currentIndex, newest > commitIndex else { return false }

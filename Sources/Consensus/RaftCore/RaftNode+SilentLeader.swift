@@ -1,7 +1,7 @@
 // The order of campaigns after a leader has gone silent. A leader that loses power closes no connection, so only the election timeout
 // reveals its failure. Its followers have all heard the same last heartbeat, so they can take turns instead of waiting for random times
-// (§5.2). The first one campaigns right after the timeout. A longer wait would not save the leader, which steps down anyway when it hears
-// no majority for that long. A failed campaign is repeated after a random wait.
+// (§5.2). The first follower campaigns right after the timeout. Waiting longer would not help a leader that is only cut off, because that
+// leader steps down after the same timeout. A failed campaign is repeated after a random wait.
 
 extension RaftNode {
     /// How many voters campaign before this node when the leader is lost.
@@ -10,8 +10,8 @@ extension RaftNode {
     /// The wait from the leader's last message to this node's turn, between one and two election timeouts.
     mutating func turnTimeout() -> Duration {
         let slot = silenceLimit / (voters.count + 1)
-        // Add a margin, because voters that got the last heartbeat a little later would still refuse. The margin is random, because nodes
-        // with different configurations may have the same rank.
+        // Add a margin, because voters that got the last heartbeat a little later would still refuse the pre-vote. The margin is random,
+        // because nodes with different configurations may have the same rank, and should not campaign at the same moment.
         return silenceLimit + slot * campaignRank + random.duration(from: slot / 8, to: slot / 4)
     }
 

@@ -1,5 +1,5 @@
-// Longer timeouts for slow links. On such a link, a lost packet delays everything behind it for a few round trips, and a large message does
-// so for as long as it is in transit. Safety depends on none of these times.
+// Longer timeouts for slow links. On such a link, a lost packet delays all later messages for a few round trips. A large message delays
+// them for as long as it is in transit. Safety depends on none of these timeouts.
 
 extension RaftNode {
     /// The minimum `silenceLimit`, in round trips. It is enough for TCP to retransmit a packet twice.
@@ -60,7 +60,7 @@ extension RaftNode {
 
     var longestSilenceLimit: Duration { configuration.electionTimeout * RaftNode.mostTimeoutsOfSilence }
 
-    /// The extra time that is added to a contact during a large message, because such a transfer fills the network's queues, which delays
-    /// and drops packets.
+    /// The extra time that is added to a contact while a large message is in transit. Such a message fills the network's queues, so other
+    /// packets are delayed or dropped.
     private var transferGrace: Duration { longestSilenceLimit - silenceLimit }
 }

@@ -71,8 +71,8 @@ extension RaftNode {
         if stored.isReceived { counters.snapshotsReceived += 1 } else { counters.snapshotsTaken += 1 }
     }
 
-    /// The index through which the log is compacted. Compaction keeps a tail for followers that are slightly behind and, within limits, the
-    /// entries that follow a snapshot which is still being sent.
+    /// The index through which the log is compacted. Compaction keeps a tail for followers that are slightly behind. While a leader is
+    /// still sending an older snapshot, it also keeps the entries after that snapshot, unless the log grows too large.
     private func compactionPoint(for index: LogIndex) -> LogIndex {
         let limits = configuration.limits
         let point = log.compactionPoint(below: index, tailEntries: limits.tailEntries, tailBytes: limits.tailBytes)
@@ -124,7 +124,8 @@ extension RaftNode {
         guard acceptLeader(sender, term: leaderTerm) else { return }
         guard !reportsFork(among: [chunk.position]), !isStorageStalled else { return }
         if log.term(at: chunk.position.index) == chunk.position.term, chunk.position.index > commitIndex {
-            // The log already has the snapshot's last entry, and so all earlier ones. Committing them replaces the transfer.
+            // The log already has the snapshot's last entry, and so all earlier ones. The node commits these entries, and needs no
+            // snapshot.
             commit(through: chunk.position.index)
         }
         guard chunk.position.index > commitIndex else {
@@ -176,7 +177,8 @@ extension RaftNode {
         let position = received.position
         let stored = commitIndex
         output.facts.append(.snapshotReceived(position: position))
-        // The writes in flight belong to the old log, so they count only through the committed entries, which both logs share.
+        // The writes in flight store the old log. The old log is known to agree with the snapshot only through the commit index, so these
+        // writes no longer make any later index durable.
         durableIndex = min(durableIndex, stored)
         for place in writesInFlight.indices { writesInFlight[place].through = min(writesInFlight[place].through, stored) }
         log = ReplicatedLog(baseIndex: position.index, baseTerm: position.term)

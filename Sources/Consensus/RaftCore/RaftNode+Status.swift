@@ -63,8 +63,10 @@ extension RaftNode {
         return former.filter { memberships.current?.member($0.id) == nil }
     }
 
-    /// Whether this node has caught up after its start once it has applied the log through `index`. It must reach a commit index from a
-    /// leader's own term, or its own first entry as leader. False until it knows such an index.
+    /// Whether this node has caught up after its start, given that it has applied the log through `index`.
+    ///
+    /// A follower has caught up at the first commit index that it learned from a leader which had committed an entry of its own term. A
+    /// leader that has learned no such index has caught up at its own first entry. The result is false until either index is known.
     public func hasCaughtUp(appliedThrough index: LogIndex) -> Bool { learnedCommitIndex.map { index >= $0 } ?? false }
 }
 

@@ -3,8 +3,8 @@
 // hands over only if a majority is clearly faster, because an election does not help when all disks are slow.
 
 extension RaftNode {
-    /// The cap, in election timeouts, on the extra time allowed for slow disks: before a leader hands over, and before an election is
-    /// retried.
+    /// The most extra time that a slow disk gets, in election timeouts. It limits how long a slow leader waits before it hands over, and
+    /// how long an election is extended for slow votes.
     static let longestLead = 4
 
     /// Whether the disk counts as slow. That begins when a write takes an election timeout, and ends when one takes less than half of it.
@@ -38,8 +38,8 @@ extension RaftNode {
             return
         }
         guard state.outrunAt == .never else { return }
-        // On shared storage all disks are slow, and any node may finish last. So the leader gets a grace period of twice the time that the
-        // others took.
+        // On shared storage all disks are slow, and any node may finish last. So the leader does not count as slower at once. It gets a
+        // grace period of twice the time that the other voters took to commit.
         let theirs = now - (state.appendTimes.last { $0.index <= commitIndex }?.at ?? state.since)
         role.leading?.outrunAt = now + min(theirs * 2, configuration.electionTimeout * RaftNode.longestLead)
     }

@@ -2,8 +2,8 @@
 // still responds to heartbeats.
 
 extension RaftNode {
-    /// The longest lag with which a voter still counts as keeping up. It grows with this leader's write time, because an entry may wait for
-    /// one earlier write, and a disk as slow as the leader's is not a fault.
+    /// The longest lag with which a voter still counts as keeping up. The limit is at least three times this leader's own write time. A
+    /// disk as slow as the leader's is not a fault, and an entry may have to wait for one earlier write before its own begins.
     private var longestLag: Duration { max(configuration.electionTimeout * 10, lastWriteDuration * 3) }
 
     /// After a voter reports the loss of a link that has worked under this leader, the link still counts as working for this many election

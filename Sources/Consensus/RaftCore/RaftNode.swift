@@ -55,7 +55,8 @@ public struct RaftNode: Sendable {
     var healing: Healing?
     /// The latest pre-vote request of each other voter, since this node last began to follow a leader.
     var candidacies: NodeMap<Candidacy> = NodeMap()
-    /// Whether a committed configuration has included this node since its start. Installing a snapshot erases that from `memberships`.
+    /// Whether a committed configuration has included this node since its start. `memberships` cannot always tell, because installing a
+    /// snapshot erases the earlier configurations.
     var wasMember = false
     /// The leader that this node follows, or its own ID while it leads.
     var leader: NodeID?
@@ -73,7 +74,7 @@ public struct RaftNode: Sendable {
     var electionDeadline: MonotonicInstant
     /// The effective election timeout, which is longer than the configured one when round trips are long.
     var silenceLimit: Duration
-    /// When this node reports that a committed change has removed it. Contact from a leader postpones the report.
+    /// The time at which this node will report that a committed change has removed it. Contact from a leader postpones the report.
     var removalDeadline = MonotonicInstant.never
     /// Until this time, a failed campaign is retried within 150 ms. It is set at a start and after a leader's crash, for example.
     var quickRetryUntil: MonotonicInstant
@@ -81,7 +82,7 @@ public struct RaftNode: Sendable {
     var output = Ready()
     var counters = RaftStatus.Counters()
     var lastProofID = ProofID(0)
-    /// The last term this node led.
+    /// The last term in which this node led, or zero if it has not led since its start.
     var lastLedTerm = Term.zero
     /// What the last check of the invariants saw.
     var checked = CheckedState()
@@ -103,7 +104,8 @@ public struct RaftNode: Sendable {
         var snapshot: StoredSnapshot?
         /// False for a write that stores nothing, and only makes its messages wait for earlier writes.
         var hasData: Bool
-        /// The earliest time at which the store can have begun this write: when it was handed out, or when the previous one finished.
+        /// The earliest time at which the store can have begun this write: when the caller was given the write, or when the previous write
+        /// finished.
         var since: MonotonicInstant
     }
 
@@ -184,8 +186,8 @@ public struct RaftNode: Sendable {
     /// one corrupt or forged term near `UInt64.max` would spread to every store and prevent all further elections.
     static let maximumTermAdvance: UInt64 = 1 << 32
 
-    /// Whether the node is a member, or a removed member that still has to be told. Replies from other nodes cannot raise the term. Their
-    /// requests can, because this node's configuration may be outdated.
+    /// Whether the node is a member, or a removed member that still has to be told of its removal. A reply from any other node cannot raise
+    /// this node's term. A request from such a node can, because this node's configuration may be outdated.
     private func isPeer(_ node: NodeID) -> Bool { membership?.member(node) != nil || departing.contains(node) }
 
     /// Appends a command to the log, if this node leads.

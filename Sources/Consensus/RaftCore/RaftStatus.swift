@@ -43,13 +43,13 @@ public struct RaftStatus: Equatable, Sendable {
         public var proposals: UInt64 = 0
         /// Snapshots taken here that are durable.
         public var snapshotsTaken: UInt64 = 0
-        /// Snapshots that could not be taken, being larger than allowed.
+        /// Snapshots taken here that were discarded because they exceeded the size limit.
         public var snapshotsTakenFailed: UInt64 = 0
         /// Snapshots that a follower has acknowledged as durable.
         public var snapshotsSent: UInt64 = 0
         /// Transfers of snapshots that a follower had to begin again.
         public var snapshotsSentFailed: UInt64 = 0
-        /// Snapshots of leaders that are durable here.
+        /// Snapshots received from a leader that are durable here.
         public var snapshotsReceived: UInt64 = 0
         /// Received snapshots whose checksum did not match.
         public var snapshotsReceivedFailed: UInt64 = 0
@@ -113,7 +113,7 @@ public enum ProposalRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case transferring = 2
     /// The command is larger than an entry may be.
     case tooLarge = 3
-    /// Too many bytes wait for commitment, or too many writes for this node's own disk.
+    /// Too many bytes are uncommitted, or too many writes are waiting for this node's own disk.
     case tooManyUncommitted = 4
     /// The entry was appended, but another leader overwrote it. This case is only counted, and never thrown.
     case replaced = 5

@@ -88,7 +88,7 @@ public enum RaftFact: Equatable, Sendable {
     /// The entries through this index were removed from the log, because a snapshot taken on this node covers them.
     case logCompacted(through: LogIndex, snapshot: LogPosition)
     case snapshotSendingStarted(to: NodeID, position: LogPosition)
-    /// A snapshot of a leader replaces log and state, as soon as it is durable.
+    /// A leader's snapshot has arrived. It replaces the log, and replaces the state machine's state once it is durable.
     case snapshotReceived(position: LogPosition)
     /// This node's snapshot exceeds the size limit, so the log is not compacted.
     case snapshotTooLarge(position: LogPosition, bytes: Int)
@@ -104,7 +104,7 @@ public enum RaftFact: Equatable, Sendable {
     case entriesLost(through: LogIndex)
     /// The store has every committed entry again, and the node votes freely.
     case healed
-    /// This node has heard every voter beside a working leader, and forces an election in order to heal.
+    /// The other voters have a working leader. This node has now heard from all of them, and forces an election in order to heal.
     case healsBesideLeader
     /// This node's rolled-back store cannot heal, so the process must exit.
     case cannotHeal(HealingObstacle)

@@ -62,7 +62,8 @@ struct LeaderState: Equatable, Sendable {
     var nextHeartbeat: MonotonicInstant
     /// The number of the newest heartbeat round, or 0 before the first.
     var round: UInt64 = 0
-    /// When the recent rounds were sent, oldest first. An acknowledgement proves contact as of its round's send time.
+    /// When the recent rounds were sent, oldest first. An acknowledgement of a round proves contact as of the time when that round was
+    /// sent.
     var roundsSent: [RoundSent] = []
     /// The leadership checks that are waiting for a heartbeat round to be sent or acknowledged.
     var proofs: [PendingProof] = []

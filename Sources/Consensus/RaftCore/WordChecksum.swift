@@ -1,8 +1,9 @@
 /// A 64-bit checksum over words and bytes.
 ///
 /// Each step is a bijection of the running value for a fixed word, and of the word for a fixed running value. So two inputs that differ in
-/// one 8-byte word only never have the same checksum, and with it every single flipped bit is seen. Random damage escapes with a
-/// probability of about 2⁻⁶⁴, but two small changes in neighbouring words can cancel. So it neither identifies texts nor stops forgery.
+/// only one 8-byte word never have the same checksum, and a single flipped bit is always detected. Random damage goes undetected with a
+/// probability of about 2⁻⁶⁴. However, two small changes in neighbouring words can cancel each other out. So do not use this checksum to
+/// identify a text, or to detect forgery.
 public struct WordChecksum: Equatable, Sendable {
     @usableFromInline var state: UInt64
 
