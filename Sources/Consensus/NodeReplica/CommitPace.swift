@@ -1,12 +1,13 @@
 /// The durations of a leader's latest commits. They determine how old a view the leader may still serve.
 ///
-/// Only one round is in flight at a time. So on slow disks, a view is two commits old before the next one replaces it.
+/// Only one round is in flight at a time. A round takes one commit to become the view, and the next round takes another commit to replace
+/// it. So on slow disks, a view reaches the age of two commits.
 struct CommitPace: Equatable, Sendable {
     /// The durations of the latest commits, oldest first.
     private var durations: [Duration] = []
 
     private static let remembered = 4
-    /// The limit allows for this many slow commits: the two by which a view ages, and one as a margin.
+    /// The age limit allows for this many slow commits: two because a view gets that old, and one as a margin.
     private static let commitsPerLimit = 3
     /// The highest age limit that slow commits can cause, as a multiple of the usual limit.
     private static let mostUsualLimits = 5

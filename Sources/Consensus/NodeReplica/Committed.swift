@@ -31,7 +31,8 @@ enum Committed: Equatable, Sendable {
         }
     }
 
-    /// Whether this step changes the target set, or the verdicts of more than `limit` targets. An entry is decoded to find out.
+    /// Whether applying this value may change the target set, or the verdicts of more than `limit` targets. It is always true for a
+    /// snapshot. An entry is decoded to find out.
     func changesTargets(beyond limit: Int) -> Bool {
         guard case .entry(let entry) = self else { return true }
         guard case .command(let bytes) = entry.content else { return false }

@@ -35,7 +35,7 @@ struct DigestTable: Equatable, Sendable {
         own.removeFirst(max(0, own.count - DigestTable.maximumKept))
     }
 
-    /// On a follower, compares the own digest with the majority's, which the leader has sent.
+    /// On a follower, compares this node's digest with the majority's, which the leader has sent.
     mutating func told(_ digest: ViewDigest) -> Finding {
         agreed = digest
         return comparison(with: digest)

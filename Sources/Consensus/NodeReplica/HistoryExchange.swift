@@ -4,11 +4,12 @@ import WireFormat
 
 /// Fetches the uptime history from a node that has more of it (the donor), in parts attached to heartbeats and their replies.
 ///
-/// The history does not go through the log, because it may exceed an entry's size, and only the leader could write it there. A leader also
-/// fetches from its followers, so the most complete copy reaches every node.
+/// The history does not go through the log, because it may be too large for an entry, and because only the leader can append entries. The
+/// leader itself may lack history, so it also fetches from its followers. The most complete copy thus reaches every node.
 ///
-/// The donor's copy is as of some log index. The receiver keeps its view from before that index and the entries since then. It replays
-/// those entries with the copy inserted at that index, and so ends up with exactly the donor's history.
+/// The donor's copy shows the history at some log index. When the fetch begins, the receiver saves its own view, and from then on collects
+/// the entries that it applies. Once the copy is complete, the receiver replays those entries on the saved view, and inserts the copy at
+/// the copy's index. The result is exactly the donor's history, brought up to date.
 struct HistoryExchange: Sendable {
     /// This node's latest marks, oldest first. A mark says how much its history covered at one log index.
     private var marks: [HistoryMessage.Mark] = []
@@ -38,7 +39,7 @@ struct HistoryExchange: Sendable {
     private static let partBytes = 64 << 10
     private static let maximumMarks = 8
     private static let maximumEntryBytes = 64 << 20
-    /// Both are counted in heartbeat intervals. A request is repeated after `repeatAfter`. A stalled transfer is abandoned after
+    /// Two timeouts, in heartbeat intervals. A request is repeated after `repeatAfter`. A stalled transfer is abandoned after
     /// `giveUpAfter`, which is also the pause between two transfers.
     private static let (repeatAfter, giveUpAfter) = (5, 100)
 

@@ -3,8 +3,9 @@ import RaftCore
 
 /// When a view last existed, by this process's monotonic clock.
 ///
-/// The arrival of a round is only an upper bound. After a stalled connection or a paused process, old rounds arrive late, and their arrival
-/// times would hide an outage. So a round is also dated by how long after the previous round the leader proposed it.
+/// A round's arrival only shows that the view existed at that time or earlier. After a stalled connection or a paused process, old rounds
+/// arrive late, and their arrival times would hide an outage. So a round is also dated from the previous round, by adding the time that
+/// passed between the two on the leader.
 struct LastView: Equatable, Sendable {
     let at: MonotonicInstant
     private let clusterTime: ClusterTime
@@ -12,11 +13,12 @@ struct LastView: Equatable, Sendable {
     /// How many more rounds must arrive in step with the leader's clocks before `at` is reliable.
     private let roundsOwed: Int
 
-    /// The leader's time between two rounds is stretched by 1/16, so that no error accumulates if this node's clock runs faster.
+    /// The leader's time between two rounds is stretched by 1/16. Otherwise the dates would fall further and further behind if this node's
+    /// clock ran faster than the leader's.
     private static let driftDivisor: Int64 = 16
 
-    /// The initial `roundsOwed`. A process cannot date its first round by an earlier one. It needs two more, because a leader whose disk
-    /// hangs delivers its old rounds at once, and one more old round later.
+    /// The initial `roundsOwed`. A process has no earlier round from which to date its first one, so that date is not reliable. One further
+    /// round is not enough either: a leader whose disk hangs delivers its old rounds together, and one more old round later.
     private static let roundsToSettle: Int = 2
 
     /// Whether `at` is more trustworthy than a comparison of wall clocks.

@@ -13,7 +13,7 @@ struct LinkTable: Equatable, Sendable {
         var inbound: BootID?
         /// The peer's most recently seen boot ID. It is kept after a disconnect.
         var lastBoot: BootID?
-        /// A dial was refused since the last connection ended.
+        /// Whether a dial was refused since a connection with the peer last opened.
         var refused = false
         var roundTrip: Duration?
         var path: PathDelay = PathDelay()

@@ -69,8 +69,8 @@ extension Replica {
         let instant = now
         if round.roster != nil { rosterPlanner?.rosterChanged(at: instant) }
         if round.roster?.change != nil { targetsOrMembersChanged() }
-        // Set the clock from any round but this node's own last one. Compare log positions, because another node's round may have the same
-        // cluster time.
+        // Set the cluster clock from every round except the last one that this node proposed itself. That round is recognised by its log
+        // position, because another node's round may have the same cluster time.
         if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }
         let isOwn = roundInFlight?.index == entry.index && entry.term == raft.currentTerm && raft.isLeader
         if let inFlight = roundInFlight, isOwn {

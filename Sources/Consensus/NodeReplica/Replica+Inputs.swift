@@ -40,7 +40,8 @@ extension Replica {
         if let report = health?.targets, report.observer == member { rosterPlanner?.received(report, at: instant) }
     }
 
-    /// Only members get a record, because anybody can connect under any number of IDs, and the tables would grow without bound.
+    /// Whether a node is a member. The replica keeps records only for members, because anybody can connect under any number of IDs, and the
+    /// tables would grow without bound.
     private func isMember(_ node: NodeID) -> Bool { raft.membership?.member(node) != nil }
 
     mutating func contact(_ peer: NodeID, roundTrip: Duration?) {
@@ -103,7 +104,8 @@ extension Replica {
         }
     }
 
-    /// After a leader's crash, how long this node waits for each voter of lower rank, so that that voter's campaign can reach everybody.
+    /// After a leader's crash, how long this node waits for each voter of lower rank. The wait gives that voter's campaign time to reach
+    /// all nodes.
     ///
     /// The slot is four times the sum of a round trip and a write, at least 20 ms, and at most a quarter of the election timeout.
     private var campaignSlot: Duration {

@@ -89,8 +89,8 @@ extension Replica {
         return rosterPlanner?.plan(view, time: time, at: instant)
     }
 
-    /// Works out the change that the first waiting command makes. Returns nil while a job is computing it, and rounds with verdicts
-    /// continue meanwhile.
+    /// Works out the change that the first waiting command makes. Returns nil while a job is computing the change. The leader keeps
+    /// proposing rounds with verdicts meanwhile.
     private mutating func draft(of command: RosterCommand, at time: ClusterTime) -> RosterDraft? {
         let (view, instant) = (view, now)
         if let refusal = view.levelRefusal(of: command) { return .refused(refusal) }
@@ -106,8 +106,8 @@ extension Replica {
         return nil
     }
 
-    /// Handles the core's refusal of a round that had a part about targets. A command whose entry is too large fails, and any other is
-    /// retried.
+    /// Handles the Raft core's refusal of a round that had a part about targets. If the entry was too large, the command in it fails. After
+    /// any other refusal, the command stays in the queue and is retried.
     mutating func rosterNotProposed(_ refusal: ProposalRefusal, _ wish: RosterWishes.Wish?) {
         let instant = now
         rosterPlanner?.rosterChanged(at: instant)
@@ -122,7 +122,7 @@ extension TargetReport {
     var isLarge: Bool { exceptions.count + (opinions?.runs.count ?? 0) + skipped.count / 8 >= 256 }
 }
 
-/// A leader in one term. A report is sent again whenever either of them changes.
+/// A leader and its term. A follower sends its report again whenever the leader or the term changes.
 struct LeaderTerm: Equatable, Sendable {
     let leader: NodeID
     let term: Term

@@ -144,8 +144,9 @@ extension Replica {
         let age = elapsed.map { $0.wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
         let usual = max(configuration.unwatchedAfter, pace.formerServeLimit(usual: configuration.serveLimit))
         guard age > usual.wholeNanoseconds / 1_000_000 else { return nil }
-        // A leader that died right after its first round may have recorded a part of this gap already, so start after that part. That
-        // leader's clock may have been ahead of this node's.
+        // The previous leader may have recorded a part of this gap in its first round, and died right after. So start at the end of the
+        // last recorded gap, if that is later. If that leader's clock was ahead of this node's, that end can lie in the future, and nothing
+        // is recorded.
         let began = max(moment.wall.milliseconds &- age, view.unwatched.last.map { min($0.to, lastRound).milliseconds } ?? .min)
         guard began < moment.wall.milliseconds else { return nil }
         return Unwatched(from: WallTime(milliseconds: began), to: moment.wall)

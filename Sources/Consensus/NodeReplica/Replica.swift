@@ -31,7 +31,7 @@ public struct Replica: Sendable {
     /// The round that this node has proposed and not yet applied, with the time of the proposal. There is at most one, because each round
     /// is derived from the view that the previous one produced.
     var roundInFlight: (index: LogIndex, at: MonotonicInstant)?
-    /// The last round proposed here.
+    /// The log position of the last round that this node has proposed.
     var ownRound: LogPosition?
     var pace = CommitPace()
     /// The last round applied: its term, and when it was proposed here or applied here.
@@ -54,7 +54,6 @@ public struct Replica: Sendable {
     var history: HistoryExchange
     /// Set when the view holds uptime history that a replay of the log would not restore, so that a snapshot must store it.
     var wantsSnapshot = false
-    /// A snapshot is being encoded.
     var isEncodingSnapshot = false
     /// When the newest snapshot was taken or received here, or found at the start.
     var snapshotTakenAt: WallTime?
@@ -73,7 +72,8 @@ public struct Replica: Sendable {
     var unpublished: [LogEntry] = []
     /// The voters' store floors from the last round in the log, which may not be applied yet.
     var loggedFloors: NodeMap<StoreFloor> = NodeMap()
-    /// This node's floor in the committed rounds of the log that it started with.
+    /// This node's floor according to the committed rounds in the log that it had at its start. A leader's snapshot is checked against this
+    /// floor (see `noteReplacement`).
     var floorAtStart: StoreFloor?
     var appliedIndex = LogIndex.zero
     var appliedTerm = Term.zero

@@ -24,7 +24,7 @@ public struct ReplicaConfiguration: Equatable, Sendable {
         self.roster = roster
     }
 
-    /// The maximum age of the last applied round with which a leader still serves the view. Slow commits raise it (see `CommitPace`).
+    /// A leader serves the view only while its last applied round is at most this old. Slow commits raise the limit (see `CommitPace`).
     public var serveLimit: Duration { observer.downAfter }
 
     /// The shortest gap between rounds that is recorded as a time without a view. It is longer than a member may be silent, and longer than

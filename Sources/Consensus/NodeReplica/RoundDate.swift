@@ -3,11 +3,12 @@ import RaftCore
 
 /// When the last applied round was current, by this process's monotonic clock. Readers measure the age of this node's view from it.
 ///
-/// A follower that was cut off or paused applies old rounds first, so a round is dated by how long after the previous round the leader
-/// proposed it. The leader's clocks can drift or lose time, though. A backlog arrives faster than it was proposed, so once rounds arrive at
-/// the leader's pace, they are dated by their arrival again.
+/// A follower that was cut off or paused first applies a backlog of old rounds. So a round is dated from the previous round, by adding the
+/// time that passed between the two on the leader. Those dates cannot be used for ever, because the leader's clocks can drift or lose time.
+/// Once rounds arrive at the pace at which they were proposed, the backlog is over, and they are dated by their arrival again.
 ///
-/// `LastView` instead adds an allowance for drift to each interval. Here that would make the last sixteenth of a long backlog look new.
+/// `LastView` handles drift differently: it adds a sixteenth to each interval. With that method, the dates would reach the present too
+/// early, and the last sixteenth of a long backlog would look new.
 struct RoundDate: Equatable, Sendable {
     let at: MonotonicInstant
     private let clusterTime: ClusterTime

@@ -1,6 +1,7 @@
 import RaftCore
 
-/// Decides when a node believes a leader's refusal which says that the node was removed, although it has not applied such a change.
+/// Decides when a node believes that it was removed, if a leader refuses its connections for that reason. The node itself has applied no
+/// such change.
 struct Expulsion: Equatable, Sendable {
     /// When the first such refusal arrived. It is reset whenever this node has a leader.
     private var toldSince: MonotonicInstant?

@@ -60,8 +60,8 @@ struct HelloCheck {
     /// both.
     private func sideToWipe(_ hello: Hello) -> String {
         let sides: [(one: Hello, other: Hello)] = [(own, hello), (hello, own)]
-        // Only `recover` moves an incarnation into another cluster. So the recovered node is the one that the other side still lists as a
-        // voter, but not the other way round.
+        // Only `recover` moves an incarnation into another cluster. The former members still list the recovered node as a voter, but the
+        // recovered node no longer lists them.
         for (one, other) in sides where other.voters.contains(one.incarnation) && !one.voters.contains(other.incarnation) {
             return "Keep \"\(one.memberName)\", unless it was recovered by mistake. Stop the former members, such as "
                 + "\"\(other.memberName)\", and start them"
@@ -114,7 +114,8 @@ struct HelloCheck {
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {
             return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" has the store of member \"\(other)\"")
         }
-        // A joining node may have a cluster ID without ever having been a member, if the change that added it was overwritten.
+        // A cluster ID does not prove that a joining node was a member. The node may have got the ID with a change that added it, and that
+        // change may have been overwritten.
         let hasBelonged = (hello.clusterID != nil && !hello.asksToJoin) || removed.contains(hello.incarnation)
         if known == nil, isComplete, hasBelonged, !members.isEmpty {
             return Refusal(

@@ -122,17 +122,19 @@ struct Neighbours: Equatable, Sendable {
         connections.contains { $0.id == member && $0.greeting.dialled?.address == address && !isProvisional($0) }
     }
 
-    /// Whether a member responds at the host name that it guesses, and not at its stored IP address.
+    /// Whether a member is reached at the host name that it has guessed for itself, while dials to its stored IP address fail.
     func missesStoredAddress(of member: NodeID) -> Bool {
         connections.contains { $0.id == member && $0.hasStoredAddressFailed && isProvisional($0) }
     }
 
-    /// Whether a connection leads to an address that the member has only guessed, while this node still dials the member's stored address.
+    /// Whether this node keeps dialling a member's stored address, although this connection has reached the member at another address. That
+    /// happens only if the member has guessed the other address, and the connection is then called provisional.
     ///
     /// If the guess may replace the stored address, the connection is provisional until the stored address has failed.
     ///
-    /// A guessed host name never replaces the stored address. A stored IP address is then dialled until it responds again. A stored host
-    /// name is not dialled any more, because each dial would query the name server.
+    /// A guessed host name that differs from the stored host never replaces the stored address. If the stored host is an IP address, the
+    /// connection stays provisional, so that this node notices when that address works again. If the stored host is a name, the connection
+    /// is not provisional, because each further dial would query the name server.
     private func isProvisional(_ neighbour: Neighbour) -> Bool {
         let hello: Hello = neighbour.greeting.hello
         guard hello.isAddressGuessed, let dialled = neighbour.greeting.dialled,
@@ -214,7 +216,8 @@ struct Neighbours: Equatable, Sendable {
 
     /// The consequences of accepting a connection.
     struct Acceptance: Equatable {
-        /// The older connections of the same node, which must be closed. A node has only one connection in each direction.
+        /// The older connections that the new one replaces, which must be closed. A peer has one inbound connection, and one outbound
+        /// connection for each address at which it is dialled.
         var replaced: [Neighbour] = []
         /// An error message, if two processes claim to be this peer.
         var twins: String?
@@ -297,7 +300,8 @@ struct Neighbours: Equatable, Sendable {
         return refused
     }
 
-    /// Members and the leader may send frames of full size. Guests may not, because many of them could fill the memory.
+    /// Whether a node may send frames of full size. Once this node has a configuration, only the nodes that `PeerPolicy.isKnown` names may,
+    /// because many guests could fill the memory. Before that, every node may.
     private func isTrusted(_ node: NodeID) -> Bool { !hasMembership || policy.isKnown(node) }
 
     /// Marks and returns the connections whose peers have become members, or the leader, since they were accepted.

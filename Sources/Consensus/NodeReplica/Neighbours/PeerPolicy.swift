@@ -24,7 +24,8 @@ struct PeerPolicy: Equatable, Sendable {
     /// The members that advertise an address other than the configured one, each with the advertised address.
     private var moved: [Peer] = []
 
-    /// The maximum number of guests that are dialled back at the same time.
+    /// The number of guests at which further non-members that connect are no longer dialled back. A member that a change removes becomes a
+    /// guest regardless of this limit.
     static let maximumGuests = 16
 
     /// A node to hold a connection with.
@@ -47,15 +48,17 @@ struct PeerPolicy: Equatable, Sendable {
 
     /// Records the peers of a `ReplicaEffect.connect`, and the configuration in effect at that time.
     mutating func connect(_ members: [Membership.Member], governing membership: Membership) {
-        // A dropped member becomes a guest if it is the leader, because this configuration may be outdated or be overwritten. It also does
-        // if it is connected, because it will send no new hello that would make it a guest.
+        // A member that the new configuration drops becomes a guest in two cases. The leader does, because this configuration may be
+        // outdated, or may be overwritten. A connected member does too, because it will send no new hello, which is how other nodes become
+        // guests.
         let dropped = (governing?.members ?? []).filter { member in
             member.id != id && membership.member(member.id) == nil && (member.id == leader || isCaller(member.id))
         }
         wanted = members
         governing = membership
-        // Find the members whose advertised address differs from this configuration. A guest that has become a member may have moved since
-        // the entry was written. Or a change of address was overwritten, although the member is at its new address.
+        // Find the members whose advertised address differs from the one in this configuration. That happens if a guest has become a
+        // member, and has moved since the entry was written. It also happens if a member has moved, and the entry with its new address was
+        // overwritten.
         for peer in guests + callers where membership.member(peer.id) != nil && !peer.address.isEmpty {
             if !moved.contains(where: { $0.id == peer.id }) { moved.append(peer) }
         }

@@ -2,8 +2,8 @@ public import RaftCore
 
 /// The members that were removed by the changes which this node has applied.
 ///
-/// It must see every configuration, because it would otherwise miss a member that was added and removed in between. After a start it begins
-/// with the oldest configuration in the store, so a removal whose entries have been compacted is forgotten.
+/// Pass every applied configuration to this value, or it would miss a member that was added and removed in between. After a start, the list
+/// begins with the oldest configuration in the store, so a removal whose entries have been compacted is forgotten.
 public struct RemovedMembers: Equatable, Sendable {
     /// The incarnations of the former members, newest last. Only committed changes count.
     public private(set) var incarnations: [NodeID] = []

@@ -8,8 +8,8 @@ struct Admission: Sendable {
     let provesNames: Bool
     /// Set while this node may bootstrap a cluster.
     var bootstrap: Bootstrap?
-    /// The `--cluster.join` addresses that belong to no initial member. A cluster may already run there, if it has grown and has lost its
-    /// initial members since.
+    /// The `--cluster.join` addresses that belong to no initial member. The cluster may already run at these addresses, if it has added
+    /// members since its bootstrap and has lost the initial ones.
     private(set) var laterMembers: [String] = []
     /// Whether all ports of this node are open, and the wait for a response from `laterMembers` is over.
     var isFoundingAllowed = false

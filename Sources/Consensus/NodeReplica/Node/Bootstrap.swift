@@ -33,7 +33,8 @@ public struct Bootstrap: Equatable, Sendable {
     public mutating func take(_ hello: Hello) {
         guard initialNames.contains(hello.memberName), hello.memberName != own.name else { return }
         if hello.clusterID != nil || hello.bootstrapped {
-            // A node that does not bootstrap itself keeps waiting, because the first member may just have bootstrapped this very cluster.
+            // Only the member whose name sorts first treats this as an obstacle. Any other member keeps waiting, because the sender's
+            // cluster may be the one that the first member has just bootstrapped.
             guard initialNames.first == own.name else { return }
             refusal =
                 "\(hello.memberName) already belongs to cluster \(hello.clusterID?.description ?? "of another time"): this node will "

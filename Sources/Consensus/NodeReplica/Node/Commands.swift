@@ -20,8 +20,8 @@ struct Commands: Equatable, Sendable {
     static let longListBytes: Int = 64 << 10
     /// How much longer to wait for a response after the leader has changed or its connection has broken.
     static let doubtfulBudget = Duration.milliseconds(500)
-    /// The time allowed for the transport to encode a long list on another thread. Pings overtake the list meanwhile, so only a ping sent
-    /// after this time proves that the list has arrived.
+    /// The time allowed for the transport to encode a long list on another thread. Pings overtake the list during the encoding. So a
+    /// response to a ping proves the list's arrival only if the ping was sent at least this long after the list.
     static let longestEncoding: Duration = .seconds(5)
     /// The time within which the node at a looked-up address must respond.
     static let lookupBudget = Duration.seconds(3)
@@ -49,7 +49,7 @@ struct Commands: Equatable, Sendable {
         let asker: Asker
         /// The command; nil for a request to join.
         let command: OperatorRequest.Command?
-        /// Words the outcome, using the members' names from before the change.
+        /// Turns the outcome into a message for the operator, using the members' names from before the change.
         let words: OperatorWords
         /// Until this time, a command that was refused for a temporary reason is retried.
         var retriesUntil: MonotonicInstant?
@@ -94,8 +94,10 @@ struct Commands: Equatable, Sendable {
         return forwarded.remove(at: position)
     }
 
-    /// Whether to extend the timeout of a forwarded command. A long list takes long on a slow link, and after a timeout this node would
-    /// send it again. So the node's own commands wait until they have arrived and the leader has had its full time. An operator's command
+    /// Whether to extend the timeout of a forwarded command.
+    ///
+    /// A long list takes long to send on a slow link, and after a timeout this node would send it again. So the timeout of the node's own
+    /// commands is extended until the command has arrived, and then once more, to give the leader its full time. An operator's command
     /// keeps the timeout that the operator chose.
     mutating func extend(_ sequence: UInt64, hasArrived: (Forwarded) -> Bool) -> Bool {
         guard let position = forwarded.firstIndex(where: { $0.sequence == sequence }), !forwarded[position].isDoubtful else { return false }

@@ -27,8 +27,8 @@ struct LeaderLink: Equatable, Sendable {
         case abandon
     }
 
-    /// Both are in election timeouts. The frame's rate is measured for `measuringTime`. A remaining wait of up to `tolerableWait` is better
-    /// than an election.
+    /// Two durations, in election timeouts. The frame's rate is measured for `measuringTime`. If the rest of the frame will arrive within
+    /// `tolerableWait`, the follower waits, because that is better than an election.
     private static let (measuringTime, tolerableWait): (Int, Int) = (2, 5)
     /// The padding is at most the frame's length divided by `paddingDivisor`, and at most `mostPaddingBytes`.
     private static let (paddingDivisor, mostPaddingBytes): (Int, Int) = (4, 1 << 20)

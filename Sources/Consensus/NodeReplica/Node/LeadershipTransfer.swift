@@ -4,8 +4,8 @@ import WireFormat
 
 /// An operator's transfer of leadership, on the node that was asked. This type decides which outcome the operator is told.
 ///
-/// The former leader's reply says only whether it has stepped down, which is before the election, and the reply can be lost. So the result
-/// is the leader that this node follows in a later term.
+/// The former leader's reply says only whether it has stepped down. That reply is sent before the election, and can be lost. So the outcome
+/// depends on which leader this node follows in a later term.
 struct LeadershipTransfer: Equatable, Sendable {
     let ticket: UInt64
     /// When the operator gets an outcome at the latest, based on what is known by then.
@@ -47,8 +47,8 @@ struct LeadershipTransfer: Equatable, Sendable {
             guard winner == elected else { return .unknown("\(words.name(of: winner)) took over, but leads no more. \(Self.advice)") }
             return isLate || votersFollow(in: state) ? .done(nil) : nil
         }
-        // This is how every version refuses a transfer to the leader itself. That refusal shows that the leader responds and is not handing
-        // over, so it counts as success.
+        // `stays` is the refusal with which every version responds if the transfer's target is the leader itself. That refusal shows that
+        // the leader responds and is not handing over. So if the operator named the leader, the refusal counts as success.
         let stays: OperatorOutcome = words.outcome(.transferRefused(.noSuchVoter), of: .transferLeadership(formerLeader))
         switch reply {
         case nil:

@@ -13,7 +13,8 @@ extension Node {
         _ = ask(for: .leader, .changeMembership(change), within: Commands.forwardedBudget) { .changeMembership(change, ticket: $0) }
     }
 
-    /// Whether the stored address of this node deliberately differs from its guessed one, so that the difference does not mean a move.
+    /// Whether this node's guessed host name differs from its stored host. The cluster then keeps the stored address on purpose, so the
+    /// difference does not mean that the node has moved.
     public var keepsStoredAddress: Bool {
         published.status.membership?.member(own.id).map { neighbours.hello.guessesAnotherName(than: $0.address) } ?? false
     }
@@ -27,8 +28,10 @@ extension Node {
     /// Whether a member responds at the host name that it guesses, and not at its stored IP address.
     public func missesStoredAddress(of member: NodeID) -> Bool { neighbours.missesStoredAddress(of: member) }
 
-    /// Two members that have moved together cannot dial each other. So a node that hears from either one tells all other members, once an
-    /// election timeout. Without certificates, any node could thereby have itself dialled in the place of a member.
+    /// Schedules the next report of moved members. Two members that have moved at the same time cannot dial each other. So a node that
+    /// either of them has dialled tells all other members the new address, once per election timeout.
+    ///
+    /// This needs certificates. Without them, any node could claim a member's identity, and have the others dial it in that member's place.
     mutating func scheduleMoves() {
         guard admission.provesNames, !timers.isSet(.passOnMoves), !neighbours.moves.isEmpty else { return }
         timers.set(.passOnMoves, at: now + replica.configuration.raft.electionTimeout)
@@ -43,7 +46,8 @@ extension Node {
         scheduleMoves()
     }
 
-    /// The members are dialled there too. Only a member's own hello changes its stored address.
+    /// Handles a member's report that other members have moved. This node then also dials them at the reported addresses. Their stored
+    /// addresses stay, because only a member's own hello can change its stored address.
     mutating func received(_ moves: [Move], from sender: NodeID) {
         guard admission.provesNames, replica.membership?.member(sender) != nil else { return }
         var isNews: Bool = false

@@ -2,8 +2,9 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// Operators' commands. The leader decides. Any other node forwards a command to the leader once, and never repeats it, because the leader
-// may have carried it out. Commands name nodes by their incarnation, so a command that arrives late cannot hit another node of that name.
+// Operators' commands. The leader decides them, and any other node forwards them to the leader. A command whose outcome is unknown is never
+// forwarded again, because the leader may have carried it out. Commands name nodes by their incarnation, so a command that arrives late
+// cannot hit another node of the same name.
 
 extension Node {
     /// Carries out an operator's command, or forwards it to the leader.
@@ -24,7 +25,8 @@ extension Node {
         if !ask(for: asker, command, within: budget, command.input) { answer(asker, .unavailable(OperatorWords.tooMany)) }
     }
 
-    /// Refuses a maintenance whose end has already passed. A node that was frozen computes that end from an outdated cluster time.
+    /// The reason to refuse a maintenance whose end has already passed, or nil for any other command. Such an end results if the node that
+    /// was asked had been frozen, and computed the end from an outdated cluster time.
     private func pastMaintenance(_ command: OperatorRequest.Command) -> String? {
         guard let maintenance = command.maintenance, let now = published.view.clusterTime,
             maintenance.endMilliseconds <= now.milliseconds
@@ -150,8 +152,8 @@ extension Node {
             let waiting = commands.takeForwarded(reply.sequence)
         else { return }
         timers.cancel(.commandForwarded(reply.sequence))
-        // A leader before 0.5.0 refused because the new node joined while the command was in transit. The refusal changed nothing, so it is
-        // safe to try again, and `adapted` then sends only the removal.
+        // A leader before 0.5.0 refuses a `replace` if the new node has joined while the command was in transit. The refusal has changed
+        // nothing, so it is safe to try again. `adapted` then sends only the removal.
         if reply.refusal != nil, followsFormerVersion, replacementByMember(in: waiting.command) != nil {
             return begin(waiting.command, for: waiting.asker, within: waiting.deadline - now)
         }

@@ -37,17 +37,19 @@ extension Node {
         if restart.end() { hand(.released) }
     }
 
-    /// Asks for the store to be saved if the leader overwrites committed entries. After a start, only the floors from the former log show
-    /// that some of those entries were committed.
+    /// Asks for a copy of the store if the leader overwrites committed entries. After a start, the commit index does not show which entries
+    /// of the log were committed. The floors that this node read from its log do, so they decide.
     mutating func noteTruncation(from index: LogIndex) {
         if neighbours.hello.floors.contains(where: { $0.value.index >= index }) { emit(.keepReplacedHistory) }
     }
 
-    /// Exits if this node is healing and another process has taken over its name, so that it must be a clone. While its original is
-    /// connected, a clone gets no heartbeats, because the other nodes keep dialling the original. The clone then finds out when the
-    /// original's new connection displaces its own.
+    /// Exits if this node is healing and another process has taken over its name. This node must then be a clone.
+    ///
+    /// A clone cannot learn that from a leader's heartbeats while the original is connected, because the other nodes keep dialling the
+    /// original. It finds out when a new connection of the original displaces its own.
     mutating func endIfClone(_ rejection: Rejection, by peer: PeerEndpoint) {
-        // A peer that knows the name under an earlier incarnation also refuses with `nameTaken`, but before the connection is established.
+        // A peer that knows the name under an earlier incarnation also refuses with `nameTaken`, but it does so before the connection is
+        // established. So only the refusal of an established connection counts.
         let isDisplaced: Bool = rejection.reason == .nameTaken && neighbours.hello(at: peer.address) != nil
         if isDisplaced, replica.raft.isHealing { emit(.end(.storeWentBack(own.name, .nameTaken))) }
     }
@@ -57,7 +59,8 @@ extension Replica {
     /// The voters of the current configuration. Empty before the first configuration.
     var voters: [NodeID] { raft.membership?.voters ?? [] }
 
-    /// Whether this node knows that it cannot take part. Once it follows a leader again, its acknowledgements and reports count.
+    /// Whether this node is healing and follows no leader, so that it cannot take part in the cluster. Once it follows a leader again, its
+    /// acknowledgements and reports count.
     var waitsToHeal: Bool { raft.isHealing && raft.currentLeader == nil }
 
     /// The newest floors in this node's log, committed or not. An uncommitted entry counts too, because its floors were true when it was
@@ -68,14 +71,16 @@ extension Replica {
         return floors
     }
 
-    /// Reads the floors of the log's last round, unless that round has been applied. After a start, the view has only the snapshot's
-    /// floors.
+    /// Sets `loggedFloors` from the last round in the log, unless that round has been applied. This is needed because the view lags behind
+    /// the log: after a start, it has only the snapshot's floors.
     mutating func readLoggedFloors() { loggedFloors = floors(through: raft.lastLogIndex) }
 
-    /// This node's floor in the newest round of its log that the floors show to be committed.
+    /// This node's floor in the newest round of its log that is known to be committed. Floors cover only committed entries, so every round
+    /// up to the highest of `loggedFloors` is committed.
     func readCommittedFloor() -> StoreFloor? { floors(through: loggedFloors.values.map(\.index).max() ?? .zero)[id] }
 
-    /// A leader's snapshot replaces the log. Floors never fall along one history, so a lower one shows that committed entries are lost.
+    /// Checks whether a leader's snapshot, which replaces the log, lacks entries that were committed here, and reports them as truncated. A
+    /// node's floor never falls unless the logs have forked. So entries are lost if the snapshot has a lower floor for this node.
     mutating func noteReplacement(by snapshot: Snapshot) {
         let committed: StoreFloor? = view.floors[id]?.raised(by: floorAtStart) ?? floorAtStart
         floorAtStart = nil

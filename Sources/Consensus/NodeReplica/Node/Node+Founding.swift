@@ -45,7 +45,8 @@ extension Node {
         guard admission.bootstrap != nil else { return }
         let wasRefused = admission.bootstrap?.refusal != nil
         admission.bootstrap?.take(hello)
-        // Two nodes that are each about to bootstrap a cluster alone must not wait for each other.
+        // A peer that is about to bootstrap a cluster alone also sets `bootstrapped`. Ignore that if this node is about to do the same, or
+        // each of the two would wait to join the other.
         let isFounded: Bool = hello.clusterID != nil || (hello.bootstrapped && !admission.foundsAlone)
         if admission.mayJoin, isFounded { return joinInstead() }
         if let refusal = admission.bootstrap?.refusal {
@@ -63,7 +64,8 @@ extension Node {
 
     private mutating func joinInstead() {
         admission.bootstrap = nil
-        // As a joining node, this node is not mistaken for a removed member if a change that adds it is overwritten.
+        // A joining node says in its hello that it asks to join. So if a change that adds this node is overwritten, the leader does not
+        // mistake the node for a removed member.
         admission.joining = Joining(own: admission.own)
         timers.set(.foundersWaitedFor, at: now + Node.foundersPatience)
     }

@@ -49,8 +49,8 @@ extension Node {
         let isDirect = request.incarnation == sender
         guard isDirect ? neighbours.greetedName(of: sender) == request.name : status.membership?.member(sender) != nil else { return }
         guard let membership = status.membership else { return refuse(request, of: sender, "this node belongs to no cluster itself") }
-        // Check the list of removed members, because a node that has not applied its own addition does not show in its hello that it ever
-        // was a member.
+        // The hello check may have let a removed node through. If the node never applied the change that added it, its hello does not show
+        // that it was a member. So also check the list of removed members.
         if replica.removed.incarnations.contains(request.incarnation), membership.member(request.incarnation) == nil {
             return reply(.removed("this node was removed: to bring it back, empty its storage path first"), to: request, of: sender)
         }
@@ -74,7 +74,8 @@ extension Node {
     private mutating func admit(_ request: JoinRequest, for sender: NodeID) {
         let member: Membership.Member? = published.status.membership?.member(request.incarnation)
         if let member, member.role == .learner, !neighbours.isConnected(member.id, .outbound) {
-            // A learner without the log does not know the leader and never dials it. So only this request can bring its corrected address.
+            // A learner that the leader has never reached has no log, so it does not know the leader and never dials it. If the learner's
+            // address has been corrected, the leader can therefore learn that only from this request.
             if admission.provesNames, member.name == request.name, neighbours.heard(Move(member: member.id, address: request.address)) {
                 return refreshPeers()
             }

@@ -26,8 +26,8 @@ extension Node {
         case .contact(let connection, let roundTrip):
             if let peer = neighbours[connection]?.id { hand(.contact(peer, roundTrip: roundTrip)) }
         case .progress(let connection, let part):
-            // Ignore the progress of a 0.2.0 peer. As a leader, it would react to the resulting heartbeat reply by sending everything
-            // again.
+            // Ignore the progress of a 0.2.0 peer. Progress makes a follower send a heartbeat reply, and a 0.2.0 leader would react to that
+            // reply by sending everything again.
             guard let hello = neighbours[connection]?.greeting.hello, hello.featureLevel >= FeatureLevel.decisions else { return }
             hand(.receiving(from: hello.incarnation))
             giveTurn(to: hello.incarnation, for: UploadTurn.afterProgress)
@@ -63,7 +63,8 @@ extension Node {
         scheduleMoves()
     }
 
-    /// Call it before the contact that brings the news, or a restarted process would count as reached for a moment.
+    /// Tells the replica whether a peer waits to heal, if that has changed. Call it before reporting the hello or ping as contact.
+    /// Otherwise a restarted peer that waits to heal would count as reached for a moment.
     private mutating func learn(waitsToHeal: Bool, of peer: NodeID) {
         if waitsToHeal != replica.observer.waitsToHeal(peer) { hand(.said(by: peer, waitsToHeal: waitsToHeal)) }
     }

@@ -10,8 +10,8 @@ struct OwnList: Equatable, Sendable {
     /// The list that the files contain, or nil if the node has no target files.
     private(set) var content: TargetList?
     private(set) var formerReadings: [ListDigest] = []
-    /// `--watch.protect`. The node itself holds back a stale list, so the protection works under any leader, and the cluster never records
-    /// that list.
+    /// The value of `--watch.protect`. This node holds back a stale list itself, instead of leaving that to the leader. So the protection
+    /// works under a leader of any version, and the cluster never records the stale list.
     var isProtected: Bool = false
     /// Whether the node has logged that the current list is held back or superseded.
     var isHoldLogged: Bool = false
@@ -117,7 +117,8 @@ extension Node {
         ownList.isHoldLogged = false
         (ownList.isBeingSent, ownList.sent) = (true, content.digest)
         ownList.awaitsUpgrade = published.view.member(below: content.requiredLevel) != nil
-        // A list that awaits an upgrade is not offered by its digest. The full command is refused before it leaves this node.
+        // If a member's version is too old for the list, use the full command instead of offering the digest. This node then refuses that
+        // command itself, so nothing is sent.
         let offers: Bool =
             !isNeeded && !ownList.awaitsUpgrade && leader != own.id && published.view.member(leader, hasLevel: FeatureLevel.decisions)
         let command: RosterCommand = offers ? .offer(content.digest, of: own.id) : .file(content, of: own.id, name: own.name)
@@ -162,7 +163,8 @@ extension Node {
         timers.set(.tellOwnList, at: now + OwnList.leadersFilesDelay)
     }
 
-    /// Logs a warning if the leader has accepted this node's list but another list stays active. That is the rule for a node's first list.
+    /// Logs a warning if the leader has accepted this node's list but another list stays active. That happens with the first list that a
+    /// node reports, because a node's files replace an active list only when they change.
     mutating func explainOwnList() {
         guard ownList.isNews, let content = ownList.content, isOwnListKnown else { return }
         ownList.isNews = false

@@ -13,7 +13,7 @@ struct OwnSource: Equatable, Sendable {
     /// The error of the last poll that was sent, or nil if that poll succeeded.
     var failure: String?
 
-    /// The pause before a poll is sent again that no leader could accept.
+    /// If no leader could accept a poll, the node waits this long before it sends the poll again.
     static let retryPause = Duration.seconds(1)
 }
 
@@ -21,7 +21,8 @@ extension Node {
     /// Why the cluster refuses this node's polls; nil when it does not.
     public var sourceRefusal: String? { ownSources.compactMap(\.refusal).first }
 
-    /// Why this node's latest poll of a source has failed. The Raft log has only the error that made the source stale.
+    /// Why this node's latest poll of a source has failed, or nil. The view cannot tell, because the Raft log has only the error that made
+    /// the source stale, and no later one.
     public func latestFailure(ofSource name: String) -> String? { ownSources.first { $0.name == name }?.failure }
 
     mutating func polled(_ poll: SourcePoll) {

@@ -25,7 +25,8 @@ extension Node {
         uploadTurn = UploadTurn(member: member, end: max(uploadTurn?.end ?? now, now + duration))
     }
 
-    /// A member gets the turn when the leader asks for its files, and keeps it until the leader has decided about them.
+    /// Updates the turn after the leader has responded to a member's command. The member gets the turn when the leader asks for its list,
+    /// and keeps the turn until the leader has decided about that list.
     mutating func passTurn(after command: OperatorRequest.Command, of member: NodeID, _ outcome: OperatorOutcome) {
         if outcome.code == .listNeeded { return giveTurn(to: member, for: OwnList.budget) }
         switch command {

@@ -24,7 +24,7 @@ public struct Node: Sendable {
     var transfers: [LeadershipTransfer] = []
     var timers = Timers()
     var restart: Restart
-    /// Nil when the configured URL always holds.
+    /// Chooses the web URL that this node advertises. Nil if the node always advertises its configured URL.
     var ownURL: OwnURL?
     var ownList = OwnList()
     var ownSources: [OwnSource] = []
@@ -100,7 +100,7 @@ public struct Node: Sendable {
     @discardableResult
     public mutating func beginStart(at moment: Moment) -> [ReplicaEffect] {
         advance(to: moment)
-        // Send the transport the hello first, because it now includes data from the store, such as the members' floors.
+        // Give the transport the hello first, because the hello now includes data from the store, such as the members' floors.
         emit(.greetWith(neighbours.hello))
         let effects = replica.start(at: moment)
         route(effects)
@@ -338,7 +338,8 @@ public struct Node: Sendable {
 
     private static let suspicionPatience = Duration.seconds(3)
 
-    /// Lets a stopping leader go on without a successor. It logs a warning, unless it is the only voter.
+    /// Lets a leader's shutdown continue although no voter can take over. A warning is logged if there are other voters and none of them is
+    /// usable.
     private mutating func cannotHandOver(_ refusal: TransferRefusal) {
         if refusal == .noSuchVoter, replica.membership?.voters.count ?? 0 > 1 {
             emit(.tell(.warning, "cannot hand over leadership: no other voter responds"))

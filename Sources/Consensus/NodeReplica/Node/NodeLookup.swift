@@ -21,8 +21,8 @@ public struct NodeLookup: Equatable, Sendable {
     func finding(in event: NetworkEvent) -> Finding? {
         switch event {
         case .refusedByPeer(let peer, let rejection) where peer.address == address:
-            // For another cluster, do not repeat the peer's text. Its advice is meant for a recovered cluster, and would have the operator
-            // wipe the members.
+            // If the node belongs to another cluster, do not repeat its text. That text is advice for a recovered cluster, and would tell
+            // the operator to wipe this cluster's members.
             guard rejection.reason == .otherCluster else { return .nothing("it refuses: \(rejection.text)") }
             return .nothing("it belongs to another cluster, or has another --cluster.name")
         case .dialFailed(let peer, let problem, let isRefused) where peer.address == address:

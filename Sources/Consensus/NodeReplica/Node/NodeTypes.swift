@@ -70,7 +70,7 @@ public enum NodeInput: Sendable {
     case snapshotEncoded(Snapshot)
     /// The outcome of a job that `NodeEffect.run` started.
     case finished(Job.Outcome)
-    /// The machine was suspended for this long, during which the monotonic clock stood still. This precedes any other event after the
+    /// The machine was suspended for this long, and the monotonic clock stood still meanwhile. This event must be the first one after the
     /// suspend.
     case slept(Duration)
     /// The latest measurements of this machine.
@@ -121,7 +121,8 @@ public enum NodeEffect: Equatable, Sendable {
     case trust(ConnectionID)
     /// End a connection, say why, and count it as rejected.
     case refuse(ConnectionID, Refusal)
-    /// End a connection that a newer one replaces.
+    /// Close a connection without counting it as rejected, for example because a newer one replaces it. If a `Rejection` is given, send it
+    /// to the peer first.
     case close(ConnectionID, saying: Rejection?)
     /// Send the frame on the outbound connection to a node. The frame may be lost.
     case send(Frame, to: NodeID)
@@ -130,7 +131,7 @@ public enum NodeEffect: Equatable, Sendable {
 
     /// Probe exactly the targets of this roster, and hand in each report as `NodeInput.targetsObserved`.
     case watch(WatchOrder)
-    /// Request new probes of exactly these targets, because pages are waiting for their results. The list is sorted by target.
+    /// Request extra probes of exactly these targets: those whose results a page waits for, and those that are about to page.
     case requestProbes(ProbeWishes)
 
     // MARK: Responses

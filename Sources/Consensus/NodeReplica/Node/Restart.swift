@@ -7,10 +7,12 @@ import WireFormat
 /// twice in one term. So a node that starts with a store waits until it has heard from enough other voters to form a majority with them.
 /// One of those has taken part in the newest commits, and knows this node's floor.
 ///
-/// A majority of any configuration that this node or a peer names is enough. This node's own configuration may be old, with voters that are
-/// gone for good. And the newest one may never have been committed, and be known only to the leader that wrote it.
+/// It is enough to hear a majority of any configuration that this node or a peer names. This node's own configuration cannot be required,
+/// because it may be old, with voters that are gone for good. The newest one cannot be required either, because it may never have been
+/// committed, and only the leader that wrote it may know it.
 ///
-/// A whole majority may have been restored together. So without a leader, the remaining voters get an election timeout to connect.
+/// A whole majority may have been restored together, and then none of them knows the newest floors. So unless there is a leader, the node
+/// waits one more election timeout for the remaining voters to connect.
 struct Restart: Equatable, Sendable {
     private let id: NodeID
     private var heard: [NodeID]

@@ -42,7 +42,8 @@ public struct EffectMark: Equatable, Sendable {
 
 /// Computes the marks of effects, in order.
 ///
-/// A view's checksum is cached until the applied index changes, because the view changes in no other way, and summing a large one is slow.
+/// The view's checksum is cached, because it is slow to compute for a large view. The cache holds until the applied index changes, since
+/// only applying an entry or a snapshot changes the view.
 struct EffectMarker: Sendable {
     private var view: (position: LogPosition, sum: UInt64)?
 
