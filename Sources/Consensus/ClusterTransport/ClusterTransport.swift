@@ -31,7 +31,7 @@ public final class ClusterTransport: Sendable {
     private let hello: Hello
     private let tls: Mutex<TLSContexts?>
 
-    /// Keeps the core on the event loop. It is made there too, because only code on the loop can reach the `IOLoop`.
+    /// Keeps the `TransportCore` on the event loop. The core is also created there, because only code on the loop can reach the `IOLoop`.
     private actor Confined {
         private let executor: LoopExecutor
         private let makeCore: @Sendable () -> TransportCore
@@ -137,7 +137,8 @@ public final class ClusterTransport: Sendable {
     /// has this node's own name, repeats an address, or exceeds the limit on peers.
     public func setPeers(_ peers: [PeerEndpoint]) { onLoop { $0.setPeers(peers) } }
 
-    /// Queues a frame for a peer. A frame may be lost, but is never duplicated, and the frames of one connection arrive in order.
+    /// Queues a frame for a peer. A frame may be lost, but is never duplicated. Frames arrive in order, except that some may overtake a
+    /// frame with a long target list (see `ListCoder`).
     ///
     /// - Parameter id: the peer's ID. A frame for an unknown node is counted and dropped.
     public func send(_ frame: Frame, to id: NodeID) { onLoop { $0.send(frame, to: id) } }

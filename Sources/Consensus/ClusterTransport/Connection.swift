@@ -36,13 +36,13 @@ final class Connection {
     private var paced: PacedFrame?
     private var pacingTimer: IOLoop.Timer?
 
-    /// The size of one read. After the process was paused, only one read is sure to run before an expired timer, so it must be large enough
-    /// for the backlog.
+    /// The size of one read. When a paused process resumes, only one read is sure to happen before an expired timer fires. That read must
+    /// be large enough for the frames that arrived during the pause.
     private static let readBytes: Int = 256 << 10
     private static let lowWatermark: Int = 64 << 10
     private static let highWatermark: Int = 256 << 10
-    /// The fewest bytes of an incomplete frame that are reported as progress. The closing of a TLS session takes fewer, and so does not
-    /// count.
+    /// An incomplete frame is reported as progress only once this many bytes have arrived. The message that closes a TLS session is
+    /// shorter, so it is not mistaken for the start of a frame.
     private static let leastProgressBytes: Int = 1_024
     /// The rejection for a peer that connects without TLS. It is sent in plaintext, so that the peer can read it.
     private static let plaintextReply: [UInt8] = {
@@ -97,7 +97,8 @@ final class Connection {
     func write(_ bytes: [UInt8]) {
         stream.send(bytes)
         guard stream.unsentBytes > Connection.highWatermark else { return }
-        // Flush now, so that only a full socket holds frames back. A link's last frame is then also sent if it follows a large one.
+        // Flush now, so that the connection becomes unwritable only if the socket is really full. Otherwise a frame behind a large one
+        // would stay in the link's queue, and be lost if the link is stopped next.
         var before: Int
         repeat {
             before = stream.unsentBytes

@@ -4,20 +4,23 @@ import EventLoops
 import RaftCore
 import WireFormat
 
-/// Encodes and decodes requests with long target lists on another thread, because they would hold up the heartbeats for a second.
+/// Encodes and decodes requests with long target lists on another thread. On the event loop, that work would hold up the heartbeats for a
+/// second.
 ///
-/// Other frames overtake them meanwhile. That is harmless, because a request depends on no other frame.
+/// Other frames overtake such a request meanwhile. That is harmless, because a request depends on no other frame.
 ///
-/// It also encodes the append that carries such a list. That only copies megabytes, but a busy machine can take a second for it too.
+/// The coder also encodes the append that carries such a list. This only copies a few megabytes, but can also take a second on a busy
+/// machine.
 ///
-/// It is `Sendable` because only the event loop touches its state.
+/// The class is safely `Sendable`, because only the event loop touches its state.
 final class ListCoder: @unchecked Sendable {
     private let executor: LoopExecutor
     private let queue: DispatchQueue = DispatchQueue(label: "lists")
     /// The completion handlers of the pending work, in the order in which the queue runs it.
     private var completions: [(any Sendable) -> Void] = []
 
-    /// The limit on pending work. Further work runs on the event loop itself, which keeps the loop from reading more requests meanwhile.
+    /// The limit on pending work. Beyond it, work runs on the event loop itself. The loop then reads no further requests until that work is
+    /// done, which bounds the backlog.
     private static let maximumInFlight: Int = 8
     /// The size above which a request counts as long. It equals the default limit on a non-member's frames.
     private static let longBytes: Int = 128 << 10

@@ -9,7 +9,8 @@ import Streams
 /// 2. A name has at most one lookup in flight, which later dials share.
 /// 3. A dial waits only briefly, and then uses the name's last known addresses.
 ///
-/// It is `Sendable` only so that a lookup's thread can carry the reference back to the loop. That thread touches nothing but constants.
+/// The class is `Sendable` only so that a lookup's thread can carry the reference back to the loop. That thread touches nothing but
+/// constants.
 final class NameBook: @unchecked Sendable {
     private let executor: LoopExecutor
     private let lookUp: HostLookup
@@ -71,7 +72,8 @@ final class NameBook: @unchecked Sendable {
         names[host, default: Name()].dials.append(WaitingDial(number: number, expiry: expiry, answer: answer))
     }
 
-    /// Whether the last lookup found that the name does not exist. An old result starts a new lookup, for the benefit of later calls.
+    /// Whether the last lookup found that the name does not exist. If there is no recent result, the call also starts a lookup, whose
+    /// result later calls return.
     func isDenied(_ host: String) -> Bool {
         let isRecent: Bool = names[host]?.lookupEnded.map { SuspendingClock.now - $0 < NameBook.checkInterval } ?? false
         if !isRecent, names[host]?.lookupBegan == nil { _ = beginLookup(of: host) }

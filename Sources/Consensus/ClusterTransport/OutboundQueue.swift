@@ -1,7 +1,7 @@
 /// The frames that wait for one peer, bounded in number and bytes.
 ///
-/// A full queue first drops its oldest expendable frame, such as a ping or a heartbeat, which the next one supersedes anyway. Without one,
-/// it drops its oldest frame. That is safe because Raft resends what is lost, and newer frames are more useful.
+/// A full queue first drops its oldest expendable frame, such as a ping or a heartbeat, which the next one supersedes anyway. If no frame
+/// is expendable, the queue drops its oldest frame. That is safe because Raft resends what is lost, and newer frames are more useful.
 struct OutboundQueue {
     private var items: [Item] = []
     private var expendables = 0

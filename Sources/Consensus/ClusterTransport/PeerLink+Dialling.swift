@@ -24,8 +24,8 @@ extension PeerLink {
 
     private func found(_ answer: NameBook.Answer, of place: HostPort) {
         guard answer.addresses.isEmpty else { return connect(to: answer.addresses, of: place) }
-        // The name does not resolve, so fall back on the source address of the peer's inbound connection. Do not do that if another link
-        // already reaches the peer. This name would then seem to work, and the cluster would keep it.
+        // The name does not resolve, so fall back on the source address of the peer's inbound connection. Skip the fallback if another link
+        // already reaches the peer. Otherwise the broken name would seem to work, and the cluster would keep it as the peer's address.
         guard id.flatMap(core.link(to:))?.openHello == nil, let source = core.sourceAddress(of: id) else {
             return brokeOff("\(answer.failure ?? .notFound)")
         }

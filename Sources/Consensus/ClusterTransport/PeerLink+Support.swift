@@ -35,7 +35,8 @@ extension PeerLink {
 }
 
 extension Frame {
-    /// Whether a full queue may drop this frame first, because a later frame of the same kind supersedes it.
+    /// Whether a full queue may drop this frame first. That suits frames that a later one supersedes, such as heartbeats, and frames that
+    /// consensus does not need, such as measurements.
     var isExpendable: Bool {
         switch self {
         case .ping, .pong, .measurementRequest, .measurementReply, .timeline, .moves, .padding: return true

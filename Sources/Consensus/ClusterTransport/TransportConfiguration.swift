@@ -44,19 +44,20 @@ public struct TransportConfiguration: Sendable {
         public var hello: Duration = .seconds(2)
         /// The time between two pings on one connection.
         public var ping: Duration = .milliseconds(200)
-        /// The longest wait between two dials of a peer. Together with the `connect` timeout of a lost dial, it ensures that a repaired
-        /// path is found within two seconds.
+        /// The longest wait between two dials of a peer. With the defaults, a repaired path is found within two seconds: one dial may be
+        /// lost and take the `connect` timeout, and the next one follows after this wait.
         public var maximumBackoff: Duration = .milliseconds(800)
-        /// How long sent bytes may stay unacknowledged before the connection is closed and dialled again. TCP doubles its wait with each
-        /// retransmission, so a connection that survived a partition would resume too late.
+        /// How long sent bytes may stay unacknowledged before the connection is closed and dialled again. A new connection is faster after
+        /// a partition. TCP doubles its wait with each retransmission, so the old connection would resume long after the partition ends.
         public var unacknowledged: Duration = .milliseconds(1_500)
         /// How long an inbound connection may be silent before it is closed. A live peer sends several pings a second.
         public var inboundSilence: Duration = .seconds(30)
 
         public init() {}
 
-        /// The `unacknowledged` timeout for a path with this round trip. It allows for three TCP retransmissions, up to four times the
-        /// usual timeout. On a long path, reconnecting would take longer than waiting, and would restart a large frame.
+        /// The `unacknowledged` timeout for a path with this round trip. The timeout is raised to allow for three TCP retransmissions, but
+        /// to at most four times its usual value. On a long path, reconnecting would take longer than waiting, and would restart a large
+        /// frame.
         func unacknowledged(roundTrip: Duration) -> Duration { min(max(unacknowledged, roundTrip * 24), unacknowledged * 4) }
     }
 

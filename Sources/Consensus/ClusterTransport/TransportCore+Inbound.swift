@@ -17,8 +17,8 @@ extension TransportCore {
         }
     }
 
-    /// If too many connections have no hello yet, closes the oldest one of the host that has the most. A host that floods this node thus
-    /// displaces only its own connections.
+    /// Makes room if too many inbound connections have no accepted hello yet. It finds the host with the most such connections, and closes
+    /// that host's oldest one. A host that floods this node thus displaces only its own connections.
     private func makeRoomForStranger() {
         let strangers = inbound.values.filter { $0.hello == nil }
         guard strangers.count >= configuration.limits.strangerConnections else { return }

@@ -10,7 +10,8 @@ public struct TransportStatistics: Equatable, Sendable {
     public var unroutableFrames: UInt64 = 0
     /// The number of inbound connections, including those without a hello yet.
     public var inboundConnections = 0
-    /// The loopback address on which this node listens, if it got there by resolving a name other than `localhost`. Otherwise nil.
+    /// The loopback address on which this node listens, if its listen address is a name that resolved to loopback. Nil otherwise, and for
+    /// the name `localhost`.
     public var loopbackByName: String?
     public var listensOnlyOnIPv4: Bool = false
 
