@@ -4,8 +4,8 @@ import Synchronization
 
 /// A directory on disk that one process at a time can lock.
 ///
-/// The lock is on the directory itself, so no lock file is left in a directory that is then refused. The lock is released when the process
-/// exits.
+/// The lock is on the directory itself, not on a lock file. So if the directory's store is then refused, nothing is left behind in it. The
+/// lock is released when the process exits.
 final class LockedFolder: StoreFolder {
     let path: String
     /// The directory's file descriptor, or -1 once it is released.

@@ -12,7 +12,7 @@ public protocol StoreFolder: Sendable {
     func exists(_ file: String) throws(LogStorageError) -> Bool
     /// The size of a file, or 0 if it does not exist.
     func bytes(of file: String) -> UInt64
-    /// Distinguishes a file from later ones with the same name; nil when there is none.
+    /// A value that distinguishes a file from any later file with the same name. Nil if the file does not exist.
     func identity(of file: String) -> FileIdentity?
     /// The first byte of an existing file, or nil if the file is empty.
     func firstByte(of file: String) throws(LogStorageError) -> UInt8?
