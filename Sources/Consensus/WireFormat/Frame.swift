@@ -72,9 +72,9 @@ public struct Hello: Equatable, Sendable {
     public var floors = NodeMap<StoreFloor>()
     /// The voters of the sender's current configuration. Empty without a configuration.
     public var voters: [NodeID] = []
-    /// The sender's `FeatureLevel`.
     public var featureLevel = FeatureLevel.own
-    /// Whether the sender's store went back, and it follows no leader yet. It then runs, but cannot take part.
+    /// Whether the sender's store was rolled back, and the sender follows no leader yet. Its process then runs, but cannot take part in the
+    /// cluster.
     public var waitsToHeal: Bool = false
 
     /// The protocol versions that this program speaks. Unknown fields and frames are skipped, so the version changes only when an older
@@ -140,7 +140,8 @@ public struct Ping: Equatable, Sendable {
     public var sequence: UInt64
     /// The sender's monotonic time when it sent the ping.
     public var sentNanoseconds: Int64
-    /// As in `Hello`. Each ping repeats it, because a connection outlasts the wait, and any single frame may be dropped.
+    /// The current value of `Hello.waitsToHeal`. The hello alone is not enough, because the wait can end while the connection stays open.
+    /// Every ping repeats the value, because any single frame may be dropped.
     public var waitsToHeal: Bool
 
     public init(sequence: UInt64, sentNanoseconds: Int64, waitsToHeal: Bool = false) {
