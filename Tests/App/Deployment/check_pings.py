@@ -56,7 +56,8 @@ def test_the_installer_permits_pings_and_narrows_no_range(start_container, binar
 
 def test_the_manual_permits_pings_in_an_unprivileged_container(start_container, binary):
     section = (ROOT / "docs/watching.md").read_text().split("### Permission to ping")[1].split("\n#")[0]
-    commands, narrower = "\n".join(re.findall(r"(?m)^    (.*)", section)), re.search(r"range `(.*?)` instead", section)[1]
+    commands = "\n".join(re.findall(r"(?m)^    (.*)", section))
+    narrower = re.search(r"range `(.*?)` instead", (ROOT / "docs/installing.md").read_text())[1]
     shell = start_container(PROXMOX)
     assert "does not permit" in shell(ping(binary))
     shell(commands.replace("0 2147483647", narrower))
