@@ -13,12 +13,12 @@ NONE = "–"
 HOLD = "`--alert.for`"
 
 CONDITIONS = {
-    "QuorumAlertSettingsDiffer": "The nodes have different alert settings.",
+    "QuorumAlertSettingsDiffer": "The nodes have different alert settings, or the leader posts no alerts.",
     "QuorumAlertmanagerFailing": "An Alertmanager does not accept a node's alerts.",
     "QuorumAlertsUnconfirmed": "A node cannot confirm that an Alertmanager keeps its alerts.",
     "QuorumAllTargetsGone": "Prometheus reaches no node of the cluster.",
-    "QuorumAtRisk": "The cluster would lose its quorum if one more voter failed.",
-    "QuorumCertificateEnds": "A member's certificate or its CA expires soon.",
+    "QuorumAtRisk": "A voter is not up, and the cluster would lose its quorum if one more failed.",
+    "QuorumCertificateEnds": "A certificate or CA of a member expires soon, or has expired.",
     "QuorumFinding": "The monitoring itself has a problem.",
     "QuorumLeaderAlive": "Always, for a dead man's switch.",
     "QuorumLeaderFlapping": "The leader changes more often than restarts explain.",
@@ -26,14 +26,14 @@ CONDITIONS = {
     "QuorumLogLinesDropped": "A node has dropped log lines in the last 15 minutes.",
     "QuorumMaintenanceFileRefused": "A node's maintenance file has an error.",
     "QuorumMaintenanceFilesDiffer": "The nodes have different maintenance files.",
-    "QuorumMemberBehind": "A member lags far behind the leader.",
+    "QuorumMemberBehind": "A member's log is more than a minute behind the leader's.",
     "QuorumMemberDegraded": "A member's disk is slow or hangs, or its data is gone.",
     "QuorumMemberFlapping": "A member goes down and up again and again.",
     "QuorumMemberStatusUnknown": "The cluster has never heard from a member.",
     "QuorumMixedClusters": "Different clusters are scraped under the same labels.",
     "QuorumModuleFileRefused": "A node's module file has an error.",
     "QuorumModulesDiffer": "The nodes have different module files.",
-    "QuorumMostServersDown": "At least 55 % of the targets are down.",
+    "QuorumMostServersDown": "At least three targets are down, and they are at least 55 % of the targets.",
     "QuorumNoLeader": "The cluster has lost its quorum.",
     "QuorumNoSpare": "No voter is down, but the loss of one could end the quorum.",
     "QuorumNoTargets": "Prometheus has no scrape targets for the cluster.",
@@ -42,7 +42,7 @@ CONDITIONS = {
     "QuorumNodeNotReady": "A node runs, but has not caught up with the cluster.",
     "QuorumNodeNotScraped": "Prometheus does not scrape one of the nodes.",
     "QuorumPagesAtRisk": "A receiver of pages fails at every Alertmanager.",
-    "QuorumPagesFailing": "A page has failed at every pager of every Alertmanager.",
+    "QuorumPagesFailing": "No Alertmanager could deliver a page to any pager.",
     "QuorumPlaceUnfit": "A prober is not ready, so the others decide without it.",
     "QuorumProberImpaired": "A prober is isolated, overloaded or not ready.",
     "QuorumProberOverloaded": "A prober lacks the CPU or the file descriptors for its probes.",
@@ -55,22 +55,22 @@ CONDITIONS = {
     "QuorumServerDown": "A target is down.",
     "QuorumServerFallback": "A target is up, but one of its IP addresses fails, or requests for gzip fail.",
     "QuorumServerFlapping": "A target goes down and up again and again.",
-    "QuorumServerPartial": "A target fails from some probers, and others reach it.",
+    "QuorumServerPartial": "A target has failed from some probers for five minutes, while others reach it.",
     "QuorumServerSlow": "A target responds slowly.",
     "QuorumServerUnreliable": "Some of a target's probes fail, although it is up.",
     "QuorumServerWaiting": "A target is down, and does not page because its parent is down.",
     "QuorumServersNotProbed": "A node cannot probe some targets.",
-    "QuorumServersUnwatched": "The state of most targets is unknown.",
+    "QuorumServersUnwatched": "Too few probers are ready, or the state of most targets is unknown.",
     "QuorumTargetSourceStale": "No node gets a usable target list from a Prometheus server.",
     "QuorumTest": "You have run `quorum-exporter alerts test`.",
-    "QuorumTwoLeaders": "Two nodes both claim to be the leader.",
+    "QuorumTwoLeaders": "Two nodes have both claimed to be the leader for three minutes.",
     "QuorumUnwatched": "The monitoring has had a gap in the last day.",
-    "QuorumViewStale": "A majority of the voters cannot write to disk.",
+    "QuorumViewStale": "The cluster has a leader but commits nothing, as when most voters cannot write to disk.",
     "QuorumWatchListDiffers": "A node's target file differs from the active list.",
     "QuorumWatchListHeld": "A node has not applied an edit, because its target file was out of date.",
     "QuorumWatchListRefused": "A node's target file has an error.",
     "QuorumWatchdog": "Always, for a dead man's switch.",
-    "QuorumWebCertificateEnds": "The certificate of a node's web port expires soon.",
+    "QuorumWebCertificateEnds": "The certificate of a node's web port expires soon, or has expired.",
 }
 # The delays of rules that have no `for`, because their expression or the leader does the waiting.
 WITHOUT_FOR = {
@@ -79,11 +79,11 @@ WITHOUT_FOR = {
         "QuorumNodeDown": "30 s", "QuorumServerDown": "30 s", "QuorumMostServersDown": "30 s", "QuorumServerWaiting": "5 min",
         "QuorumNoLeader": "35 s", "QuorumViewStale": "35 s"},
 }
-# The cluster's delays, from `PageRule`, `WarningRules`, `LeaderlessAlarm` and `CounterHistory`.
+# The cluster's delays, from `PageRule`, `WarningRules`, `Delivery`, `CounterHistory` and `ReceiverFindings`.
 POSTED_AFTER = {
     "QuorumNodeDown": HOLD, "QuorumServerDown": HOLD, "QuorumMostServersDown": HOLD, "QuorumServerWaiting": "5 min",
     "QuorumServersUnwatched": "2 min", "QuorumProbersMissing": "1 min", "QuorumNoLeader": "about 30 s", "QuorumReceiverFailing": "45 s",
-    "QuorumPagesAtRisk": "45 s", "QuorumPagesFailing": "0 s", "QuorumLeaderAlive": "0 s", "QuorumTest": "0 s",
+    "QuorumPagesAtRisk": "45 s", "QuorumPagesFailing": "about 85 s", "QuorumLeaderAlive": "0 s", "QuorumTest": "0 s",
 }
 WARNING_POSTED_AFTER = "1 min †"
 
