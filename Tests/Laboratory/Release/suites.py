@@ -75,7 +75,7 @@ SUITES: dict[str, Suite] = {
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
     "test-deploy": Suite(
-        0.5, ("docs/watching.md", *MACHINES, *python("check_operator check_pod_updates check_pings")),
+        0.5, ("docs/installing.md", "docs/watching.md", *MACHINES, *python("check_operator check_pod_updates check_pings")),
         examples=("docs/kubernetes.md",)),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.5, python("check_conditions")),
