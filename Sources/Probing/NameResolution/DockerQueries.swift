@@ -13,6 +13,8 @@ final class DockerQueries: NameQueries {
     private let resolver: Resolver
     /// Whether a control query has shown that SERVFAIL means a missing name.
     private var isMissing: Bool = false
+    /// Whether the missing name was last found as a container.
+    private var isStoppedContainer: Bool = false
     /// The first failure below a search domain.
     private var searchFailure: Reply?
 
@@ -28,6 +30,8 @@ final class DockerQueries: NameQueries {
     }
 
     func query(_ name: String, _ family: AddressChoice.Family, known: NameServers.Known, completion: @escaping (Reply) -> Void) {
+        // A wildcard in a search domain would keep the stopped container up.
+        if isStoppedContainer, name != host { return servers.schedule(after: 0) { completion(.noName) } }
         servers.query(name, family, known: known) { [self] reply in
             if case .found(let addresses, let ttl) = reply {
                 // A forwarded record can have the same TTL.
@@ -51,14 +55,19 @@ final class DockerQueries: NameQueries {
 
     private func explainServerFailure(_ completion: @escaping (Reply) -> Void) {
         let name: CachedName = cached
+        func reportMissing() {
+            isStoppedContainer = name.isContainer
+            completion(.noName)
+        }
         // A container that had returned would get Docker's own response, whatever the state of the upstream server.
-        if isMissing || (name.isContainer && name.families.isEmpty) { return completion(.noName) }
+        if isMissing || (name.isContainer && name.families.isEmpty) { return reportMissing() }
         let mayBeContainer: Bool = name.qualifiedName == nil && !host.contains(".")
         // A forwarded name keeps its addresses, because the upstream server may fail only for the names of the LAN.
         guard name.isContainer || mayBeContainer else { return completion(.serverFailure) }
         upstream.check { [self] isWorking in
-            isMissing = isMissing || isWorking
-            completion(isWorking ? .noName : .serverFailure)
+            guard isWorking else { return completion(.serverFailure) }
+            isMissing = true
+            reportMissing()
         }
     }
 }
