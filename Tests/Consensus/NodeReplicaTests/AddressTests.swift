@@ -118,13 +118,21 @@ import WireFormat
 
     @Test(
         arguments: [
-            ([], [], "d.example"), (["a"], [], "d.example"), (["a", "b"], [], "d"), (["a"], ["b"], "d"), (["b"], ["b"], "d.example"),
-            (["a", "b"], ["a", "b"], "d.example"),
+            ([], [], "d.example"), (["a"], [], "d.example"), (["a", "b"], [], "d"), (["a"], ["b"], "d.example"),
+            (["b"], ["b"], "d.example"), (["a", "b"], ["a", "b"], "d.example"),
         ] as [([String], [String], String)])
     func aURLLeavesAStoredHostThatNoRunningMemberCanUse(reporters: [String], down: [String], host: String) throws {
         let seen: ReplicaSnapshot = try snapshot(reporters: reporters, down: down)
         var url: OwnURL = OwnURL(configured: "http://d:80", status: seen.status, at: MonotonicInstant(nanoseconds: 0))
         #expect(url.follow(seen, at: MonotonicInstant(nanoseconds: 0)) == "http://\(host):80")
+    }
+
+    @Test func aURLThatHasLeftTheStoredHostStaysWhileAnotherMemberIsDown() throws {
+        let start: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
+        let whole: ReplicaSnapshot = try snapshot(reporters: ["a", "b"])
+        var url: OwnURL = OwnURL(configured: "http://d:80", status: whole.status, at: start)
+        #expect(url.follow(whole, at: start) == "http://d:80")
+        #expect(url.follow(try snapshot(reporters: ["a"], down: ["b"]), at: start + .seconds(600)) == "http://d:80")
     }
 
     @Test func aRestartedNodeKeepsItsHostNameUntilTheStoredHostHasWorkedForAMinute() throws {

@@ -29,16 +29,19 @@ struct OwnURL: Equatable, Sendable {
             return configured
         }
         let hasView: Bool = snapshot.caughtUp && snapshot.status.leader != nil
-        if hasView ? Self.isStale(own, in: snapshot.view) : staleAt != nil { staleAt = now }
+        if hasView ? isStale(own, in: snapshot.view) : staleAt != nil { staleAt = now }
         if let last = staleAt, now - last > Self.memory { staleAt = nil }
         return staleAt == nil ? AddressRule.url(configured, withHostOf: own.address) : configured
     }
 
     /// Whether all other running members report this node's stored address as stale. A report from only some of them is not enough, because
     /// those members may just lack a search domain or a route.
-    private static func isStale(_ own: Membership.Member, in view: ClusterHealthView) -> Bool {
+    ///
+    /// The URL first changes only while most other members run, so that a failure elsewhere does not change it.
+    private func isStale(_ own: Membership.Member, in view: ClusterHealthView) -> Bool {
         let others: [MemberRow] = view.rows.compactMap { $0.id != own.id && $0.value.isUp == true ? $0.value : nil }
-        return !others.isEmpty
+        let areEnough: Bool = staleAt == nil ? 2 * others.count > view.rows.count - 1 : !others.isEmpty
+        return areEnough
             && others.allSatisfy { other in
                 other.sample?.findings.contains { $0.kind == ReportedFinding.staleAddress && $0.subject == own.name } == true
             }
