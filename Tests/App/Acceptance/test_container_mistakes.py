@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import subprocess
+from pathlib import Path
 
 import pytest
 from abilities import need, need_mounts, need_networks
@@ -101,6 +102,28 @@ def test_the_variables_of_a_kubernetes_service_get_no_warning(binary, tmp_path):
     variables = {f"{service}_{end}": value for service in services for end, value in ends.items()}
     status, text = said(binary, "check-config", "--storage.path=data", cwd=tmp_path, QUORUM_WATCH_FILES="", **variables)
     assert status == 0 and "variable" not in text
+
+
+@pytest.mark.parametrize("init", [[], ["xargs", "--"]], ids=["alone", "behind an init"])
+def test_check_config_takes_the_flags_of_the_containers_node_unless_a_variable_names_another_file(cleanup, binary, tmp_path, init):
+    need_mounts()
+    (tmp_path / "good.yml").write_text(LIST)
+    (tmp_path / "bad.yml").write_text("[")
+    program, storage = tmp_path / "quorum-exporter", str(tmp_path / "data")
+    program.symlink_to(binary)
+    container = cleanup.enter_context(subprocess.Popen(
+        ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", *init, program, "serve", "--cluster.member=inside",
+         f"--watch.file={tmp_path}/good.yml", "--web.listen-address=127.0.0.1:0"],
+        stdin=subprocess.DEVNULL, env=os.environ | {"QUORUM_STORAGE_PATH": storage}))
+    cleanup.callback(container.kill)
+    eventually((tmp_path / "data/admin.sock").stat)
+    first = Path(f"/proc/{container.pid}/task/{container.pid}/children").read_text().strip()
+    check = ["nsenter", "--target", first, "--pid", "--mount", program, "check-config"]
+
+    status, text = said(*check, QUORUM_STORAGE_PATH=storage)
+    assert status == 0 and "ok: member inside" in text
+    status, text = said(*check, QUORUM_STORAGE_PATH=storage, QUORUM_WATCH_FILE=f"{tmp_path}/bad.yml")
+    assert status == 2 and "bad.yml" in text
 
 
 @pytest.fixture
