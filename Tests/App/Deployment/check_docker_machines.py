@@ -146,6 +146,9 @@ def test_a_damaged_backup_deletes_nothing_and_a_good_one_restores_the_cluster(ho
     hosts["c"].wait_for_targets({DEAD: "maintenance", later: "down"})
     for name in "ab":
         hosts[name].sh(f"cd {name}; docker compose down --volumes")
+    hosts["c"].sh("docker restart quorum-node")
+    saving = "exec 2>&1; cd clone; " + blocks("Saving a survivor's data")[0][1]
+    assert "2, 1 in maintenance" in eventually(lambda: admin.sh(saving), pause=1)
     admin.follow("Restoring a backup", "clone")
     assert wait_until_whole(hosts) != cluster
     hosts["c"].wait_for_targets({DEAD: "maintenance", later: "down"})

@@ -19,7 +19,8 @@ extension AdminRoutes {
         }
         guard snapshot.caughtUp || takesStored, let own = snapshot.status.membership?.member(snapshot.status.id) else {
             let text =
-                "this node has not caught up with a leader since its start. If the quorum is lost for good, stop it and use 'recover'"
+                "this node has not caught up with a leader since its start. If the quorum is lost for good, use 'backup --stored', "
+                + "or stop the node and use 'recover'"
             return try refused(refusal(503, "no_round", text))
         }
         let position = LogPosition(index: snapshot.appliedIndex, term: snapshot.status.term)
