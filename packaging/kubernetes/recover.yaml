@@ -15,7 +15,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: recover
-      # The same as in kustomization.yaml.
+      # Set the name and the tag that your kustomization.yaml has.
       image: registry.example/quorum-exporter:latest
       args: [recover, --storage.path=/var/lib/quorum-exporter, --cluster.member=quorum-exporter-0, --from, "-", --yes]
       stdin: true

@@ -10,7 +10,8 @@ extension SavedState {
             $0.maintenance?.holds(at: view.clusterTime ?? ClusterTime(milliseconds: 0)) == true
         }
         return [
-            ["cluster", clusterName.printable], ["copy of", memberName.printable], ["data", age], ["log index", "\(position.index)"],
+            ["cluster", clusterName.printable], ["identity", view.membership.map { "\($0.clusterID)" } ?? "none"],
+            ["copy of", memberName.printable], ["data", age], ["log index", "\(position.index)"],
             ["targets", "\(Words.number(view.roster.targets.count)), \(Words.number(maintained)) in maintenance"],
         ]
     }

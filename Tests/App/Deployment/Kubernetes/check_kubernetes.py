@@ -174,7 +174,11 @@ def test_an_installation_of_1_2_0_follows_latest_and_then_takes_the_new_manifest
     (new,) = images()
     assert new != old
 
-    take_new("kustomization.yaml")
+    # Back to the StatefulSet of 1.2.0, so that the changelog's command has to remove that version's fields.
+    (site.manifests / "base/statefulset.yaml").write_text(released("packaging/kubernetes/base/statefulset.yaml"))
+    site.run("kubectl apply --kustomize packaging/kubernetes")
+    assert "emptyDir" in json.dumps(site.get("statefulset quorum-exporter")["spec"])
+    take_new("kustomization.yaml", "base/statefulset.yaml")
     add_300_kib_to_the_list(site)
     assert re.findall("Replacing (.*)", site.follow("Updating")) == list(map(pod, range(3)))
     assert site.wait_until_whole(targets) == identity and site.identities("pvc") == claims and eventually(page, pause=2) == labels
@@ -239,17 +243,23 @@ def test_a_survivor_that_has_restarted_is_recovered(site):
     install(site)
     put_into_maintenance(site, FIRST)
     site.wait_until_whole({FIRST: "maintenance"})
-    site.damage(0, 2)
+    site.damage(0)
+    site.remove_disk(2)
     site.run(f"{KUBECTL} delete pod {pod(1)}")
     site.wait_without_leader(1)
-    stores = site.follow("Recovery")
+    stores = site.run("PATIENCE=25 " + blocks("Recovery")[0])
     assert re.search(rf"store of {pod(1)} is .* old.*1 in maintenance", stores), stores
-    assert len(re.findall("cannot be read: .*damaged", stores)) == 2, stores
+    assert re.search(f"{pod(0)} cannot be read: .*damaged", stores) and f"{pod(2)} cannot be reached" in stores, stores
     claims = site.identities("pvc")
-    output = site.run(SURVIVOR, answer="y\n")
+    site.interrupt(f"PATIENCE=60 {SURVIVOR}", "Applying the ConfigMap")
+    # Too early, as a user does who corrects the list. It makes a pod 3.
+    site.apply()
+    eventually(lambda: site.get(f"pvc data-{pod(3)}"), pause=1)
+    output = site.run(SURVIVOR)
     assert "Warning" not in output and len(re.findall(r"voter(, leads)? +up ", output)) == 3, output
     site.check_whole({FIRST: "maintenance"})
     assert [name for name, _ in site.identities("pvc").items() & claims.items()] == [f"data-{pod(1)}"]
+    assert sorted(site.identities("pvc")) == [f"data-{pod(number)}" for number in range(3)]
 
 
 def test_a_backup_replaces_the_empty_cluster_that_follows_the_loss_of_all_volumes(site):
@@ -298,13 +308,19 @@ def test_five_nodes_are_recovered_from_the_last_pod_and_from_a_backup(site, kube
     # Each run is killed a step later than the one before.
     for step in ["Recovering the store", f"data-{pod(1)}.* deleted", f"Waiting for {pod(4)}", f"Adding {pod(2)}", f"Waiting for {pod(0)}"]:
         site.interrupt(recover, step)
-    assert "reports a leader" in site.run(BACKUP, status=1, answer="y\n")
+    assert f"To continue it, run this script with --survivor {pod(4)}" in site.run(BACKUP, status=1, answer="y\n")
     assert "The cluster has 5 voters" in site.run(recover)
     site.check_whole({FIRST: "maintenance"}, replicas=5)
 
-    site.damage(0, 1, 2)
-    site.wait_without_leader(4)
-    assert re.findall("Warning: the store of (.*) is newer", site.run(BACKUP, answer="y\n")) == [pod(3), pod(4)]
+    # With empty volumes, the first three pods bootstrap a cluster of their own.
+    stop = (f"{KUBECTL} scale statefulset quorum-exporter --replicas 0\n"
+            f"{KUBECTL} wait --for delete pods --selector app.kubernetes.io/name=quorum-exporter --timeout 2m")
+    site.run(f"{KUBECTL} delete " + " ".join(f"pvc/data-{pod(number)} pod/{pod(number)}" for number in range(3)))
+    eventually(lambda: site.metrics("quorum_view_term"), seconds=300, pause=2)
+    site.run(stop)
+    question = site.run(recover, status=1, answer="n\n")
+    assert "belong to different clusters" in question and f"--survivor {pod(0)}" not in question
+    assert re.findall("Warning: the store of (.*) is newer", site.run(BACKUP, answer="y\n")) == list(map(pod, range(5)))
     identity = site.wait_until_whole({FIRST: "up"}, replicas=5)
 
     site.edit("kustomization.yaml", line, "")

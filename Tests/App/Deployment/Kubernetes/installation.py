@@ -180,6 +180,10 @@ class Installation:
             self.run(f"cd {self.volume(number)}; head -c 65536 /dev/urandom >new; chown 65532 new; mv new quorum.sqlite")
         self.run(f"{KUBECTL} delete pod {' '.join(map(pod, numbers))}")
 
+    def remove_disk(self, number):
+        """The claim stays bound to a path that does not exist."""
+        self.run(f"umount --lazy {self.volume(number)}; rmdir {self.volume(number)}; {KUBECTL} delete pod {pod(number)}")
+
     def interrupt(self, script, line, answer="y\n"):
         """Kills a script and all its processes once it has printed this line."""
         output = ""

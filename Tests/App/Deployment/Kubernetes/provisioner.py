@@ -44,7 +44,8 @@ def step():
     for name, volume in volumes.items():
         if volume["status"]["phase"] == "Released":
             api(f"persistentvolumes/{name}", method="DELETE")
-            subprocess.run(["umount", "--lazy", STATE / "volumes" / name], check=True)
+            if (STATE / "volumes" / name).is_mount():
+                subprocess.run(["umount", "--lazy", STATE / "volumes" / name], check=True)
             (STATE / "volumes" / f"{name}.img").unlink()
 
 
