@@ -4,7 +4,8 @@ import Glibc
 /// Closes the sockets of one thread's probes; confined to that thread.
 ///
 /// Linux's connection tracking keeps a connection for 120 s after an orderly close, and for 10 s after a reset. At an interval of 5 s, a
-/// target therefore holds 24 entries or 2. The reset comes only after one side has closed, so that the server reads an ordinary end.
+/// target therefore holds 24 entries or 2. The reset comes only after one side has closed, so a server that still waits for a request
+/// reads an ordinary end.
 final class SocketCloser {
     private let loop: IOLoop
     private let budget: SocketBudget
