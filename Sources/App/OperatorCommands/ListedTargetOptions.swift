@@ -3,7 +3,10 @@ package import CommandParsing
 /// The part of `probe` that asks a node.
 package struct ListedTargetOptions: ParsableArguments {
     @Option(
-        name: "target", help: ArgumentHelp("A listed target. This machine's node probes it with its module and checks.", valueName: "name"))
+        name: "target",
+        help: ArgumentHelp(
+            "The name of a target in the active list. This machine's node probes it with the target's own module and settings.",
+            valueName: "name"))
     package var name: String?
     @OptionGroup var options: NodeOptions
 
