@@ -7,6 +7,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -47,10 +48,15 @@ class Job:
         self.stopped_as: str | None = None
         priority = ["chrt", "--idle", "0"] if is_idle else []
         command = [*priority, "make", "--no-print-directory", *(f"--old-file={one}" for one in prepared), target]
+        # Linux shares the CPU time among sessions first, so one suite's many processes cannot starve another suite's nodes.
         with open(self.log, "wb") as output:
             self.process: subprocess.Popen[bytes] = subprocess.Popen(
                 [sys.executable, "-B", Path(__file__).with_name("supervise.py"), *command], env=ENVIRONMENT, stdin=subprocess.DEVNULL,
-                stdout=output, stderr=output, process_group=0)
+                stdout=output, stderr=output, start_new_session=True)
+        if is_idle:
+            # The priority of a process counts only within its session. Source: sched(7), "The autogroup feature".
+            with suppress(OSError):
+                Path(f"/proc/{self.process.pid}/autogroup").write_text("19")
 
     def stop(self, outcome: str) -> None:
         self.stopped_as = outcome

@@ -37,6 +37,7 @@ class Check:
         self.prepared: list[str] = []
         self.running: list[Job] = []
         self.unhandled_stops: int = 0
+        self.highest_load: float = 0
         self.progress_at: float = time.monotonic() + PROGRESS_SECONDS
 
     def stop(self, *_: object) -> None:
@@ -70,7 +71,10 @@ class Check:
         busy = [self.cores[job.target] for job in self.running if self.cores[job.target] != IDLE]
         if ALONE in [self.cores[name], *busy]:
             return not self.running
-        return not busy or self.cores[name] == IDLE or sum(busy) + self.cores[name] <= self.budget
+        if self.cores[name] == IDLE:
+            # Each one can use all cores, so a second one would only raise the load.
+            return len(busy) == len(self.running)
+        return not busy or sum(busy) + self.cores[name] <= self.budget
 
     def start(self, target: str) -> None:
         print(f"== make {target}", flush=True)
@@ -92,9 +96,11 @@ class Check:
                         print(*job.output().splitlines()[-60:], f"The whole log is {job.log}.", sep="\n")
                     print(f"{job.target}: {result.outcome} after {duration(result.seconds)}", flush=True)
                     return job.target, result
+            load = os.getloadavg()[0]
+            self.highest_load = max(self.highest_load, load)
             if time.monotonic() >= self.progress_at:
                 self.progress_at = time.monotonic() + PROGRESS_SECONDS
-                print("Running:", *(job.target for job in self.running), f"({len(self.waiting)} waiting)", flush=True)
+                print("Running:", *(job.target for job in self.running), f"({len(self.waiting)} waiting, load {load:.0f})", flush=True)
             time.sleep(0.1)
 
     def finish(self, name: str, result: Result) -> None:
@@ -126,7 +132,8 @@ def main() -> int:
     preparation = time.monotonic() - began
     check.run()
     have_passed = report(names, arguments.settings)
-    print(f"This run took {duration(time.monotonic() - began)}, with {duration(preparation)} for installing and building.")
+    print(f"This run took {duration(time.monotonic() - began)}, with {duration(preparation)} for installing and building.",
+          f"The load reached {check.highest_load:.0f}.")
     return 0 if have_passed else 1
 
 

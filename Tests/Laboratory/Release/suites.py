@@ -52,16 +52,16 @@ def python(names: str) -> tuple[str, ...]:
 
 # In the order in which they start, so the long ones come early.
 SUITES: dict[str, Suite] = {
-    "test-nights": Suite(0.8, (NIGHTS,)),
+    "test-nights": Suite(0.4, (NIGHTS,)),
     "test-package": Suite(
-        0.5, (*MACHINES, PACKAGE_TESTS,
+        0.4, (*MACHINES, PACKAGE_TESTS,
               *python("check_guide check_installer check_first_year check_team check_service_advice check_packages")),
         examples=GUIDES),
     "test-kubernetes": Suite(
         0.8, (*MACHINES, *python("check_kubernetes")), examples=("docs/containers.md", "docs/kubernetes.md"), is_local=True),
-    "test-docker": Suite(0.8, (*MACHINES, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
+    "test-docker": Suite(0.5, (*MACHINES, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(0.17, (STORES,), examples=("docs/node-down.md", "docs/prometheus.md")),
-    "test-fallbacks": Suite(0.8, python("check_mdns check_fallbacks check_names check_server_logs")),
+    "test-fallbacks": Suite(0.3, python("check_mdns check_fallbacks check_names check_server_logs")),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),
@@ -69,7 +69,7 @@ SUITES: dict[str, Suite] = {
     "test-rule-notifications": Suite(0.2, (MANIFEST, *SWIFT_TESTS)),
     "test-findings": Suite(0.1, python("check_findings")),
     "test-repairs": Suite(0.5, python("check_addresses check_advice check_old_member check_restores check_supervised")),
-    "test-large": Suite(0.8, python("check_large_site")),
+    "test-large": Suite(1, python("check_large_site")),
     "test-mixed-versions": Suite(0.3, python("check_membership check_spanning_outage test_sites")),
     "test-tokens": Suite(0.2, python("check_tokens")),
     "test-returns": Suite(0.3, python("check_returns")),
@@ -78,7 +78,7 @@ SUITES: dict[str, Suite] = {
         0.5, ("docs/installing.md", "docs/watching.md", *MACHINES, *python("check_operator check_pod_updates check_pings")),
         examples=("docs/kubernetes.md",)),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
-    "test-conditions": Suite(0.5, python("check_conditions")),
+    "test-conditions": Suite(0.7, python("check_conditions")),
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),
     "lint-workflows": Suite(0.1, ()),
     "test-patches": Suite(0.1, ("Tests/Laboratory/Mutants/*",)),

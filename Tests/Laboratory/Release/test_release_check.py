@@ -131,11 +131,20 @@ def test_waiting_suites_run_side_by_side_after_one_build(clone: Path) -> None:
     assert runs(clone)[0] == "build" and sorted(runs(clone)[1:]) == sorted(names)
 
 
-@pytest.mark.parametrize(("cores", "names"), [(1, ["test-nights", "test-package"]), (64, ["test-tokens", "test-mass-notification"])])
+@pytest.mark.parametrize(("cores", "names"), [
+    (1, ["test-docker", "test-kubernetes"]), (64, ["test-tokens", "test-rolling-upgrade"]), (64, ["explore", "simulate"])])
 def test_a_suite_waits_for_its_cores(clone: Path, cores: int, names: list[str]) -> None:
     write_suites(clone, names, "mkdir .build-busy && sleep 0.5 && rmdir .build-busy")
     for run in "first", "second":
         assert check(clone, f"--cores={cores}", f"--settings={run}", *names) == (0, dict.fromkeys(names, "passed")), run
+
+
+@pytest.mark.skipif(not Path("/proc/self/autogroup").exists(), reason="the kernel has no autogroups")
+def test_a_computing_suite_yields_to_the_sessions_of_other_suites(clone: Path) -> None:
+    write_suites(clone, ["simulate", "test-tokens"], "sleep 0.5; cat /proc/self/autogroup >.build-$@")
+    assert check(clone, "simulate", "test-tokens")[0] == 0
+    (idle_group, *_, idle_nice), (group, *_, nice) = ((clone / f".build-{name}").read_text().split() for name in ["simulate", "test-tokens"])
+    assert idle_group != group and (idle_nice, nice) == ("19", "0")
 
 
 def test_a_failed_build_fails_its_suites(clone: Path) -> None:
