@@ -96,7 +96,7 @@ test-rule-notifications: test-tools test-bundle
 	Tests/Metrics/Notifications/watched-servers --interval 30
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 
-# On slow cores, only the release program posts 10,000 alerts within one group_wait.
+# Three unoptimised nodes with 10,000 targets would overload two cores.
 test-mass-notification: TESTED = $(PROGRAM)
 test-mass-notification: test-tools $(PYTHON_READY) $(PROGRAM_READY) $(NEWEST)
 	$(CHECK) Tests/Metrics/Notifications/check_mass_notification.py

@@ -56,7 +56,8 @@ def machines(stack, directory, options):
     return max(seconds), stories == [["firing", "resolved"]] * 3, f"slowest of {[round(one, 1) for one in seconds]}; {stories}"
 
 
-def mass_failure(stack, directory, options):
+def kill_10000_targets(stack, directory, options):
+    """Returns the webhook, the time of the death, and a function that counts the elections since."""
     webhook, target = Webhook(stack), SimpleNamespace(address=free_addresses(1)[0])
     paths = " ".join(f"{kind}_temp_path .;" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
     (directory / "nginx.conf").write_text("daemon off; master_process off; pid nginx.pid; events { worker_connections 4096; } "
@@ -72,12 +73,17 @@ def mass_failure(stack, directory, options):
         return status["term"]
     term = eventually(term_once_all_are_up, pause=2)
     nginx.kill()
-    began = time.monotonic()
+    return webhook, time.monotonic(), lambda: json.loads(cluster.get("/api/v1/status"))["term"] - term
+
+
+def mass_failure(stack, directory, options):
+    """They are one notification only if the machine posts them all within group_wait."""
+    webhook, began, count_elections = kill_10000_targets(stack, directory, options)
     seconds = webhook.wait_for("firing", "QuorumMostServersDown") - began
     # An update would leave after group_interval.
     time.sleep(70)
     counts = [len(one["alerts"]) for one in webhook.notifications if one["receiver"] == "pager"]
-    elections = json.loads(cluster.get("/api/v1/status"))["term"] - term
+    elections = count_elections()
     return seconds, counts == [10_001] and elections == 0, f"alerts in each notification: {counts}; {elections} elections"
 
 
