@@ -44,7 +44,9 @@ def test_the_trial_alerts_is_scraped_and_replaces_a_lost_volume(start_host, clon
 
     cluster = wait_until_whole(host)
     host.sh(f"{COMPOSE} rm --stop --force c; docker volume rm quorum_data-c; docker compose up --detach --no-deps c")
-    host.follow("A lost volume in the trial", "clone")
+    (_, replace), (_, promote) = blocks("A lost volume in the trial")
+    host.sh(f"cd clone; {replace}")
+    eventually(lambda: host.sh(f"cd clone; {promote}"), pause=1)
     assert wait_until_whole(host) == cluster
     host.wait_for_targets(OTHERS | {GRAFANA: "down"}, 10330)
 
