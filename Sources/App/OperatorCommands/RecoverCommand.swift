@@ -25,8 +25,8 @@ public struct RecoverCommand: ParsableCommand {
     @Option(
         name: "cluster.member",
         help: ArgumentHelp(
-            "The former member that this machine becomes. Default: the member that wrote the store, or else the backup.", valueName: "name")
-    )
+            "The former member that this machine becomes. Default: the member that wrote the store. Without a store, the member that "
+                + "wrote the backup.", valueName: "name"))
     var memberName: String?
     @Option(
         name: "cluster.advertise-address",
