@@ -64,12 +64,25 @@ def test_a_limit_excuses_only_what_follows_its_cause(limit: str, cause: list[Rec
     assert None in excuses(within)
 
 
-def test_a_page_may_repeat_once_after_a_peer_has_left_it_out() -> None:
-    def other(time: float, node: str, status: str) -> Record:
-        """A notification of the same group, about an alert that is no outage."""
-        alert = {"status": status, "fingerprint": "2", "labels": {"alertname": "Other"}, "annotations": {"summary": "other"}}
-        return told(time, node, status) | {"body": {"groupKey": "db", "alerts": [alert]}}
+def other(time: float, node: str, status: str) -> Record:
+    """A notification of the same group, about an alert that is no outage."""
+    alert = {"status": status, "fingerprint": "2", "labels": {"alertname": "Other"}, "annotations": {"summary": "other"}}
+    return told(time, node, status) | {"body": {"groupKey": "db", "alerts": [alert]}}
 
+
+def test_a_returning_machine_may_have_the_last_word_only_in_a_group_that_resolves() -> None:
+    def last_word(*records: Record) -> list[str | None]:
+        return [limit for one, limit in violations(usual_night(*records), [pages.arrivals]).items() if one.rule == "lost/resolve"]
+
+    absence, outdated = away("b", "freeze", 50, 400), told(405, "b", "firing")
+    assert last_word(*absence, outdated, other(430, "a", "resolved")) == ["returning-machine"]
+    assert last_word(*absence, outdated) == [None]
+    assert last_word(*absence, outdated, other(430, "a", "firing")) == [None]
+    assert last_word(*absence, outdated, about("t02", "Other", "db", other(430, "a", "resolved"))) == [None]
+    assert last_word(outdated, other(430, "a", "resolved")) == [None]
+
+
+def test_a_page_may_repeat_once_after_a_peer_has_left_it_out() -> None:
     absence, first, late, again = away("a", "cut", 1, 2), other(3, "b", "firing"), other(62, "b", "resolved"), told(117, "b", "firing")
     assert excuses(*absence, first, late) == set()
     assert excuses(*absence, first, late, again) == {"overtaken-peer"}

@@ -67,6 +67,16 @@ def returning_machine(night: Night, mention: Mention) -> bool:
     return has_returned(spans, ("cut", "freeze"), mention.time, within)
 
 
+def outdated_or_repeated(night: Night, violation: Violation) -> bool:
+    """An outdated page may be the last word about its target only if its group has resolved since."""
+    mention = violation.mention
+    if not mention or not returning_machine(night, mention):
+        return False
+    key = mention.hook["body"]["groupKey"]
+    return violation.rule != "lost/resolve" or any(
+        hook["body"]["groupKey"] == key and hook["t"] > mention.time and not firing_in(hook) for hook in notifications(night))
+
+
 def forgotten_page(night: Night, violation: Violation) -> bool:
     """The peers remember only a group's last notification. If that was a returning machine's, a page that it lacked is new to them."""
     mention = violation.mention
@@ -182,7 +192,8 @@ def replaced_target(night: Night, violation: Violation) -> bool:
 
 
 LIMITS: dict[str, Limit] = {
-    "returning-machine": Limit(REPEATS + OUTDATED + ("false/in-", "false/receiver", "false/former-group"), of_mention(returning_machine)),
+    "returning-machine": Limit(
+        REPEATS + OUTDATED + ("false/in-", "false/receiver", "false/former-group", "lost/resolve"), outdated_or_repeated),
     "forgotten-page": Limit(("duplicate/page", "false/group-resolved"), forgotten_page),
     "split-peers": Limit(REPEATS + OUTDATED, split_peers),
     "refusing-receiver": Limit(REPEATS, of_mention(refusing_receiver)),
