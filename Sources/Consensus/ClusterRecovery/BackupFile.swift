@@ -5,7 +5,7 @@ import WireFormat
 /// The file format of a backup.
 ///
 /// Six lines of text come first: the signature, the required feature level, the cluster, the member, the index and the term. The view
-/// follows as in a snapshot, then a checksum of all that in 16 hexadecimal digits.
+/// follows, encoded as in a snapshot. The file ends with a checksum of everything before it, in 16 hexadecimal digits.
 public enum BackupFile {
     public static let maximumBytes = WireLimits.snapshotBytes + 4_096
 

@@ -12,7 +12,7 @@ public struct SavedState: Equatable, Sendable {
     public let clusterName: String
     /// The name of the node from which this copy comes.
     public let memberName: String
-    /// The index of the last entry applied to the view, with the latest term that the node knew.
+    /// The index is that of the last entry applied to the view. The term is the latest that the node knew, and may be above that entry's.
     public let position: LogPosition
     public let view: ClusterHealthView
 
@@ -46,9 +46,9 @@ public struct SavedState: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - member: the voter. It keeps its incarnation, because its history and the digest of its target files are stored under that ID.
-    ///   - clusterID: a new random ID. Only this keeps the former members out of the new cluster.
-    ///   - isFromBackup: whether the state comes from a backup, so that the member's target files may differ from those that the state
-    ///     knows.
+    ///   - clusterID: a new random ID. The changed ID is all that keeps the former members out of the new cluster.
+    ///   - isFromBackup: whether the state comes from a backup. If so, the member's target files may be a template or an old copy, so they
+    ///     must not count as an edit of the active list.
     public func snapshot(for member: Membership.Member, at address: String, clusterID: ClusterID, isFromBackup: Bool = false) -> Snapshot {
         let voter = Membership.Member(
             id: member.id, name: member.name, role: .voter, address: address, webURL: member.webURL, maintenance: member.maintenance,
@@ -63,6 +63,6 @@ public struct SavedState: Equatable, Sendable {
 }
 
 extension RecoveryError {
-    /// The store has no membership.
+    /// The error for a store that contains no Raft configuration.
     public static let neverJoined: RecoveryError = RecoveryError(description: "has no data, because its node never belonged to a cluster")
 }

@@ -4,8 +4,8 @@ import Synchronization
 
 /// A directory on disk that one process at a time can lock.
 ///
-/// The lock is on the directory itself, not on a lock file. So if the directory's store is then refused, nothing is left behind in it. The
-/// lock is released when the process exits.
+/// The lock is on the directory itself, not on a lock file. So a start that fails, for example on a damaged store, leaves no extra file in
+/// the directory. The lock is released when the process exits.
 final class LockedFolder: StoreFolder {
     let path: String
     /// The directory's file descriptor, or -1 once it is released.
@@ -97,7 +97,7 @@ final class LockedFolder: StoreFolder {
         guard unsafe Foundation.rename(file, name) == 0 else { throw .cannotWrite(file: name, reason: systemReason()) }
     }
 
-    /// Creates a directory with its missing parents, and syncs each one's parent to make it durable.
+    /// Creates a directory with its missing parents, and makes each new directory durable by syncing the directory that contains it.
     ///
     /// Until a store exists, directories that were already there are synced too, because an earlier start may have created them and been
     /// killed before the sync.

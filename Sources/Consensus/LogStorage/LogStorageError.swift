@@ -14,7 +14,7 @@ public enum LogStorageError: Error, Equatable, Sendable {
     case otherMember(file: String, found: String, expected: String)
     /// Made by a later version of the program.
     case newerFormat(file: String, found: UInt32, supported: UInt32)
-    /// A write does not fit the stored log, or lowers the term. This is a bug in the caller.
+    /// A write is inconsistent with the stored log, or would lower the term. This is a bug in the caller.
     case impossibleWrite(file: String, reason: String)
     /// The store was closed, or an earlier write failed: nothing more is written.
     case closed(file: String)

@@ -23,7 +23,7 @@ public struct StoppedStore {
     /// Replaces the store by one that holds only a snapshot. The switch is a single rename, so a killed process leaves either the old store
     /// or the new one.
     ///
-    /// Call `read` first, because that rolls back an unfinished transaction.
+    /// Call `read` first, so that any unfinished transaction in the old store is rolled back.
     ///
     /// - Returns: the directory that keeps the old store; nil when there was none.
     public func replace(with snapshot: Snapshot, cluster: String, member: Membership.Member) throws(LogStorageError) -> String? {
@@ -58,7 +58,8 @@ public struct StoppedStore {
         return kept.path
     }
 
-    /// When run as root, gives a file to the owner of the old store, or else of the directory, because the node will run as that user.
+    /// If this process runs as root, changes a file's owner to the user that the node will run as. That user is the owner of the old store,
+    /// or the owner of the directory if there is no store.
     public func giveToOwner(_ file: String) throws(LogStorageError) {
         guard geteuid() == 0 else { return }
         var owner = stat()

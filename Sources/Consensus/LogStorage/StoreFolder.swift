@@ -1,5 +1,5 @@
-/// The directory of a store's files, which one owner at a time can lock. It is a directory on disk, or a simulated one that SQLite's
-/// default file system can open by the same paths.
+/// The directory that holds a store's files. Only one owner at a time can lock it. It is either a directory on disk or a simulated one. In
+/// both cases, SQLite's default file system (VFS) must be able to open the files by their paths.
 ///
 /// Each function throws a `LogStorageError` that names the file.
 public protocol StoreFolder: Sendable {

@@ -8,7 +8,8 @@ public enum ElectionCause: UInt32, Equatable, Sendable, CaseIterable {
     case timeout = 3
     /// The leader told the winner to take over.
     case handover = 4
-    /// The winner stopped waiting for a large message, because its links to the other voters were much faster.
+    /// The winner abandoned the former leader while a large message from that leader was still arriving, because the winner's links to the
+    /// other voters were much faster.
     case slowLink = 5
 }
 

@@ -72,7 +72,7 @@ public struct BootID: Hashable, Sendable, CustomStringConvertible {
     public var description: String { rawValue.hexadecimal }
 }
 
-/// Numbers one write of a `RaftNode`, ascending from 1 and never reused within a process.
+/// The sequence number of one write of a `RaftNode`. The numbers ascend from 1, and are never reused within a process.
 ///
 /// The store confirms writes by number, not by log index, because the entry at an index may be replaced while its write is in flight.
 public struct WriteNumber: Hashable, Comparable, Sendable, CustomStringConvertible {

@@ -25,7 +25,7 @@ public struct LogEntry: Equatable, Sendable {
         self.content = content
     }
 
-    /// The number of bytes that the entry counts towards the size limits of messages and queues: its payload plus a fixed overhead.
+    /// The entry's size in bytes: its payload plus a fixed overhead. The size limits of messages and queues use this value.
     public var size: Int {
         switch content {
         case .noop: return LogEntry.overhead

@@ -1,4 +1,4 @@
-/// Who belongs to the cluster: its nodes with their roles, as one log entry holds them.
+/// A Raft configuration: the cluster's nodes and their roles. One log entry holds a whole configuration.
 ///
 /// Source: thesis ch. 4.
 public struct Membership: Equatable, Sendable {
@@ -47,7 +47,7 @@ public struct Membership: Equatable, Sendable {
         /// Why the member is in maintenance: one line of at most `maximumReasonBytes` UTF-8 bytes.
         public let reason: String
 
-        /// The limit keeps a reason short enough for a message or a table.
+        /// The maximum length of `reason`. It keeps the text short enough for a message or a table.
         public static let maximumReasonBytes = 200
 
         public init(endMilliseconds: UInt64, reason: String) {
@@ -64,7 +64,7 @@ public struct Membership: Equatable, Sendable {
         case learner = 2
     }
 
-    /// - Parameter members: the members, in any order. Of members with the same ID or name, only the first is kept.
+    /// - Parameter members: the members, in any order. If several have the same ID or name, only the first is kept.
     public init(clusterID: ClusterID, members: [Member], extra: [UInt8] = []) {
         self.clusterID = clusterID
         self.extra = extra

@@ -38,7 +38,7 @@ public enum MembershipRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case notLearner = 8
     /// Only a voter can be demoted.
     case notVoter = 9
-    /// The learner, or the member that is to replace another, does not keep up.
+    /// The node lags behind the leader. This applies to a learner that is to be promoted, and to a member that is to replace another.
     case behind = 10
     /// The cluster would have no voter left.
     case lastVoter = 11
@@ -54,8 +54,8 @@ public enum MembershipRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case addressTaken = 16
     /// The change ends the maintenance of a member that is not in maintenance.
     case notInMaintenance = 17
-    /// The successor is already a member, so the replacement would only remove the old voter. That voter keeps up, and fewer than three
-    /// voters would remain without it.
+    /// A replacement would only remove a working voter, because its successor is already a member. Fewer than three voters would remain, so
+    /// the cluster could no longer survive a failure.
     case needlessReplacement = 18
 }
 
@@ -65,7 +65,7 @@ extension Membership {
     /// How many nodes a cluster may have.
     public static let maximumMembers = 1_024
 
-    /// Why `old` may not be replaced by a successor that is already a member, or nil if it may.
+    /// Checks the replacement of `old` by a successor that is already a member. Returns the reason to refuse it, or nil if it is allowed.
     public func refusal(ofReplacing old: NodeID, by successor: NodeID, keepsUp: (NodeID) -> Bool) -> MembershipRefusal? {
         guard member(old) != nil else { return .noSuchMember }
         guard old != successor else { return .alreadyMember }

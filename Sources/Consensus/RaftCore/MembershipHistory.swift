@@ -20,7 +20,7 @@ struct MembershipHistory: Equatable, Sendable {
     /// Replaces the history with the configuration of a snapshot.
     mutating func reset(to membership: Membership, at index: LogIndex) { entries = [(index, membership)] }
 
-    /// The configuration that is in effect at an index, with the index of its own entry.
+    /// The configuration that is in effect at an index, together with the index of the log entry that holds that configuration.
     func governing(at index: LogIndex) -> (index: LogIndex, membership: Membership)? { entries.last { $0.index <= index } }
 
     /// Whether the node is a member of any configuration in this history.

@@ -2,7 +2,7 @@
 ///
 /// The sender and the receiver are named by the envelope, `OutboundMessage`, and by `RaftNode.receive`.
 public struct Message: Equatable, Sendable {
-    /// The sender's term; for a pre-vote request and a granted pre-vote, the term the candidate would campaign in.
+    /// The sender's term. In a pre-vote request or a granted pre-vote, it is instead the term in which the candidate would campaign.
     public var term: Term
     public var body: Body
 
@@ -17,7 +17,7 @@ public struct Message: Equatable, Sendable {
         /// AppendEntries with or without entries (§5.3).
         case append(AppendRequest)
         case appendReply(AppendReply)
-        /// The leader's heartbeat. Its numbered round also serves for leadership checks (§8, thesis §6.4).
+        /// The leader's heartbeat. Heartbeats are sent in numbered rounds, which also serve for leadership checks (§8, thesis §6.4).
         case heartbeat(Heartbeat)
         case heartbeatReply(HeartbeatReply)
         /// Tells the receiver to campaign at once, without a pre-vote (thesis §3.10).
@@ -46,7 +46,7 @@ public struct VoteRequest: Equatable, Sendable {
     public var lastLogIndex: LogIndex
     public var lastLogTerm: Term
     /// The sender has evidence that the leader's process has exited. The receiver then checks its own connection to the leader at once,
-    /// instead of refusing for a whole election timeout.
+    /// instead of refusing pre-votes for a whole election timeout.
     public var leaderCrashed: Bool
     /// The leader has told the sender to take over, so the receiver may vote even though it still hears that leader.
     public var transfer: Bool
@@ -78,7 +78,8 @@ public enum VoteRefusal: UInt8, Equatable, Sendable, CaseIterable {
     case staleTerm = 1
     /// This node leads, or has heard from its leader within the election timeout.
     case leaderAlive = 2
-    /// The candidate's log is older than this node's. A healing node also compares it with the logs of the other voters.
+    /// The candidate's log is older than this node's. A healing node also gives this refusal if the candidate's log is older than any other
+    /// voter's.
     case logBehind = 3
     /// This node has voted for another candidate in the term, already knows the term's leader, or has a store that may have forgotten a
     /// vote. A pre-vote also gets this refusal if this node has just voted, and that election may still succeed.
@@ -114,8 +115,8 @@ public enum AppendReply: Equatable, Sendable {
     /// The follower's durable log equals the leader's through this index.
     case accepted(match: LogIndex)
     /// The follower's log does not match the request's previous entry, whose index is `rejected`. `hint` is the last index at which the
-    /// logs may still agree: the follower's greatest index up to `rejected` whose term is at most the request's `previousTerm`. `hintTerm`
-    /// is the follower's term at `hint`. A leader of an older term also gets a rejection, with both hints zero.
+    /// logs may still agree. To find it, the follower searches back from `rejected` for an entry whose term is at most the request's
+    /// `previousTerm`. `hintTerm` is that entry's term. A request from a leader of an older term is also rejected, with both hints zero.
     case rejected(rejected: LogIndex, hint: LogIndex, hintTerm: Term)
 }
 
@@ -134,8 +135,8 @@ public struct Heartbeat: Equatable, Sendable {
 
 /// The response to a `Heartbeat`. The term of the enclosing message tells the leader whether it has been deposed.
 public struct HeartbeatReply: Equatable, Sendable {
-    /// The round that is acknowledged, or 0 for none. A node sends 0 in three cases: to a deposed leader, while a large message delays the
-    /// leader's heartbeats, and to announce its new term while it heals.
+    /// The round that is acknowledged, or 0 for none. A node sends 0 in three cases: it replies to a deposed leader, or it is still
+    /// receiving a large message that delays the leader's heartbeats, or it is healing and announces its new term.
     public var round: UInt64
 
     public init(round: UInt64) { self.round = round }

@@ -1,4 +1,4 @@
-/// An instant of the caller's monotonic clock, in nanoseconds from an origin of its own.
+/// An instant of the caller's monotonic clock, in nanoseconds since an arbitrary origin.
 ///
 /// Only differences mean anything. The core reads no clock: each input carries the instant it happened at.
 public struct MonotonicInstant: Hashable, Comparable, Sendable, CustomStringConvertible {

@@ -10,7 +10,7 @@
 struct Progress: Equatable, Sendable {
     /// The greatest index that the peer has acknowledged as durable.
     private(set) var match: LogIndex = .zero
-    /// How many times in a row the peer has reported that it lacks the entry at `match`, which it had acknowledged.
+    /// How many times in a row the peer has denied having the entry at `match`, although it acknowledged that entry earlier.
     private(set) var denials = 0
     /// The next index to send.
     private(set) var next: LogIndex
@@ -19,7 +19,7 @@ struct Progress: Equatable, Sendable {
     var acknowledgedSentAt: MonotonicInstant?
     /// When the peer's last reply arrived. While a large message is in transit, a grace period is added, so the time may be in the future.
     var heardAt: MonotonicInstant?
-    /// The response to an append is overdue. The next append then has no entries, and only asks whether the earlier ones arrived.
+    /// Whether the response to an append is overdue. The next append then has no entries, and only asks whether the earlier ones arrived.
     private(set) var isInDoubt: Bool = false
     /// The newest heartbeat round that the peer has acknowledged, or 0 for none.
     var acknowledgedRound: UInt64 = 0
@@ -27,16 +27,17 @@ struct Progress: Equatable, Sendable {
     var behindSince: MonotonicInstant?
     /// How long the peer had been behind when it last acknowledged new entries.
     var lastWait: Duration = .zero
-    /// For each other member, the time from which the peer's link to that member counts as broken. The time is `never` while the peer
-    /// reports that it hears the member.
+    /// When the link from this peer to each other member begins to count as broken. The time is `never` while the peer reports that it
+    /// hears that member.
     var linksBrokenFrom: NodeMap<MonotonicInstant> = NodeMap()
-    /// Set once a membership change has removed the peer. The leader keeps its progress until the peer has been told or has timed out.
+    /// Set once a membership change has removed the peer. The leader keeps this `Progress` until it has told the peer of the removal, or
+    /// the attempt has timed out.
     var departure: Departure?
 
     struct Departure: Equatable, Sendable {
         /// The index of the entry that removed the peer.
         var index: LogIndex
-        /// When the leader stops trying to tell the peer. Nil until the removal is committed.
+        /// When the leader stops trying to tell the peer of its removal. Nil until the removal is committed.
         var deadline: MonotonicInstant?
     }
 
@@ -97,8 +98,8 @@ struct Progress: Equatable, Sendable {
 
     /// Records that the peer has stored everything through `index`. Returns whether `match` has advanced.
     mutating func acknowledged(through index: LogIndex) -> Bool {
-        // An acknowledgement below `match` does not show that the peer has the entry at `match`. If the peer has denied having that entry,
-        // the leader therefore keeps asking.
+        // If the peer has denied having the entry at `match`, ignore an acknowledgement of an earlier index. It does not show that the peer
+        // has the denied entry, so the leader must keep asking for that entry.
         guard index >= match || denials == 0 else { return false }
         let advanced = index > match
         denials = 0
@@ -126,7 +127,7 @@ struct Progress: Equatable, Sendable {
     /// Records that the peer rejected an append whose previous index was `rejected`. `resume` is the index to try next.
     ///
     /// If the peer denies having an acknowledged entry, the leader does not try an earlier index, because it can no longer trust that peer.
-    /// The denied append counts as in flight until it times out, which limits how often the leader asks again.
+    /// The rejected append then counts as in flight until it times out, which limits how often the leader asks again.
     mutating func rejected(at rejected: LogIndex, resume: LogIndex) -> Rejection {
         switch mode {
         case .probe: guard rejected == next.previous else { return .late }
@@ -142,8 +143,8 @@ struct Progress: Equatable, Sendable {
         return .disagreement
     }
 
-    /// Stops waiting for responses to messages that were sent before `limit`. An overdue append is followed by an empty one instead of
-    /// being resent, because its entries may be large, and the peer may still be writing them.
+    /// Stops waiting for responses to messages that were sent before `limit`. The leader does not resend an overdue append, because the
+    /// entries may be large, and the peer may still be writing them. It sends an empty append instead, to ask whether they arrived.
     mutating func doubt(sentBefore limit: MonotonicInstant) {
         switch mode {
         case .probe(let sentAt?) where sentAt < limit: (mode, isInDoubt) = (.probe(sentAt: nil), true)

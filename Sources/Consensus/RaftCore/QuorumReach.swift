@@ -1,5 +1,5 @@
-/// Calculates which voters a cluster can lose and keep its quorum. The failure tolerance, the guards of membership changes and
-/// `members can-stop` all use it.
+/// Calculates which voters a cluster can lose and keep its quorum. This calculation is behind the failure tolerance, the safety check of a
+/// membership change, and the command `members can-stop`.
 ///
 ///     let reach = QuorumReach(voters: [a, b, c], faults: VoterFaults(brokenLinks: [VoterLink(b, c)]))
 ///     reach.survives(losing: [b])    // true
@@ -17,7 +17,8 @@ public struct QuorumReach: Equatable, Sendable {
         return count
     }
 
-    /// Whether some remaining voter reaches a majority of voters that keep up, itself included.
+    /// Whether the cluster keeps its quorum without the voters in `lost`. It does if some remaining voter can reach a majority, counting
+    /// itself. Lagging voters do not count.
     ///
     /// - Parameter further: how many more voters fail, assuming the worst combination.
     public func survives(losing lost: [NodeID], andAny further: Int = 0) -> Bool {
@@ -36,7 +37,7 @@ public struct QuorumReach: Equatable, Sendable {
 public struct VoterFaults: Equatable, Sendable {
     /// The voters that do not keep up: they do not respond to the leader, or do not store its entries in time.
     public var lagging: [NodeID]
-    /// The links between voters that both respond to the leader, and cannot reach each other.
+    /// The pairs of voters that cannot reach each other, although both respond to the leader.
     public var brokenLinks: [VoterLink]
 
     public init(lagging: [NodeID] = [], brokenLinks: [VoterLink] = []) { (self.lagging, self.brokenLinks) = (lagging, brokenLinks) }

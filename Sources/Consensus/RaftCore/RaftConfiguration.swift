@@ -25,9 +25,11 @@ public struct RaftConfiguration: Equatable, Sendable {
         public var compactEntries = 10_000
         /// A snapshot is also due once the entries in memory reach this size.
         public var compactBytes = 64 << 20
-        /// How many entries compaction keeps before a snapshot, so that a follower that is slightly behind needs no snapshot.
+        /// How many of the entries that a snapshot covers stay in the log. A follower that is slightly behind can catch up from this tail,
+        /// and needs no snapshot.
         public var tailEntries = 2_000
-        /// The maximum size of that tail of `tailEntries` entries. A leader may keep more while it sends an older snapshot to a peer.
+        /// The maximum total size of the entries kept under `tailEntries`. A leader may keep more while it sends an older snapshot to a
+        /// peer.
         public var tailBytes = 16 << 20
         /// The maximum size of a snapshot. A larger one is neither stored nor accepted from a leader.
         public var snapshotBytes = 512 << 20

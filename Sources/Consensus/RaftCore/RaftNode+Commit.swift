@@ -1,8 +1,8 @@
 // Commitment: Raft, extended version, §5.3 and §5.4.2.
 
 extension RaftNode {
-    /// On a leader, commits the newest entry of this term that a majority of the voters has stored. The leader's own log counts only as far
-    /// as it is durable.
+    /// On a leader, commits the newest entry of this term that a majority of the voters has stored. The leader counts itself only for
+    /// entries that are durable on its own disk.
     mutating func commitIfPossible() {
         guard let state = role.leading else { return }
         defer { noteWhetherOutrun() }

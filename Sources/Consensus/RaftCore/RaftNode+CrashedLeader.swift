@@ -2,8 +2,8 @@
 // on this detection, because a false alarm only costs a pre-vote that the other voters refuse.
 
 extension RaftNode {
-    /// Schedules a campaign if `peer` is the leader. The voters take turns by rank, because random waits of a few milliseconds would split
-    /// the vote in most elections.
+    /// Handles the exit of a peer's process: if `peer` is the leader, schedules a campaign. The voters campaign in the order of their IDs,
+    /// because random waits of a few milliseconds would split the vote in most elections.
     mutating func noteCrash(of peer: NodeID, slot: Duration) {
         guard peer == leader, !role.isLeader, !leaderCrashed else { return }
         leaderCrashed = true
@@ -11,8 +11,8 @@ extension RaftNode {
         campaignInTurn(slot: slot)
     }
 
-    /// Sets the election deadline to this node's turn, unless the deadline is earlier already. The turn comes after one `slot` for each
-    /// voter of lower rank.
+    /// Schedules this node's campaign, unless an earlier one is already scheduled. The node waits one `slot` for each voter that campaigns
+    /// before it (`campaignRank`).
     mutating func campaignInTurn(slot: Duration) {
         guard mayCampaign else { return }
         electionDeadline = min(electionDeadline, now + slot * campaignRank)

@@ -1,7 +1,7 @@
 // Elections: Raft, extended version, §5.2 and §5.4.1; pre-vote, thesis §9.6; votes withheld while a leader lives, thesis §4.2.3.
 
 extension RaftNode {
-    /// At a start without a known leader, a node waits this long for each voter of lower rank before it campaigns.
+    /// Staggers the first campaigns after a start. A node that knows no leader waits this long for each voter with a lower ID.
     static let firstCampaignSlot = Duration.milliseconds(20)
 
     // MARK: Campaigning
@@ -34,8 +34,8 @@ extension RaftNode {
         return votes
     }
 
-    /// Sends a pre-vote request once this node's term is durable. A healing voter relies on the request as a promise that this node will
-    /// follow no leader of an earlier term.
+    /// Sends a pre-vote request once this node's term is durable. The term must survive a restart, because a voter that is healing from a
+    /// rollback takes the request as a promise: this node will never again follow a leader of an earlier term.
     private mutating func requestPreVote(from peer: NodeID) {
         let request: Message.Body = .preVoteRequest(voteRequest(transfer: false))
         if isHardStateDurable { send(request, term: term.next, to: peer) } else { sendAfterWrite(request, term: term.next, to: peer) }
@@ -69,7 +69,8 @@ extension RaftNode {
     mutating func noteDurable(_ vote: VoteWrite) {
         voteWrite = nil
         voteSettlesAt = now + min(now - vote.castAt, configuration.electionTimeout * RaftNode.longestLead)
-        // If a leader is known, the election is over, and the deadline only watches for that leader's silence.
+        // Do not extend the deadline if a leader is known. The election is then over, and the deadline only serves to detect a silent
+        // leader.
         if leader == nil { electionDeadline = max(electionDeadline, voteSettlesAt) }
         countOwnVote()
     }
@@ -78,8 +79,8 @@ extension RaftNode {
         guard case .candidate(var state) = role else { return }
         state.votes[id] = true
         role = .candidate(state)
-        // The vote requests are sent only now, so the retry timer starts here. On a slow disk, an earlier start would abandon the election
-        // before the votes arrive.
+        // The vote requests are sent only now, so the retry timer starts here. If the timer started earlier, a node with a slow disk would
+        // abandon the election before the votes arrive.
         if let retry = quickRetry() { electionDeadline = min(electionDeadline, now + retry) }
         decideElection()
     }
@@ -101,8 +102,8 @@ extension RaftNode {
         } else if isStorageStalled {
             refusal = .storageStalled
         } else if voteWrite != nil || now < voteSettlesAt {
-            // The election in which this node has just voted may still succeed. On slow disks, each new election would otherwise cancel the
-            // previous one.
+            // Refuse, because the election in which this node has just voted may still succeed. On slow disks, each new election would
+            // otherwise cancel the previous one.
             refusal = .alreadyVoted
         } else {
             refusal = nil
@@ -125,7 +126,8 @@ extension RaftNode {
     mutating func answerVote(_ request: VoteRequest, term candidateTerm: Term, from sender: NodeID) {
         guard !isHeldBack else { return }
         if candidateTerm < term { return send(.voteReply(VoteReply(refusal: .staleTerm)), to: sender) }
-        // Only a voter's `transfer` flag overrides a live leader. Otherwise any node could depose the leader by setting the flag.
+        // Refuse while a leader is alive, unless the request has the `transfer` flag and comes from a voter. Without the second condition,
+        // any node could depose the leader by setting the flag.
         if isLeaderAlive, !request.transfer || !voters.contains(sender) {
             return send(.voteReply(VoteReply(refusal: .leaderAlive)), to: sender)
         }
@@ -138,7 +140,8 @@ extension RaftNode {
             return send(.voteReply(VoteReply(refusal: .logBehind)), to: sender)
         }
         if let reason = healingRefusal(of: request) { return send(.voteReply(VoteReply(refusal: reason)), to: sender) }
-        // A slow write is no reason to refuse the vote. It may be the write of this very term, and the reply waits for the disk anyway.
+        // Refuse if too many writes are waiting, but not if a write is merely slow. The slow write may be the one that stores this
+        // election's term, and the reply waits for the disk anyway.
         if isStorageFull { return send(.voteReply(VoteReply(refusal: .storageStalled)), to: sender) }
         if hardState.votedFor == nil { setTerm(term, votedFor: sender) }
         role = .follower
@@ -182,8 +185,8 @@ extension RaftNode {
         case .won: if healingRefusal(of: voteRequest(transfer: false)) == nil { startElection(transfer: false) }
         case .lost: electionDeadline = now + (quickRetry() ?? (state.refusedForLiveLeader ? soonTimeout() : randomTimeout()))
         case .pending:
-            // A voter has refused because it still hears the leader. The outstanding responses include that leader's, which never comes if
-            // the leader is in fact gone. So retry soon instead of waiting.
+            // If a voter has refused because it still hears the leader, retry soon instead of waiting for the remaining responses. One of
+            // them would have to come from that leader, which may in fact be gone.
             if state.refusedForLiveLeader { electionDeadline = min(electionDeadline, now + soonTimeout()) }
         }
     }
@@ -277,12 +280,14 @@ extension RaftNode {
         random.duration(from: silenceLimit, to: silenceLimit * 2)
     }
 
-    /// A wait of one to two heartbeat intervals. It follows a pre-vote refusal that may soon be outdated, such as `leaderAlive`.
+    /// A wait of one to two heartbeat intervals. The node waits this long after a pre-vote was refused for a reason that may soon pass,
+    /// such as `leaderAlive`.
     private mutating func soonTimeout() -> Duration {
         random.duration(from: configuration.heartbeatInterval, to: configuration.heartbeatInterval * 2)
     }
 
-    /// A wait of 50 to 150 ms, capped at the election timeout. Nil once `quickRetryUntil` has passed.
+    /// The short wait before a failed campaign is retried: 50 to 150 ms, capped at the election timeout. Nil once `quickRetryUntil` has
+    /// passed.
     private mutating func quickRetry() -> Duration? {
         guard now < quickRetryUntil else { return nil }
         return min(random.duration(from: .milliseconds(50), to: .milliseconds(150)), configuration.electionTimeout)

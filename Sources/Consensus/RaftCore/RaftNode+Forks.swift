@@ -1,9 +1,9 @@
-// A leader has all committed entries, unless its voters' stores were rolled back and nobody noticed. In that case the leader's log can
-// contradict a follower's committed entries: the logs have forked. The follower cannot undo what it has applied, so it reports the fork,
-// and its process exits.
+// A leader has all committed entries, unless it was elected by voters whose stores had been rolled back unnoticed. In that case the
+// leader's log can contradict a follower's committed entries: the logs have forked. The follower cannot undo what it has applied, so it
+// reports the fork, and its process exits.
 
 extension RaftNode {
-    /// Reports the first of the leader's log positions that contradicts the entries committed on this node.
+    /// Compares positions from the leader's log with this node's committed entries, and reports the first contradiction as a fork.
     ///
     /// - Returns: whether a contradiction was found.
     mutating func reportsFork(among positions: [LogPosition]) -> Bool {

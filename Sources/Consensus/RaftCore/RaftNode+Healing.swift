@@ -1,12 +1,17 @@
-// A voter below its floor has forgotten votes and acknowledgements on which others may rely. It heals in these steps:
+// If a voter's store was rolled back (see `StoreFloor`), the voter has forgotten votes and acknowledgements on which others may rely. It
+// heals in these steps:
 //
-// 1. It steps down, and stores a mark. Every start with the mark continues at step 2.
-// 2. It takes part in nothing until it knows the term of every other voter. A majority is not enough, because the one unheard voter may
-//    hold a forgotten vote. Voters without a leader tell their terms in pre-vote requests. Beside a working leader, their replies to this
-//    node's requests count instead, and `RaftNode+HealingBesideLeader.swift` decides whether the node may go on.
-// 3. It begins a term above all of theirs, and follows leaders again. So no leader can count on what it has forgotten.
-// 4. It votes or campaigns only after every other voter has reached that term, and only for a log that is as new as all of theirs.
-// 5. It clears the mark once it has stored an entry of that term or a later one, because all committed entries precede that entry.
+// 1. It steps down, and marks its store as rolled back (`HardState.forgottenVote`). After a restart, a marked store resumes at step 2.
+// 2. It neither votes nor follows a leader until it knows the term of every other voter. A majority is not enough, because the forgotten
+//    vote may have gone to the one voter that it has not heard. If there is no leader, it learns the terms from the other voters' pre-vote
+//    requests. If a leader is working, it learns them from the replies to its own pre-vote requests, and
+//    `RaftNode+HealingBesideLeader.swift` decides whether it may go on.
+// 3. It begins a term above those of all other voters, and follows leaders again. So no leader can rely on a vote or acknowledgement that
+//    this node has forgotten.
+// 4. It votes or campaigns only after every other voter has reached the new term. It supports only a candidate whose log is at least as new
+//    as every other voter's.
+// 5. It clears the mark once it has stored an entry of the new term or a later one. Every committed entry that it had lost precedes that
+//    entry, and so is back in its log.
 
 extension RaftNode {
     /// Whether this node's store was rolled back, and has not healed yet.
@@ -15,7 +20,7 @@ extension RaftNode {
     /// The voters that wait to heal, and whom they wait for. Nil if this node follows a leader, or knows of no voter that waits to heal.
     var healingStatus: HealingStatus? {
         guard leader == nil else { return nil }
-        // A voter without a leader asks again within two timeouts.
+        // Ignore pre-vote requests older than three election timeouts. A voter that still has no leader repeats its request within two.
         var heard: NodeMap<Candidacy> = candidacies
         heard.keep { voter, candidacy in voters.contains(voter) && now < candidacy.heardAt + silenceLimit * 3 }
         heard[id] = Candidacy(term: term.next, request: voteRequest(transfer: false), heardAt: now)
@@ -52,10 +57,12 @@ extension RaftNode {
     private mutating func noteLoss(below floor: StoreFloor, toldBy peer: NodeID) {
         switch healing {
         case .listening, .givingUp: return
-        // The floor's index may still be the one from before the loss, so only its term can show another loss.
+        // While the node catches up, its log is expected to be below the floor's index. So only a term below the floor's term shows a
+        // second rollback.
         case .catchingUp: if term >= floor.term { return }
         case nil:
-            // A later leader has built this log without those entries, and no healing brings them back.
+            // If the log already ends in a term after the floor's, a later leader was elected without the lost entries. Healing cannot
+            // bring them back, so only report the loss.
             let isSuperseded: Bool = log.lastTerm > floor.term && voters.count > 1 && membership?.member(peer) != nil
             if isSuperseded { return output.facts.append(.entriesLost(through: floor.index)) }
         }
@@ -80,7 +87,8 @@ extension RaftNode {
 
     // MARK: Steps 2 and 3
 
-    /// Notes what a message says about its sender, and tells whether the rest of Raft may see the message.
+    /// Records what healing needs from a message, such as a voter's term. Returns whether the node should then process the message as
+    /// usual.
     mutating func admits(_ message: Message, from sender: NodeID) -> Bool {
         if case .preVoteRequest(let request) = message.body {
             if voters.contains(sender) { candidacies[sender] = Candidacy(term: message.term, request: request, heardAt: now) }
@@ -92,8 +100,8 @@ extension RaftNode {
             listen(to: message, from: sender, after: hearing)
             return false
         case .givingUp: return false
-        // Ignore messages of earlier terms until the new term is durable, because a reply would depose their leader. A node whose disk
-        // cannot store the new term would otherwise cause an election at each start.
+        // Ignore messages of earlier terms until the new term is durable, because a reply would carry the new term and depose the leader.
+        // If the disk cannot store that term, the node would otherwise cause an election at each start.
         case .catchingUp(let first): return message.term >= first || isHardStateDurable
         case nil: return true
         }
@@ -106,7 +114,7 @@ extension RaftNode {
         return heard.count == others.count ? heard : nil
     }
 
-    /// - Parameter freeTerms: for each other voter, a term above its own.
+    /// - Parameter freeTerms: for each other voter, a term that the voter has not reached yet.
     mutating func beginCatchingUp(inHighestOf freeTerms: [Term]) {
         becomeFollower(term: freeTerms.reduce(term.next, max), leader: nil, reason: .higherTerm)
         healing = .catchingUp(from: term)

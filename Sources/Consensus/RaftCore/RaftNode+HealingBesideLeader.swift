@@ -1,30 +1,36 @@
-// Healing beside a working leader costs an election, because the leader counts on acknowledgements that the store has forgotten.
+// Healing a rolled-back store while the other voters have a working leader. The node must force an election, because that leader relies on
+// acknowledgements that the node has forgotten.
 //
-// Such a healing is as safe as one without a leader. But the node may be a clone at its original's address, and the two copies would then
-// heal in turn for ever. So only a store that has lost its last seconds heals here, and any other one gives up.
+// This is as safe as healing without a leader. But the node may be a clone that runs at the same address as the original node. Each copy's
+// healing would then make the other copy look rolled back, and they would force elections for ever. So the node heals only if its store has
+// lost no more than the last few seconds of entries. Otherwise it gives up.
 
 extension RaftNode {
-    /// How far below its floor a store may be. The log grows by about one entry per health interval.
+    /// The most log entries that a store may have lost and still heal while a leader is working. The log grows by about one entry per
+    /// health interval.
     private static let mostLostEntries: UInt64 = 30
-    /// The node begins a term that nobody leads, and the election takes the next one.
+    /// How many terms one healing uses up. The healing node begins one term, which has no leader, and the election that follows begins
+    /// another.
     private static let termsOfHealing: UInt64 = 2
 
-    /// The voters whose replies this node waits for. Nil unless it listens, and hears a leader.
+    /// The voters whose pre-vote replies this node still needs in order to heal. Nil unless `healing` is `.listening` and a leader's
+    /// heartbeats are arriving.
     var votersAwaitedBesideLeader: [NodeID]? {
         guard case .listening(let hearing) = healing, let run = leaderRun(in: hearing) else { return nil }
         return mayHeal(below: hearing.floor, besideLeaderOf: run.term) ? silentVoters(in: hearing) : []
     }
 
-    /// Handles a message while this node takes part in nothing (step 2 in `RaftNode+Healing.swift`). Pre-vote replies tell the voters'
-    /// terms, and heartbeats show that a leader works.
+    /// Handles a message while `healing` is `.listening` (step 2 in `RaftNode+Healing.swift`). Pre-vote replies tell the voters' terms, and
+    /// heartbeats show that a leader works.
     mutating func listen(to message: Message, from sender: NodeID, after earlier: Healing.Hearing) {
         var hearing: Healing.Hearing = earlier
         if case .preVoteReply(let reply) = message.body, voters.contains(sender) {
-            // A refusal carries the voter's own term, and a grant carries a later one.
+            // Record a term that the voter has not reached. A granted pre-vote carries such a term. A refusal carries the voter's current
+            // term, so take the next one.
             //
-            // The reply is not tied to a request, so it may answer one from before the rollback. That is safe only because a voter's
-            // messages arrive in order and at most once. The voter then sent this reply after every request that led to a forgotten vote or
-            // acknowledgement, so the reply's term is at least the term of those requests.
+            // A reply does not say which request it answers, so it may answer a request from before the rollback. That is safe only because
+            // a voter's messages arrive in order and at most once. Any vote or acknowledgement that this node has forgotten answered an
+            // earlier message from the voter. So the term of this reply is at least the term of that message.
             hearing.freeTerms[sender] = max(hearing.freeTerms[sender] ?? .zero, reply.granted ? message.term : message.term.next)
             healing = .listening(hearing)
         }
@@ -34,23 +40,29 @@ extension RaftNode {
         run.latest = now
         hearing.leaderRun = run
         healing = .listening(hearing)
-        // A leader that has lost its majority steps down within `longestSilenceLimit`. One that lasts longer works without this node.
-        // The wait also lets an original reconnect, which ends its clone.
+        // Wait until the heartbeats have lasted longer than `longestSilenceLimit`. A leader without a majority would have stepped down by
+        // then, so this leader works without this node. If this node is a clone, the wait also gives the original node time to reconnect,
+        // which makes the clone exit.
         guard now >= run.since + longestSilenceLimit + configuration.electionTimeout else { return }
         guard mayHeal(below: hearing.floor, besideLeaderOf: run.term) else { return giveUp(.leaderWorks) }
         if silentVoters(in: hearing).isEmpty { depose(leaderOf: run.term, hearing) }
     }
 
-    /// The current series of heartbeats. Nil after a pause, because a leader that was frozen may not know yet that its majority is gone.
+    /// The leader's current series of heartbeats, or nil if none has arrived within `silenceLimit`. A pause ends the series, because the
+    /// leader may have been frozen, and may not know yet that it has lost its majority.
     private func leaderRun(in hearing: Healing.Hearing) -> Healing.LeaderRun? {
         hearing.leaderRun.flatMap { now < $0.latest + silenceLimit ? $0 : nil }
     }
 
     private func silentVoters(in hearing: Healing.Hearing) -> [NodeID] { voters.filter { $0 != id && !hearing.freeTerms.contains($0) } }
 
-    /// Two copies of a store can take turns only while each stays near the floor that the other one raises. So all their healings lie
-    /// within twice that distance, and the terms show them to both copies, also after a restart. A copy gives up if it has missed the terms
-    /// of one healing, and the cluster has just gone through those of two.
+    /// Whether this node may heal although a leader is working. It may not if it has lost more than `mostLostEntries` entries, or if a
+    /// second copy of its store seems to be healing in turn with it.
+    ///
+    /// Two copies can alternate only while each is at most `mostLostEntries` behind the other. So their healings all lie within twice that
+    /// many entries, and show as a rise of the term, which both copies can see even after a restart. The node assumes a second copy if both
+    /// of these hold: its log lacks the terms of at least one healing, and the term has risen by at least two healings' worth within that
+    /// range of entries.
     private func mayHeal(below floor: StoreFloor, besideLeaderOf leaderTerm: Term) -> Bool {
         let last: UInt64 = log.lastIndex.rawValue
         guard floor.index.rawValue <= last + RaftNode.mostLostEntries else { return false }
@@ -61,7 +73,8 @@ extension RaftNode {
         return !(hasMissedOne && hasSeenTwo)
     }
 
-    /// Step 3. Every voter is told of the new term, so that none of them campaigns for it.
+    /// Begins a term above the leader's, which forces an election (step 3 in `RaftNode+Healing.swift`). The node announces that term to
+    /// every voter, so that the voters campaign in a later term, in which this node may vote.
     private mutating func depose(leaderOf leaderTerm: Term, _ hearing: Healing.Hearing) {
         beginCatchingUp(inHighestOf: hearing.freeTerms.values + [leaderTerm.next])
         output.facts.append(.healsBesideLeader)

@@ -1,7 +1,7 @@
 // The invariants of one node's state and of its transitions. They are also checked in release builds. The simulator checks the invariants
 // that span several nodes.
 
-/// The state at the last check, for the invariants that compare two consecutive states.
+/// The node's state when its invariants were last checked. Some invariants compare this state with the current one.
 struct CheckedState: Equatable, Sendable {
     var hardState = HardState()
     var commitIndex = LogIndex.zero

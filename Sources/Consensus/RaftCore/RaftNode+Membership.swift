@@ -149,8 +149,8 @@ extension RaftNode {
         output.facts.append(.departed(peer))
     }
 
-    /// Hands leadership over once a committed change has removed or demoted this leader. Until then the node leads without counting itself
-    /// in the quorum (thesis §4.2.2).
+    /// If a committed change has removed or demoted this leader, hands leadership to a voter that has the whole log. Until the handover,
+    /// the node keeps leading, but does not count itself in the quorum (thesis §4.2.2).
     mutating func continueHandover() {
         guard let state = role.leading, !isVoter, commitIndex >= memberships.currentIndex ?? .zero, state.transfer == nil else { return }
         let voters = self.voters
@@ -164,8 +164,8 @@ extension RaftNode {
 
     // MARK: The removed node
 
-    /// Schedules the report that a committed change has removed this node. The report waits until no leader contacts the node any more. A
-    /// node that still hears a leader may only be replaying an old removal, and be a member again in a later entry.
+    /// Schedules the report that a committed change has removed this node. The report waits until no leader contacts the node any more.
+    /// While a leader still sends entries, the removal might be an old one, and a later entry might add this node again.
     mutating func noteRemoval() {
         guard isRemoved else {
             removalDeadline = .never

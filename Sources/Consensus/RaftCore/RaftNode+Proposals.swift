@@ -1,4 +1,5 @@
-// The reasons for refusing a proposal, and their counters. Refusals keep every queue behind a proposal bounded.
+// The reasons for refusing a proposal, and their counters. Refusing proposals limits the size of the queues of uncommitted entries and of
+// pending writes.
 
 extension RaftNode {
     mutating func count(_ refusal: ProposalRefusal) {

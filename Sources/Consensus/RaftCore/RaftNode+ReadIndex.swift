@@ -53,8 +53,8 @@ extension RaftNode {
         send(.heartbeatReply(HeartbeatReply(round: heartbeat.round)), to: sender)
     }
 
-    /// Tells a deposed leader of the newer term. The reply acknowledges no round, because the deposed leader might win the newer term. It
-    /// would then mistake the old round's number for one of its new rounds.
+    /// Tells a deposed leader of the newer term. The reply acknowledges no heartbeat round, because that node might be elected again before
+    /// the reply arrives. It would then take the old round's number as an acknowledgement of one of its new rounds.
     private mutating func answerDeposed(_ sender: NodeID) { send(.heartbeatReply(HeartbeatReply(round: 0)), to: sender) }
 
     mutating func takeHeartbeatReply(_ reply: HeartbeatReply, term replyTerm: Term, from sender: NodeID) {
@@ -71,8 +71,8 @@ extension RaftNode {
         replicate(to: sender)
     }
 
-    /// A message counts as possibly lost once the peer acknowledges a heartbeat that was sent this many intervals after the message. The
-    /// message cannot still be in transit then, because the heartbeat would have been queued behind it.
+    /// How many heartbeat intervals pass before a message without a response counts as possibly lost. The peer must have acknowledged a
+    /// heartbeat that was sent this long after the message. Messages arrive in order, so the earlier one cannot still be in transit.
     private static let lostAfterHeartbeats = 5
 
     /// Completes the leadership checks whose round a majority of the voters has acknowledged. Learners do not count.

@@ -60,7 +60,8 @@ extension RaftNode {
             if transfer != nil, progress.transfer == nil { counters.snapshotsSent += 1 }
             progress.behindSince = role.leading?.behindSince(of: progress, last: log.lastIndex)
         case .rejected(let rejected, let hint, let hintTerm):
-            // A hint before the log's start points at compacted entries. Resuming there makes `replicate` send a snapshot.
+            // If the hint lies before the log's start, the peer needs compacted entries. Resume right after the hint anyway, which makes
+            // `replicate` send a snapshot.
             let isCovered = hint < log.baseIndex
             let resume = isCovered ? hint.next : log.lastAgreement(atOrBelow: hint, termAtMost: hintTerm).index.next
             let wentBack = progress.storeWentBack
@@ -81,7 +82,7 @@ extension RaftNode {
     }
 
     /// Handles a new connection to a peer. Earlier messages may have been lost, so a leader resends what the peer has not acknowledged. A
-    /// pre-candidate that lacks this voter's pre-vote starts over.
+    /// pre-candidate starts its pre-vote again if the peer is a voter that has not granted it yet.
     mutating func resume(with peer: NodeID) {
         switch role {
         case .leader:
@@ -150,8 +151,8 @@ extension RaftNode {
         append(Array(entries[start...]))
     }
 
-    /// Accepts the sender as the leader of this term or a later one. Returns false for an older term, and also if another node leads the
-    /// term, which is reported as a malformed message.
+    /// Accepts the sender as the leader of this term or a later one. Returns false if the sender's term is older. Also returns false if
+    /// another node already leads that term, and then reports the message as malformed.
     mutating func acceptLeader(_ sender: NodeID, term leaderTerm: Term) -> Bool {
         if leaderTerm < term { return false }
         if leaderTerm == term, let leader, leader != sender {

@@ -26,7 +26,7 @@ extension RaftNode {
     /// learn whether the other voters' disks are faster.
     var isStorageFull: Bool { writesInFlight.count >= RaftNode.maximumWritesInFlight }
 
-    /// How many writes may wait for the disk before appends are left unanswered, votes withheld and proposals refused.
+    /// How many writes may wait for the disk. At this limit, the node ignores appends, and refuses votes and proposals.
     public static let maximumWritesInFlight = 4_096
 
     /// The number the next write will have.
@@ -66,7 +66,8 @@ extension RaftNode {
         }
     }
 
-    /// Removes the entries at and after `index`. The writes in flight then no longer count as making those indexes durable.
+    /// Removes the entries at and after `index`. A write in flight may still contain removed entries, so its completion must no longer
+    /// advance `durableIndex` to their indexes.
     mutating func truncate(from index: LogIndex) {
         invariant(index > commitIndex, "truncation from \(index) would remove committed entries through \(commitIndex)")
         let lost = log.slice(from: index).filter { $0.term == lastLedTerm && lastLedTerm > .zero }

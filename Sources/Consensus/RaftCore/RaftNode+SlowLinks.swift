@@ -7,7 +7,8 @@ extension RaftNode {
     /// The longest `silenceLimit`, in election timeouts.
     private static let mostTimeoutsOfSilence: Int = 3
 
-    /// Adapts `silenceLimit` to the round-trip time to the voters that this node needs. That time must exclude queueing delay.
+    /// Adapts `silenceLimit`, the effective election timeout, to the network. `roundTrip` is the time within which this node reaches its
+    /// leader and enough voters for a majority. It must exclude queueing delay.
     public mutating func measured(roundTrip: Duration) {
         silenceLimit = min(max(configuration.electionTimeout, roundTrip * RaftNode.roundTripsOfSilence), longestSilenceLimit)
     }
@@ -23,15 +24,15 @@ extension RaftNode {
             electionDeadline = deadlineForSilence() + transferGrace
             send(.heartbeatReply(HeartbeatReply(round: 0)), to: peer)
         } else if let abandonedLeader, abandonedLeader == (peer, term) {
-            // The abandoned leader keeps leading until a majority has abandoned it, and needs this node's replies for its quorum until
-            // then.
+            // Keep replying to a leader that this node has abandoned (`abandonLeader`). That leader should stay in office until a majority
+            // has abandoned it, and may need these replies to keep its quorum.
             send(.heartbeatReply(HeartbeatReply(round: 0)), to: peer)
         }
         checkInvariants()
     }
 
-    /// Stops waiting for the leader's large message, because the links to the other voters are much faster. The node then campaigns, and is
-    /// free to vote for another voter.
+    /// Stops following the leader. Call it if a large message from the leader is arriving slowly, and the links to the other voters are
+    /// much faster. The node then campaigns, and is free to vote for another voter.
     public mutating func abandonLeader(now: MonotonicInstant) {
         advance(to: now)
         guard let leader, !role.isLeader, mayCampaign else { return }
@@ -41,8 +42,8 @@ extension RaftNode {
         checkInvariants()
     }
 
-    /// On a leader, counts a peer's reply to a heartbeat, an append or a chunk as contact. A heartbeat reply of this term with round 0 is
-    /// taken to mean that the peer is still receiving a large message, so that contact gets a grace period.
+    /// On a leader, counts a peer's reply to a heartbeat, an append or a chunk as contact. A heartbeat reply with round 0 is taken to mean
+    /// that the peer is still receiving a large message. The leader then allows the peer extra time (`transferGrace`).
     mutating func noteContact(_ message: Message, from peer: NodeID) {
         guard message.term == term else { return }
         switch message.body {
@@ -60,7 +61,7 @@ extension RaftNode {
 
     var longestSilenceLimit: Duration { configuration.electionTimeout * RaftNode.mostTimeoutsOfSilence }
 
-    /// The extra time that is added to a contact while a large message is in transit. Such a message fills the network's queues, so other
+    /// How much longer a peer may stay silent while a large message is in transit. Such a message fills the network's queues, so other
     /// packets are delayed or dropped.
     private var transferGrace: Duration { longestSilenceLimit - silenceLimit }
 }

@@ -32,8 +32,8 @@ extension RaftNode {
         return count >= UInt64(configuration.limits.compactEntries) || (log.bytes >= configuration.limits.compactBytes && count > tailCount)
     }
 
-    /// How many entries must be applied before the log's size triggers another snapshot. Without this minimum, a log whose tail alone
-    /// exceeds the size limit would get a snapshot after every entry.
+    /// How many entries must be applied before the log's size triggers another snapshot. Without this minimum, the node would take a
+    /// snapshot after every entry whenever the entries that compaction keeps already exceed `compactBytes`.
     private var tailCount: UInt64 { UInt64(configuration.limits.tailEntries) / 4 }
 
     /// The metadata for a snapshot at the applied index: its log position, and the configuration in effect there.
@@ -111,8 +111,9 @@ extension RaftNode {
         let hasLost = transfer.received(reply.receivedBytes)
         role.leading?.progress[sender]?.transfer = transfer
         guard hasLost else { return sendChunks(to: sender) }
-        // No chunk is sent in response to this reply, because a snapshot that is corrupt on this leader would then be resent endlessly
-        // without a pause. The next `replicate(to:)` restarts the transfer, for example after a heartbeat reply or a proposal.
+        // The follower has discarded the bytes that it had received. Do not start again at once: if the leader's own copy is corrupt, the
+        // snapshot would be resent endlessly without a pause. The next `replicate(to:)` restarts the transfer, for example after a
+        // heartbeat reply or a proposal.
         counters.snapshotsSentFailed += 1
     }
 
@@ -177,8 +178,8 @@ extension RaftNode {
         let position = received.position
         let stored = commitIndex
         output.facts.append(.snapshotReceived(position: position))
-        // The writes in flight store the old log. The old log is known to agree with the snapshot only through the commit index, so these
-        // writes no longer make any later index durable.
+        // The writes in flight still store entries of the old log, which is known to agree with the snapshot only through the commit index.
+        // So their completion must not advance `durableIndex` beyond that index.
         durableIndex = min(durableIndex, stored)
         for place in writesInFlight.indices { writesInFlight[place].through = min(writesInFlight[place].through, stored) }
         log = ReplicatedLog(baseIndex: position.index, baseTerm: position.term)

@@ -65,8 +65,9 @@ extension RaftNode {
 
     /// Whether this node has caught up after its start, given that it has applied the log through `index`.
     ///
-    /// A follower has caught up at the first commit index that it learned from a leader which had committed an entry of its own term. A
-    /// leader that has learned no such index has caught up at its own first entry. The result is false until either index is known.
+    /// The node must have applied `learnedCommitIndex`, which is set once after the start. A follower takes the leader's commit index, as
+    /// soon as that leader has committed an entry of its own term. A node that is elected before then takes the index of its first entry as
+    /// leader. The result is false while `learnedCommitIndex` is nil.
     public func hasCaughtUp(appliedThrough index: LogIndex) -> Bool { learnedCommitIndex.map { index >= $0 } ?? false }
 }
 

@@ -1,13 +1,14 @@
 // Handling of a slow disk. A node with an overdue write still responds to heartbeats and may grant a vote, but it accepts no entries and
-// grants no pre-votes. Too many waiting writes make it refuse votes too. A leader whose own write is overdue keeps proposing at first, and
-// hands over only if a majority is clearly faster, because an election does not help when all disks are slow.
+// grants no pre-votes. If too many writes are waiting, the node also refuses votes. A leader whose own write is overdue keeps proposing at
+// first, and hands over only if a majority is clearly faster, because an election does not help when all disks are slow.
 
 extension RaftNode {
     /// The most extra time that a slow disk gets, in election timeouts. It limits how long a slow leader waits before it hands over, and
     /// how long an election is extended for slow votes.
     static let longestLead = 4
 
-    /// Whether the disk counts as slow. That begins when a write takes an election timeout, and ends when one takes less than half of it.
+    /// Whether the disk counts as slow. It becomes slow when a write takes an election timeout, and recovers when a write takes less than
+    /// half an election timeout.
     public var hasSlowDisk: Bool { isDiskSlow }
 
     /// Updates `isWriteLate` from the age of the oldest write in flight.
@@ -29,8 +30,8 @@ extension RaftNode {
         output.facts.append(.storageStalled(isSlow))
     }
 
-    /// On a leader, records whether the other voters have committed entries that the leader has not stored yet. That shows that their disks
-    /// are faster.
+    /// On a leader, records whether the other voters have committed entries that the leader has not stored yet. If they have, their disks
+    /// are faster than the leader's.
     mutating func noteWhetherOutrun() {
         guard let state = role.leading else { return }
         guard commitIndex > durableIndex, commitIndex >= state.firstIndex else {
@@ -38,8 +39,8 @@ extension RaftNode {
             return
         }
         guard state.outrunAt == .never else { return }
-        // On shared storage all disks are slow, and any node may finish last. So the leader does not count as slower at once. It gets a
-        // grace period of twice the time that the other voters took to commit.
+        // On shared storage all disks are slow, and any node may finish last. So the leader counts as slower only after a grace period,
+        // which is twice as long as the other voters took to commit.
         let theirs = now - (state.appendTimes.last { $0.index <= commitIndex }?.at ?? state.since)
         role.leading?.outrunAt = now + min(theirs * 2, configuration.electionTimeout * RaftNode.longestLead)
     }

@@ -2,12 +2,13 @@
 // still responds to heartbeats.
 
 extension RaftNode {
-    /// The longest lag with which a voter still counts as keeping up. The limit is at least three times this leader's own write time. A
-    /// disk as slow as the leader's is not a fault, and an entry may have to wait for one earlier write before its own begins.
+    /// The longest lag with which a voter still counts as keeping up. The limit is at least three times this leader's own write time, for
+    /// two reasons. A disk that is only as slow as the leader's is not faulty. And an entry can take two write times, because it may have
+    /// to wait for the previous write.
     private var longestLag: Duration { max(configuration.electionTimeout * 10, lastWriteDuration * 3) }
 
-    /// After a voter reports the loss of a link that has worked under this leader, the link still counts as working for this many election
-    /// timeouts.
+    /// The grace period, in election timeouts, before a link that a voter reports as lost counts as broken. It applies only if the voter
+    /// has earlier reported to this leader that the link works.
     private static let timeoutsOfLinkGrace: Int = 5
 
     /// The voters with their lag and broken links, as this leader sees them. Nil on any other node.
@@ -32,8 +33,9 @@ extension RaftNode {
         reach(among: voters, state) { isReliable($0, state) }.survives(losing: [])
     }
 
-    /// Whether a change of the voters may rely on a node. The allowed lag follows the recent write times, so a quick disk that suddenly
-    /// hangs stops counting after two election timeouts. The check is strict because a change that loses the quorum cannot be undone.
+    /// Whether a node keeps up well enough to count towards the majority after a change of the voters. The allowed lag depends on the
+    /// recent write times. So if a node's disk is usually fast and suddenly hangs, the node stops counting after two election timeouts. The
+    /// check is strict because a change that loses the quorum cannot be undone.
     func isReliable(_ node: NodeID, _ state: LeaderState) -> Bool {
         let usual: Duration = max(lastWriteDuration, state.progress[node]?.lastWait ?? .zero)
         return keepsUp(node, state, within: min(longestLag, max(configuration.electionTimeout * 2, usual * 3)))
@@ -51,8 +53,8 @@ extension RaftNode {
         return QuorumReach(voters: voters, faults: faults)
     }
 
-    /// Whether a node stores entries within `lag`. A peer must first have stored an entry of this term, because a new leader does not know
-    /// its lag before that.
+    /// Whether a node stores entries within `lag`. The result is false for a peer that has not stored an entry of this term yet, because
+    /// until then a new leader does not know the peer's lag.
     private func keepsUp(_ node: NodeID, _ state: LeaderState, within lag: Duration) -> Bool {
         func isRecent(_ waitingSince: MonotonicInstant?) -> Bool { waitingSince.map { now < $0 + lag } ?? true }
         guard node != id else { return isRecent(writesInFlight.first?.since) }

@@ -4,8 +4,8 @@
 public enum TransferRefusal: Error, Equatable, Sendable {
     case notLeader
     case alreadyTransferring
-    /// The target is this node, is not a voter, is not in contact with the leader, or has a rolled-back store. If no target was named, no
-    /// other voter is usable.
+    /// The target is this node, is not a voter, is not in contact with the leader, or has a rolled-back store. If the caller named no
+    /// target, this case means that no other voter can take over.
     case noSuchVoter
 }
 
@@ -33,8 +33,9 @@ extension RaftNode {
         send(.timeoutNow, to: peer)
     }
 
-    /// The usable voter with the most of the log. A voter in maintenance is the last choice, because it may exit at any moment. The core
-    /// does not know the cluster time, so an expired maintenance counts until the configuration drops it.
+    /// The voter with the longest matching log, among those for which `isOfUse` holds. A voter in maintenance is the last choice, because
+    /// it may exit at any moment. The core does not know the cluster time, so it treats a voter as in maintenance for as long as the
+    /// configuration says so, even after the maintenance has expired.
     private func mostCaughtUpVoter(of state: LeaderState) -> NodeID? {
         let candidates = voters.filter { $0 != id && isOfUse($0, state) }
         let undisturbed = candidates.filter { membership?.member($0)?.maintenance == nil }

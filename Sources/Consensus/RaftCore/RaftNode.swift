@@ -16,7 +16,7 @@ public struct RaftNode: Sendable {
     var log: ReplicatedLog
     var memberships = MembershipHistory()
     var commitIndex: LogIndex = .zero
-    /// The index that this node must apply to have caught up after its start. Nil until a leader, possibly itself, has supplied one.
+    /// After its start, this node has caught up once it has applied this index. Nil until it learns the index from a leader, or is elected.
     var learnedCommitIndex: LogIndex?
     /// The index of the last entry that a `Ready` has given to the caller to apply.
     var handedOutIndex: LogIndex = .zero
@@ -41,7 +41,7 @@ public struct RaftNode: Sendable {
     /// Whether the oldest write in flight has taken longer than an election timeout.
     var isWriteLate = false
     var isDiskSlow = false
-    /// The write with this node's vote in the current term, until it is durable.
+    /// The write that stores this node's vote in the current term. Nil once that write is durable.
     var voteWrite: VoteWrite?
     /// Until this time the node refuses pre-votes, because the election in which it has just voted may still succeed.
     var voteSettlesAt: MonotonicInstant
@@ -51,16 +51,16 @@ public struct RaftNode: Sendable {
 
     /// While set, the node neither votes nor campaigns, because it does not know yet whether its store was rolled back.
     var isHeldBack = false
-    /// Set from when the node learns that its store was rolled back until the store has healed.
+    /// The progress of healing. Nil unless the node has learned that its store was rolled back, and the store has not healed yet.
     var healing: Healing?
-    /// The latest pre-vote request of each other voter, since this node last began to follow a leader.
+    /// The latest pre-vote request of each other voter. The map is cleared when this node gets a new leader, or begins to heal.
     var candidacies: NodeMap<Candidacy> = NodeMap()
-    /// Whether a committed configuration has included this node since its start. `memberships` cannot always tell, because installing a
-    /// snapshot erases the earlier configurations.
+    /// Whether this node has been in a committed configuration at any time since the process started. `memberships` cannot always tell,
+    /// because installing a snapshot erases the earlier configurations.
     var wasMember = false
     /// The leader that this node follows, or its own ID while it leads.
     var leader: NodeID?
-    /// When this node last heard its leader. During a large message, a grace period is added to that time.
+    /// When this node last heard its leader. While a large message is arriving, a grace period is added to that time.
     var leaderContact: MonotonicInstant?
     /// Whether the leader's process is believed to have exited. The flag is cleared when this node accepts a leader's message, or becomes
     /// the leader.
@@ -76,7 +76,7 @@ public struct RaftNode: Sendable {
     var silenceLimit: Duration
     /// The time at which this node will report that a committed change has removed it. Contact from a leader postpones the report.
     var removalDeadline = MonotonicInstant.never
-    /// Until this time, a failed campaign is retried within 150 ms. It is set at a start and after a leader's crash, for example.
+    /// Until this time, a failed campaign is retried within 150 ms. It is set at a start or a leader's crash, for example.
     var quickRetryUntil: MonotonicInstant
 
     var output = Ready()
@@ -157,8 +157,8 @@ public struct RaftNode: Sendable {
         guard admits(message, from: sender) else { return }
         if message.term > term, !isPeer(sender) {
             if message.body.isReply { return }
-            // A non-member must not depose a working leader. But the sender may be a voter that this node does not know yet, so this node
-            // follows it once the current leader has been silent for an election timeout.
+            // Ignore a non-member that claims to lead, as long as the current leader works. The sender may be a voter that this node does
+            // not know yet, so follow the sender once the current leader has been silent for an election timeout.
             let hasLeader = role.leading.map { self.now < quorumDeadline(of: $0) } ?? isLeaderAlive
             switch message.body {
             case .append, .heartbeat, .timeoutNow, .snapshotChunk: if hasLeader { return }
@@ -186,14 +186,14 @@ public struct RaftNode: Sendable {
     /// one corrupt or forged term near `UInt64.max` would spread to every store and prevent all further elections.
     static let maximumTermAdvance: UInt64 = 1 << 32
 
-    /// Whether the node is a member, or a removed member that still has to be told of its removal. A reply from any other node cannot raise
-    /// this node's term. A request from such a node can, because this node's configuration may be outdated.
+    /// Whether `node` is a member, or a removed member that still has to be told of its removal. If it is neither, its replies cannot raise
+    /// this node's term. Its requests still can, because this node's configuration may be outdated.
     private func isPeer(_ node: NodeID) -> Bool { membership?.member(node) != nil || departing.contains(node) }
 
     /// Appends a command to the log, if this node leads.
     ///
-    /// - Returns: the entry's index. It is committed once it comes back in `Ready.committed` with this node's term; otherwise it was
-    ///   replaced.
+    /// - Returns: the entry's index. The command is committed if `Ready.committed` later has an entry with this index and the current term.
+    ///   If the term differs, another leader has replaced the entry.
     /// - Throws: the reason for a refusal, in which case the log is unchanged.
     public mutating func propose(_ command: [UInt8], now: MonotonicInstant) throws(ProposalRefusal) -> LogIndex {
         advance(to: now)
@@ -254,7 +254,7 @@ public struct RaftNode: Sendable {
 
     /// Transfers leadership: brings another voter up to date, then tells it to campaign. Gives up after an election timeout.
     ///
-    /// - Parameter target: nil for the usable voter that has most of the log. A voter in maintenance is then the last choice.
+    /// - Parameter target: the new leader, or nil to choose the most up-to-date voter that responds, preferably one not in maintenance.
     /// - Throws: `TransferRefusal`; nothing has changed then.
     public mutating func transferLeadership(to target: NodeID?, now: MonotonicInstant) throws(TransferRefusal) {
         advance(to: now)
@@ -264,8 +264,8 @@ public struct RaftNode: Sendable {
 
     /// Bootstraps a cluster: appends the configuration as the first entry of an empty log, in a new term, and campaigns.
     ///
-    /// The caller must ensure that no other node of the configuration belongs to a cluster or bootstraps one. A term above zero does not
-    /// prevent a bootstrap, because any non-member may have raised the term.
+    /// The caller must ensure that no other node of the configuration belongs to a cluster or bootstraps one. This node's term need not be
+    /// zero, because a message from any other node may have raised it.
     ///
     /// - Throws: `BootstrapRefusal.alreadyBootstrapped` if the log is not empty. Nothing has changed then.
     public mutating func bootstrap(_ membership: Membership, now: MonotonicInstant) throws(BootstrapRefusal) {
@@ -290,7 +290,7 @@ public struct RaftNode: Sendable {
         checkInvariants()
     }
 
-    /// Tells the core that a new connection to a peer is open, so that earlier messages to that peer may have been lost.
+    /// Tells the core that a new connection to a peer is open. Earlier messages to that peer may have been lost.
     public mutating func peerConnected(_ peer: NodeID, now: MonotonicInstant) {
         advance(to: now)
         resume(with: peer)

@@ -21,8 +21,8 @@ public struct RaftStatus: Equatable, Sendable {
     public var proposalsPending: Int
     /// The replication progress of each peer. Empty unless this node leads.
     public var progress: NodeMap<PeerProgress>
-    /// Set while this node follows no leader, and knows of a voter whose rolled-back store waits to heal. If that voter is this node, the
-    /// other voters may have a leader meanwhile (`HealingStatus.hasLeader`).
+    /// Set while this node follows no leader, and knows of a voter whose rolled-back store waits to heal. If this node itself waits to
+    /// heal, the other voters may have a leader that this node does not follow yet (`HealingStatus.hasLeader`).
     public var healing: HealingStatus?
 
     public enum RoleName: UInt8, Equatable, Sendable, CaseIterable {
@@ -47,13 +47,13 @@ public struct RaftStatus: Equatable, Sendable {
         public var snapshotsTakenFailed: UInt64 = 0
         /// Snapshots that a follower has acknowledged as durable.
         public var snapshotsSent: UInt64 = 0
-        /// Transfers of snapshots that a follower had to begin again.
+        /// Snapshot transfers that had to start again, because the follower had discarded the bytes that it had received.
         public var snapshotsSentFailed: UInt64 = 0
         /// Snapshots received from a leader that are durable here.
         public var snapshotsReceived: UInt64 = 0
         /// Received snapshots whose checksum did not match.
         public var snapshotsReceivedFailed: UInt64 = 0
-        /// Pre-votes of this node that others refused, in the order of `VoteRefusal.allCases`.
+        /// How often other voters refused this node's pre-vote requests, for each reason in the order of `VoteRefusal.allCases`.
         public var preVotesRefused: [UInt64] = VoteRefusal.allCases.map { _ in 0 }
         /// How often this node stepped down, for each reason in the order of `StepDownReason.allCases`.
         public var stepDowns: [UInt64] = StepDownReason.allCases.map { _ in 0 }

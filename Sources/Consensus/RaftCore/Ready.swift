@@ -12,12 +12,12 @@ public struct Ready: Equatable, Sendable {
     public var write: StorageWrite?
     /// A leader's snapshot that is now durable on this node. It must replace the state machine's state.
     public var snapshot: Snapshot?
-    /// The entries to apply. They are committed and durable on this node. They follow `snapshot` if that is set, and otherwise whatever was
-    /// handed out last.
+    /// The entries to apply. They are committed and durable on this node. They continue after `snapshot` if that is set, and otherwise
+    /// after the last entry or snapshot of an earlier `Ready`.
     public var committed: [LogEntry] = []
     /// The results of the leadership checks that have finished.
     public var proofs: [ProofAnswer] = []
-    /// The peers whose connections should be tested at once, because another node has evidence that their process has exited.
+    /// The peers whose connections should be tested at once, because another node has evidence that those peers have crashed.
     public var probes: [NodeID] = []
     /// The events to log or count.
     public var facts: [RaftFact] = []
@@ -62,7 +62,7 @@ public struct ProofAnswer: Equatable, Sendable {
     public let result: Result
 
     public enum Result: Equatable, Sendable {
-        /// This node was still the leader after the request arrived. A state that has applied the log through `readIndex` is up to date.
+        /// This node was still the leader after the request arrived. The state machine is up to date once it has applied `readIndex`.
         case proven(readIndex: LogIndex, term: Term)
         /// The node stopped leading before the check had finished.
         case leadershipLost
@@ -99,12 +99,13 @@ public enum RaftFact: Equatable, Sendable {
     case storeWentBack(NodeID, acknowledged: LogIndex, last: LogIndex)
     /// This node's own store is below its floor, so it was rolled back. The node begins to heal.
     case belowFloor(StoreFloor, stored: StoreFloor)
-    /// This node learned too late that its store was rolled back. A leader has already been elected without committed entries that this
-    /// node once had.
+    /// This node learned too late that its store was rolled back. The node has lost committed entries, and a leader that lacks them has
+    /// already been elected.
     case entriesLost(through: LogIndex)
-    /// The store has every committed entry again, and the node votes freely.
+    /// This node's rolled-back store has regained the committed entries that it had lost, and the node votes without restrictions again.
     case healed
-    /// The other voters have a working leader. This node has now heard from all of them, and forces an election in order to heal.
+    /// This node forces an election in order to heal its rolled-back store, although the other voters have a working leader. It has heard
+    /// from every other voter first.
     case healsBesideLeader
     /// This node's rolled-back store cannot heal, so the process must exit.
     case cannotHeal(HealingObstacle)

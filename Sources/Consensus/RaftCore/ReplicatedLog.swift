@@ -79,7 +79,8 @@ struct ReplicatedLog: Equatable, Sendable {
         baseTerm = term
     }
 
-    /// The index through which to compact, so that at most `tailEntries` entries and `tailBytes` bytes remain up to `index`.
+    /// The index through which to compact, so that the log keeps a tail that ends at `index`. The tail has at most `tailEntries` entries
+    /// and `tailBytes` bytes.
     func compactionPoint(below index: LogIndex, tailEntries: Int, tailBytes: Int) -> LogIndex {
         var point = min(index, lastIndex)
         var (count, bytes) = (0, 0)

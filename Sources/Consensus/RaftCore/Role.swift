@@ -1,8 +1,8 @@
 /// A node's current Raft role, with the state that only this role needs.
 ///
-/// Legal transitions (Raft, extended version, figure 4; thesis §9.6): follower → pre-candidate → candidate → leader;
-/// follower → candidate when leadership is handed to it; candidate → pre-candidate when its election times out; pre-candidate → leader by
-/// late votes of its last campaign; any → follower.
+/// Legal transitions (Raft, extended version, figure 4; thesis §9.6): follower → pre-candidate → candidate → leader; follower → candidate
+/// when leadership is handed to it; candidate → pre-candidate when its election times out; pre-candidate → leader when late votes win its
+/// previous election; any → follower.
 enum Role: Equatable, Sendable {
     case follower
     case preCandidate(CandidateState)
@@ -22,7 +22,8 @@ enum Role: Equatable, Sendable {
         }
     }
 
-    /// The votes in this node's election of the current term. Nil if it has not campaigned, has won, or has become a follower again.
+    /// The votes that this node has received as a candidate in the current term. Nil unless it has campaigned in this term, and is still a
+    /// candidate or a pre-candidate.
     var votesInTerm: NodeMap<Bool>? {
         switch self {
         case .candidate(let state): return state.votes
@@ -47,7 +48,8 @@ struct CandidateState: Equatable, Sendable {
     var refusedForLiveLeader = false
     /// The campaign was ordered by the leader.
     var transfer = false
-    /// The votes of a pre-candidate's earlier election in the current term. Late votes from slow disks can still win that election.
+    /// The votes from the election that this node held in the current term, before it timed out and became a pre-candidate again. They are
+    /// kept because late votes from voters with slow disks can still win that election.
     var earlierVotes: NodeMap<Bool>?
 }
 
@@ -62,8 +64,8 @@ struct LeaderState: Equatable, Sendable {
     var nextHeartbeat: MonotonicInstant
     /// The number of the newest heartbeat round, or 0 before the first.
     var round: UInt64 = 0
-    /// When the recent rounds were sent, oldest first. An acknowledgement of a round proves contact as of the time when that round was
-    /// sent.
+    /// When the recent rounds were sent, oldest first. When a peer acknowledges a round, the leader knows that the peer still followed it
+    /// at that round's send time.
     var roundsSent: [RoundSent] = []
     /// The leadership checks that are waiting for a heartbeat round to be sent or acknowledged.
     var proofs: [PendingProof] = []
@@ -72,8 +74,8 @@ struct LeaderState: Equatable, Sendable {
     /// Something was proposed that has not been sent yet.
     var replicationWanted = false
     var transfer: Transfer?
-    /// The time from which the other voters count as clearly faster than this leader's disk. It is `never` unless they have committed
-    /// entries that the leader has not stored.
+    /// The time from which this leader's disk counts as clearly slower than the other voters' disks. It is `never` unless those voters have
+    /// committed entries that the leader has not stored.
     var outrunAt = MonotonicInstant.never
     /// Bytes of entries not yet committed.
     var uncommittedBytes = 0

@@ -1,4 +1,4 @@
-/// A position in the log: an index and the term of the entry there. Index and term 0 stand before the first entry.
+/// A position in the log: an index and the term of the entry there. The position before the first entry has index 0 and term 0.
 public struct LogPosition: Equatable, Sendable, CustomStringConvertible {
     public var index: LogIndex
     public var term: Term
@@ -49,7 +49,8 @@ public struct Snapshot: Equatable, Sendable {
     }
 }
 
-/// A snapshot to store, with its effect on the stored log. Both belong to the transaction of the enclosing `StorageWrite`.
+/// A snapshot to store, with its effect on the stored log. The store must make both changes in the same transaction as the rest of the
+/// enclosing `StorageWrite`.
 public struct SnapshotWrite: Equatable, Sendable {
     /// The snapshot that replaces the stored one.
     public var snapshot: Snapshot

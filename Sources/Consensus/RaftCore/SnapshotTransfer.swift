@@ -1,6 +1,7 @@
 /// The transfer of a snapshot to one follower. It is sent in chunks, with a limited number in flight.
 ///
-/// The first chunk is sent alone, because its response tells how much the follower already has, from this leader or an earlier one.
+/// The first chunk is sent alone, because the response tells where to continue. The follower may already have received a part of the
+/// snapshot, even from an earlier leader.
 struct SnapshotTransfer: Equatable, Sendable {
     let snapshot: Snapshot
     /// Bytes the follower is known to have.
@@ -39,7 +40,7 @@ struct SnapshotTransfer: Equatable, Sendable {
 
     /// Records how many bytes the follower has, and continues from there.
     ///
-    /// A count below the acknowledged one is a late response and is ignored, unless the count is zero.
+    /// If `bytes` is below `acknowledged` but not zero, the response is outdated, and is ignored.
     ///
     /// - Returns: whether the follower has discarded its bytes, because they were corrupt or it has started over.
     mutating func received(_ bytes: Int) -> Bool {

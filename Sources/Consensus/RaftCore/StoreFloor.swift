@@ -1,8 +1,8 @@
 /// The minimum that a member's store must contain: all entries through `index`, and a term of at least `term`.
 ///
 /// The member has acknowledged those entries and they are committed, so no later leader can replace them. A store below its floor was
-/// rolled back (it "went back"): it is an old copy, or its disk has lost confirmed writes. Such a node could vote twice, so it must heal
-/// before it takes part.
+/// rolled back (it "went back"): it is an old copy, or its disk has lost confirmed writes. A node with such a store could vote twice in one
+/// term, so it must heal before it votes again (`RaftNode+Healing.swift`).
 public struct StoreFloor: Equatable, Sendable {
     public var index: LogIndex
     public var term: Term

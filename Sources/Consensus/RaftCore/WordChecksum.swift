@@ -1,9 +1,9 @@
 /// A 64-bit checksum over words and bytes.
 ///
-/// Each step is a bijection of the running value for a fixed word, and of the word for a fixed running value. So two inputs that differ in
-/// only one 8-byte word never have the same checksum, and a single flipped bit is always detected. Random damage goes undetected with a
-/// probability of about 2⁻⁶⁴. However, two small changes in neighbouring words can cancel each other out. So do not use this checksum to
-/// identify a text, or to detect forgery.
+/// Each step mixes one word into the running value. If exactly one of the two changes, the step's result changes too. So two inputs that
+/// differ in only one 8-byte word never have the same checksum, and a single flipped bit is always detected. Random damage goes undetected
+/// with a probability of about 2⁻⁶⁴. However, two small changes in neighbouring words can cancel each other out. So do not use this
+/// checksum to identify a text, or to detect forgery.
 public struct WordChecksum: Equatable, Sendable {
     @usableFromInline var state: UInt64
 
@@ -18,7 +18,7 @@ public struct WordChecksum: Equatable, Sendable {
         state = mixed << 29 | mixed >> 35
     }
 
-    /// Adds how many bytes there are, then the bytes as little-endian words, the last one filled up with zeros.
+    /// Adds the byte count, and then the bytes as little-endian words. The last word is padded with zeros.
     @inlinable public mutating func add(_ bytes: [UInt8]) {
         add(UInt64(bytes.count))
         var position = 0
