@@ -43,7 +43,7 @@ public struct Greeting: Equatable, Sendable {
     public var dialled: PeerEndpoint?
     /// The numeric IP address of the other side, without a port.
     public var host: String
-    /// Why the certificate is not valid for the name in the hello. Nil if it is valid, and without TLS.
+    /// Why the certificate is not valid for the name in the hello. Nil if it is valid, or if TLS is off.
     public var certificateProblem: String?
 
     public init(hello: Hello, dialled: PeerEndpoint? = nil, host: String, certificateProblem: String? = nil) {
@@ -64,8 +64,8 @@ public enum NetworkEvent: Equatable, Sendable {
     case closed(ConnectionID)
     /// A frame on an accepted connection. The transport answers pings itself.
     case frame(Frame, on: ConnectionID)
-    /// A peer's ping. It arrives on the connection that the peer has dialled, which also carries the peer's replies. So it proves that
-    /// those replies can reach this node. `waitsToHeal` is the value of `Ping.waitsToHeal`.
+    /// A peer's ping. The peer sends its pings and its Raft replies on the same connection, so a ping proves that the replies can reach
+    /// this node too. `waitsToHeal` is the value of `Ping.waitsToHeal`.
     case pinged(ConnectionID, waitsToHeal: Bool)
     /// A peer's response to this node's ping, which proves that the peer's replies arrive. The round trip is nil if the ping is too old.
     case contact(ConnectionID, roundTrip: Duration?)

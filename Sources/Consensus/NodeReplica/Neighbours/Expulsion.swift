@@ -1,9 +1,9 @@
 import RaftCore
 
-/// Decides when a node believes that it was removed, if a leader refuses its connections for that reason. The node itself has applied no
-/// such change.
+/// Decides when to believe a leader that refuses this node's connections with the reason `removed`. This matters if the node has not
+/// applied its own removal, and so has only the leader's word.
 struct Expulsion: Equatable, Sendable {
-    /// When the first such refusal arrived. It is reset whenever this node has a leader.
+    /// When a leader first said that this node was removed. It is reset whenever this node has a leader.
     private var toldSince: MonotonicInstant?
 
     /// Discards the earlier refusals, because this node follows a leader or leads itself.

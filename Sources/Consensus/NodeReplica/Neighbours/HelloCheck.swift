@@ -56,12 +56,12 @@ struct HelloCheck {
         return nil
     }
 
-    /// Advises which of two clusters with the same name to keep. Both nodes log the text, so it uses their names and reads the same on
-    /// both.
+    /// Advises which cluster to keep if two clusters have the same name. The nodes at both ends of the connection log this text, so it
+    /// refers to them by name, and not as "this node".
     private func sideToWipe(_ hello: Hello) -> String {
         let sides: [(one: Hello, other: Hello)] = [(own, hello), (hello, own)]
-        // Only `recover` moves an incarnation into another cluster. The former members still list the recovered node as a voter, but the
-        // recovered node no longer lists them.
+        // If `other` lists `one` as a voter but not the reverse, then `one` was recovered from the cluster of `other`. Only `recover` moves
+        // an incarnation into another cluster, and it drops the former members from the recovered node's voters.
         for (one, other) in sides where other.voters.contains(one.incarnation) && !one.voters.contains(other.incarnation) {
             return "Keep \"\(one.memberName)\", unless it was recovered by mistake. Stop the former members, such as "
                 + "\"\(other.memberName)\", and start them"
@@ -114,8 +114,8 @@ struct HelloCheck {
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {
             return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" has the store of member \"\(other)\"")
         }
-        // A cluster ID does not prove that a joining node was a member. The node may have got the ID with a change that added it, and that
-        // change may have been overwritten.
+        // A cluster ID in the hello shows that the peer was a member, unless the peer still asks to join. A joining peer may have learnt
+        // the ID from an uncommitted change that added it and was then overwritten.
         let hasBelonged = (hello.clusterID != nil && !hello.asksToJoin) || removed.contains(hello.incarnation)
         if known == nil, isComplete, hasBelonged, !members.isEmpty {
             return Refusal(

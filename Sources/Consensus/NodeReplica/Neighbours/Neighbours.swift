@@ -6,7 +6,7 @@ import WireFormat
 /// Each of these questions is decided here and nowhere else:
 /// - Which endpoints does this node dial? `endpoints`, by the rules of `PeerPolicy`.
 /// - Which connections does it refuse? `refusal(of:)`, by the rules of `HelloCheck`.
-/// - Which nodes count as removed? `removed`, by the applied changes.
+/// - Which nodes count as removed? `removed`, which follows the applied membership changes.
 struct Neighbours: Equatable, Sendable {
     /// The hello that this node sends on new connections.
     private(set) var hello: Hello
@@ -39,8 +39,8 @@ struct Neighbours: Equatable, Sendable {
 
         var id: NodeID { greeting.hello.incarnation }
         var name: String { greeting.hello.memberName }
-        /// Whether the stored address counts as failed. That takes two failed dials, because the first may have begun before the member
-        /// ran.
+        /// Whether the stored address counts as failed. That takes two failed dials, because the first may have begun before the member's
+        /// process had started.
         var hasStoredAddressFailed: Bool { failuresAtStoredAddress >= 2 }
     }
 
@@ -59,7 +59,7 @@ struct Neighbours: Equatable, Sendable {
     /// The name that a node gave in the hello of its inbound connection, or nil without such a connection.
     func greetedName(of node: NodeID) -> String? { inbound.last { $0.id == node }?.name }
 
-    /// The hello of the node that this one has dialled at an address; nil while there is no connection.
+    /// The hello received on the outbound connection to `address`; nil while there is no such connection.
     func hello(at address: String) -> Hello? {
         connections.first { $0.greeting.dialled?.address == address }?.greeting.hello
     }
@@ -127,14 +127,15 @@ struct Neighbours: Equatable, Sendable {
         connections.contains { $0.id == member && $0.hasStoredAddressFailed && isProvisional($0) }
     }
 
-    /// Whether this node keeps dialling a member's stored address, although this connection has reached the member at another address. That
-    /// happens only if the member has guessed the other address, and the connection is then called provisional.
+    /// Whether a connection is provisional: it has reached a member at an address that the member has only guessed, and this node still
+    /// dials the member's stored address too.
     ///
-    /// If the guess may replace the stored address, the connection is provisional until the stored address has failed.
+    /// If `AddressRule` allows the guess to replace the stored address, the connection is provisional until dials to the stored address
+    /// have failed.
     ///
-    /// A guessed host name that differs from the stored host never replaces the stored address. If the stored host is an IP address, the
-    /// connection stays provisional, so that this node notices when that address works again. If the stored host is a name, the connection
-    /// is not provisional, because each further dial would query the name server.
+    /// A guessed host name that differs from the stored host never replaces the stored address. In that case, if the stored host is an IP
+    /// address, the connection stays provisional, so that this node notices when that address works again. If the stored host is a name,
+    /// the connection is not provisional, because each further dial would query the name server.
     private func isProvisional(_ neighbour: Neighbour) -> Bool {
         let hello: Hello = neighbour.greeting.hello
         guard hello.isAddressGuessed, let dialled = neighbour.greeting.dialled,
@@ -169,7 +170,7 @@ struct Neighbours: Equatable, Sendable {
     private var members: [(name: String, id: NodeID)] {
         guard hasMembership else { return [] }
         let names = policy.names
-        // Include removed members that still have to be told, unless their name now belongs to another node.
+        // Include the members that were removed but have not been told so yet, unless their name now belongs to another node.
         let leaving = names.isEmpty ? [] : outgoing.filter { old in !names.contains { $0.name == old.name } }
         return names + leaving.map { (name: $0.name, id: $0.id) }
     }
@@ -190,12 +191,14 @@ struct Neighbours: Equatable, Sendable {
 
     /// Whether a node that is missing from the configuration is certainly not a member.
     ///
-    /// Only a leader knows every committed change. Its newest change must be applied too, because an uncommitted one may be overwritten.
+    /// This is true only on a leader, because no other node is sure to know every committed change. The leader must also have applied its
+    /// newest configuration, because an uncommitted removal may still be overwritten.
     private var isComplete: Bool { hasMembership && policy.leads && policy.governing == applied }
 
     /// The members whose name is now used by a node with a different store, because their disks were wiped or replaced.
     ///
-    /// A refused node reconnects about once a second. One that has not done so for 10 s may have exited, and no longer counts.
+    /// Such a node is usually refused, and dials again about once a second. If it has not been seen for 10 s, it may have exited, so the
+    /// member is no longer listed.
     func membersWithoutTheirStore(at now: MonotonicInstant) -> [NodeID] {
         (policy.governing?.members ?? []).filter { member in
             guard let greetedAt = otherStores[member.id], !connections.contains(where: { $0.id == member.id }) else { return false }
@@ -203,7 +206,7 @@ struct Neighbours: Equatable, Sendable {
         }.map(\.id)
     }
 
-    /// Records whether a node uses a member's name with a different store. This also applies to connections that are refused.
+    /// Records whether a node uses a member's name with a different store. Call it for refused connections too.
     mutating func noteStore(in greeting: Greeting, at now: MonotonicInstant) {
         let hello = greeting.hello
         guard greeting.certificateProblem == nil, hello.clusterName == self.hello.clusterName,
@@ -300,11 +303,11 @@ struct Neighbours: Equatable, Sendable {
         return refused
     }
 
-    /// Whether a node may send frames of full size. Once this node has a configuration, only the nodes that `PeerPolicy.isKnown` names may,
-    /// because many guests could fill the memory. Before that, every node may.
+    /// Whether a node may send frames of full size. Once this node has a configuration, this requires `PeerPolicy.isKnown`, because large
+    /// frames from many non-members could fill the memory. Before that, every node is trusted.
     private func isTrusted(_ node: NodeID) -> Bool { !hasMembership || policy.isKnown(node) }
 
-    /// Marks and returns the connections whose peers have become members, or the leader, since they were accepted.
+    /// Marks as trusted, and returns, each connection whose peer has become a member or the leader since the connection was accepted.
     mutating func newlyTrusted() -> [ConnectionID] {
         var trusted: [ConnectionID] = []
         for position in connections.indices where !connections[position].isTrusted && isTrusted(connections[position].id) {
@@ -352,7 +355,7 @@ struct Neighbours: Equatable, Sendable {
         return true
     }
 
-    /// Sets whether further hellos and pings say that this node waits to heal.
+    /// Sets whether future hellos and pings say that this node waits to heal.
     ///
     /// - Returns: whether the value has changed.
     mutating func tell(waitsToHeal: Bool) -> Bool {

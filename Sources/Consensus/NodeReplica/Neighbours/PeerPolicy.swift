@@ -1,16 +1,16 @@
 import RaftCore
 
-/// The rules for the nodes to dial, and for the names and addresses that others may use.
+/// Decides which nodes to dial, and which names and addresses other nodes may claim.
 ///
 /// A node dials the members of its configuration. That configuration may be out of date, because the node replays old entries or was away.
-/// So it also dials back its guests. A guest is one of these:
+/// So the node also dials its guests, which are nodes of two kinds:
 /// 1. A non-member that has connected. It may lead the cluster by now, perhaps under the name of a member whose disk was lost.
-/// 2. A member that a change removes while it is connected. It may become the leader and undo that change.
+/// 2. A connected member that a membership change has removed. It may still become the leader, and overwrite that change.
 ///
 /// A member that gives another address than the configured one is dialled at both, because it may have moved.
 ///
-/// A node that follows a leader refuses an unknown incarnation under a member's name, and a guest that gives a member's address as its own.
-/// It never refuses its leader.
+/// While this node has a leader, it refuses a peer that uses a member's name with another incarnation. It also refuses a guest that
+/// advertises a member's address. It never refuses its leader.
 struct PeerPolicy: Equatable, Sendable {
     private let id: NodeID
     /// The peers that the replica wants to be connected to.
@@ -24,8 +24,8 @@ struct PeerPolicy: Equatable, Sendable {
     /// The members that advertise an address other than the configured one, each with the advertised address.
     private var moved: [Peer] = []
 
-    /// The number of guests at which further non-members that connect are no longer dialled back. A member that a change removes becomes a
-    /// guest regardless of this limit.
+    /// The limit on `guests`. Once it is reached, this node does not dial back any further non-member that connects. A removed member
+    /// becomes a guest regardless of this limit.
     static let maximumGuests = 16
 
     /// A node to hold a connection with.
@@ -48,9 +48,9 @@ struct PeerPolicy: Equatable, Sendable {
 
     /// Records the peers of a `ReplicaEffect.connect`, and the configuration in effect at that time.
     mutating func connect(_ members: [Membership.Member], governing membership: Membership) {
-        // A member that the new configuration drops becomes a guest in two cases. The leader does, because this configuration may be
-        // outdated, or may be overwritten. A connected member does too, because it will send no new hello, which is how other nodes become
-        // guests.
+        // If the new configuration drops the leader, keep dialling it as a guest, because this configuration may be outdated or be
+        // overwritten. Do the same for a dropped member that is connected. A node normally becomes a guest through its hello, but a member
+        // that is already connected will send no new hello.
         let dropped = (governing?.members ?? []).filter { member in
             member.id != id && membership.member(member.id) == nil && (member.id == leader || isCaller(member.id))
         }
@@ -113,7 +113,7 @@ struct PeerPolicy: Equatable, Sendable {
     /// Whether this node leads.
     var leads: Bool { leader == id }
 
-    /// Whether a node is a member, the leader, or a removed member that still has to be told.
+    /// Whether a node is a member, the leader, or a former member that still has to be told of its removal.
     func isKnown(_ node: NodeID) -> Bool {
         node == leader || governing?.member(node) != nil || wanted.contains { $0.id == node }
     }
@@ -156,10 +156,10 @@ struct PeerPolicy: Equatable, Sendable {
 
     private func isTaken(_ address: String) -> Bool { governing?.members.contains { $0.address == address } ?? false }
 
-    /// Whether a guest advertises the address of this node, or that of a connected member with another name.
+    /// Whether a guest advertises an address that belongs to a member with another name. That member must be this node, or be connected.
     ///
-    /// A disconnected member does not count, because it may have been removed, and the guest may have taken its place. The leader's address
-    /// is always believed.
+    /// A disconnected member does not count, because it may have been removed, and the guest may have taken its place. The result is always
+    /// false if the guest is the leader.
     private func isAtAnothersAddress(_ guest: Peer) -> Bool {
         guard guest.id != leader, let governing else { return false }
         return governing.members.contains { member in

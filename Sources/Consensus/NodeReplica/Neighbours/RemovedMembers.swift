@@ -1,9 +1,10 @@
 public import RaftCore
 
-/// The members that were removed by the changes which this node has applied.
+/// The former members whose removal this node has applied.
 ///
-/// Pass every applied configuration to this value, or it would miss a member that was added and removed in between. After a start, the list
-/// begins with the oldest configuration in the store, so a removal whose entries have been compacted is forgotten.
+/// Call `applied(_:)` with every applied configuration. If one were skipped, a member that was only in that configuration would be missed.
+/// After a start, the list is rebuilt from the configurations that are still in the store, so a removal whose entries have been compacted
+/// is forgotten.
 public struct RemovedMembers: Equatable, Sendable {
     /// The incarnations of the former members, newest last. Only committed changes count.
     public private(set) var incarnations: [NodeID] = []

@@ -2,15 +2,16 @@ import RaftCore
 
 /// Detects two processes that claim to be the same node, because one of them was started with a copy of the other's store.
 ///
-/// Both have the same incarnation, so each new connection of one replaces the other's. A boot ID therefore comes back after it has been
-/// replaced. That never happens when a node merely restarts.
+/// Both processes have the same incarnation, so whenever one connects, its connection replaces that of the other. Their two boot IDs
+/// therefore alternate. After an ordinary restart, the old boot ID never comes back.
 struct TwinWatch: Equatable, Sendable {
     private var replaced: [Replaced] = []
     private var lastTold = NodeMap<MonotonicInstant>()
 
     /// The maximum number of replaced boot IDs that are remembered.
     static let maximumReplaced = 64
-    /// How often a boot ID must come back to prove a clone. Once is not enough, because a dead process's late packet can look the same.
+    /// How many times a replaced boot ID must connect again to prove that there are two processes. Once is not enough, because a dead
+    /// process's late packet can look the same.
     static let returnsThatProve = 2
     /// The minimum time between two log lines about the same node.
     static let pause = Duration.seconds(600)
@@ -23,7 +24,7 @@ struct TwinWatch: Equatable, Sendable {
 
     /// Records that a node's connection with the boot ID `boot` has replaced one with the boot ID `older`.
     ///
-    /// - Returns: whether to log now that two processes claim to be this node.
+    /// - Returns: whether to log now that two processes claim to be `node`.
     mutating func replaced(_ node: NodeID, boot older: BootID, by boot: BootID, at now: MonotonicInstant) -> Bool {
         if !replaced.contains(where: { $0.node == node && $0.boot == older }) {
             replaced.append(Replaced(node: node, boot: older))

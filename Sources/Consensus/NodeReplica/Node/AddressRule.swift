@@ -6,7 +6,7 @@ import WireFormat
 struct AddressRule {
     /// Whether certificates prove the nodes' names. Without them, any node that claims a member's incarnation could change its address.
     let provesNames: Bool
-    /// Whether the member is the cluster's only one, so that no other node could test the address that it has guessed.
+    /// Whether the member is the cluster's only one, so that no other node could test the member's guessed address.
     let isAlone: Bool
     /// Whether the configuration already has a member at the address in the hello.
     let isTaken: Bool
@@ -16,7 +16,8 @@ struct AddressRule {
     func address(stored: String, hello: Hello) -> String {
         guard provesNames, !isTaken, !hello.listenAddress.isEmpty else { return stored }
         guard hello.isAddressGuessed, !isAlone else { return hello.listenAddress }
-        // An operator may have added the member under a better address than its own guess.
+        // The member has only guessed this address, and an operator may have stored a better one. So use the guess only if the leader
+        // reaches the member there and not at the stored address.
         return isReached && !hello.guessesAnotherName(than: stored) ? hello.listenAddress : stored
     }
 

@@ -1,15 +1,15 @@
 import RaftCore
 import WireFormat
 
-/// The state of this node's entry into a cluster and its exit from it: bootstrapping, joining, and learning of its removal.
+/// Tracks how this node enters and leaves a cluster: it bootstraps or joins the cluster, and may later learn that it was removed.
 struct Admission: Sendable {
     let own: Membership.Member
     let newClusterID: ClusterID
     let provesNames: Bool
     /// Set while this node may bootstrap a cluster.
     var bootstrap: Bootstrap?
-    /// The `--cluster.join` addresses that belong to no initial member. The cluster may already run at these addresses, if it has added
-    /// members since its bootstrap and has lost the initial ones.
+    /// The `--cluster.join` addresses that belong to no initial member. They are checked before a bootstrap, because the cluster may
+    /// already exist: it may have added members at these addresses, and then lost all its initial members.
     private(set) var laterMembers: [String] = []
     /// Whether all ports of this node are open, and the wait for a response from `laterMembers` is over.
     var isFoundingAllowed = false
@@ -50,7 +50,8 @@ struct Admission: Sendable {
         }
     }
 
-    /// Whether this node is the only initial member in its own list. Other nodes must then not count on it for their bootstrap.
+    /// Whether `--cluster.initial-members` names only this node, so that it bootstraps a cluster alone. Other nodes must then not count it
+    /// as an initial member of their own cluster.
     var foundsAlone: Bool { bootstrap?.initialNames == [own.name] }
 
     mutating func forward(_ join: ForwardedJoin) { forwarded.append(join) }

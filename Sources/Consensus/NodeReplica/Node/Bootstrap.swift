@@ -29,12 +29,12 @@ public struct Bootstrap: Equatable, Sendable {
     /// The names of the initial members that have not responded yet.
     public var missing: [String] { initialNames.filter { $0 != own.name && answered(by: $0) == nil } }
 
-    /// Records an initial member's hello. One that already belongs to a cluster prevents the bootstrap.
+    /// Records an initial member's hello. If that member already belongs to a cluster, this node must not bootstrap another.
     public mutating func take(_ hello: Hello) {
         guard initialNames.contains(hello.memberName), hello.memberName != own.name else { return }
         if hello.clusterID != nil || hello.bootstrapped {
-            // Only the member whose name sorts first treats this as an obstacle. Any other member keeps waiting, because the sender's
-            // cluster may be the one that the first member has just bootstrapped.
+            // The sender already belongs to a cluster. Set `refusal` only if this node's name sorts first, which makes it the member that
+            // bootstraps. Any other member keeps waiting, because the first member may just have bootstrapped the sender's cluster.
             guard initialNames.first == own.name else { return }
             refusal =
                 "\(hello.memberName) already belongs to cluster \(hello.clusterID?.description ?? "of another time"): this node will "

@@ -3,7 +3,7 @@ import WireFormat
 
 /// The requests whose outcome is not known yet.
 struct Commands: Equatable, Sendable {
-    /// Requests that this node's replica decides.
+    /// The requests that were passed to this node's own replica, and wait for its decision.
     private(set) var requests: [Request] = []
     /// The commands that were forwarded to the leader, and whose response is outstanding.
     private(set) var forwarded: [Forwarded] = []
@@ -15,13 +15,15 @@ struct Commands: Equatable, Sendable {
     static let maximumRequests = 32
     /// The time that a leader has for a request that another node forwarded.
     static let forwardedBudget = Duration.seconds(10)
-    /// The leader's time for an operator's list of more than `longListBytes`, which takes long on a slow machine or link.
+    /// Replaces `forwardedBudget` if an operator applies a target list of more than `longListBytes`. Such a list takes long to commit on a
+    /// slow machine or link.
     static let longListBudget: Duration = .seconds(150)
     static let longListBytes: Int = 64 << 10
     /// How much longer to wait for a response after the leader has changed or its connection has broken.
     static let doubtfulBudget = Duration.milliseconds(500)
-    /// The time allowed for the transport to encode a long list on another thread. Pings overtake the list during the encoding. So a
-    /// response to a ping proves the list's arrival only if the ping was sent at least this long after the list.
+    /// The longest time that the transport is assumed to need to encode a long target list on another thread. A response to a later ping
+    /// normally proves that the list has arrived, but pings overtake the list while it is being encoded. So only a ping that was sent at
+    /// least this long after the list counts as proof.
     static let longestEncoding: Duration = .seconds(5)
     /// The time within which the node at a looked-up address must respond.
     static let lookupBudget = Duration.seconds(3)
@@ -36,9 +38,9 @@ struct Commands: Equatable, Sendable {
         case member(NodeID, OperatorRequest)
         /// The leader itself, when it updates a member's address or URL.
         case leader
-        /// This node, for the target list in its own files.
+        /// This node, when it reports the target list in its own files.
         case ownList
-        /// This node, for a poll of the source at this position in `Node.ownSources`.
+        /// This node, when it reports a poll of a target source. The value is the source's index in `Node.ownSources`.
         case ownSource(Int)
         /// A node that wants to join. `sender` is the node that delivered the request, which may be the newcomer itself.
         case newcomer(JoinRequest, sender: NodeID)
@@ -96,9 +98,9 @@ struct Commands: Equatable, Sendable {
 
     /// Whether to extend the timeout of a forwarded command.
     ///
-    /// A long list takes long to send on a slow link, and after a timeout this node would send it again. So the timeout of the node's own
-    /// commands is extended until the command has arrived, and then once more, to give the leader its full time. An operator's command
-    /// keeps the timeout that the operator chose.
+    /// A long target list takes long to send on a slow link, and after a timeout this node would send the list again. So if the node has
+    /// issued the command by itself, the timeout is extended until the command has reached the leader. It is then extended once more, so
+    /// that the leader has a full timeout to decide. An operator's command keeps the timeout that the operator chose.
     mutating func extend(_ sequence: UInt64, hasArrived: (Forwarded) -> Bool) -> Bool {
         guard let position = forwarded.firstIndex(where: { $0.sequence == sequence }), !forwarded[position].isDoubtful else { return false }
         switch forwarded[position].asker {
@@ -110,7 +112,7 @@ struct Commands: Equatable, Sendable {
         return wasInTransit || forwarded[position].wasInTransit
     }
 
-    /// Marks as doubtful the commands that were sent to a node which no longer leads, or whose connection has closed.
+    /// Sets `isDoubtful` on each forwarded command whose receiver no longer leads, or has disconnected (`lost`).
     ///
     /// - Returns: the sequence numbers of the newly marked commands.
     mutating func doubt(leader: NodeID?, lost: NodeID?) -> [UInt64] {

@@ -3,7 +3,7 @@ import WireFormat
 
 /// The state of a node that asks to join a running cluster. It keeps asking until it is a voter.
 ///
-/// It asks the nodes that it has reached in turn. Each of them forwards the request to the leader.
+/// Each request goes to the next of the connected nodes, which forwards it to the leader.
 struct Joining: Sendable {
     let own: Membership.Member
     /// The nodes that this node has reached and may ask, with their names.
@@ -25,7 +25,7 @@ struct Joining: Sendable {
     static let interval = Duration.milliseconds(500)
     /// After this many requests without a response, the node logs the likely cause.
     static let patience = 6
-    /// The limit on `pending`. It exceeds the number of requests that are sent before the oldest one times out.
+    /// The limit on `pending`. It is high enough that a request has timed out before newer requests push it out of the list.
     private static let maximumPending = 32
     private static let maximumContacts = 64
     private static let maximumSaid = 64
@@ -41,7 +41,7 @@ struct Joining: Sendable {
 
     init(own: Membership.Member) { self.own = own }
 
-    /// Adds a node that this node has dialled and reached to those that it may ask.
+    /// Adds a peer to `contacts`, after this node has dialled the peer and received its hello.
     mutating func greeted(by hello: Hello) {
         guard contacts.count < Joining.maximumContacts else { return }
         contacts[hello.incarnation] = hello.memberName
@@ -54,13 +54,13 @@ struct Joining: Sendable {
     /// - Parameters:
     ///   - sequence: a number that no other request of this process has, including forwarded ones.
     ///   - governing: the newest configuration in this node's log; nil before it has one.
-    ///   - applied: the newest configuration that it knows to be committed.
+    ///   - applied: the newest configuration that this node knows to be committed.
     mutating func next(
         sequence: UInt64, governing: Membership?, applied: Membership?
     ) -> (to: NodeID, request: JoinRequest)? {
         learn(applied: applied)
         guard !isOver else { return nil }
-        // An uncommitted change removes this node before it has become a voter. Asking now might add it again.
+        // Do not ask to join while an uncommitted change is removing this learner, because the request might add the node again.
         if hasBelonged, governing?.member(own.id) == nil { return nil }
         let known = contacts.nodes
         guard let peer = known.first(where: { $0 > lastAsked ?? NodeID(0) }) ?? known.first else { return nil }
@@ -78,8 +78,8 @@ struct Joining: Sendable {
     @discardableResult
     mutating func learn(applied: Membership?) -> Bool {
         let role = applied?.member(own.id)?.role
-        // Stop asking once this node is a voter, or has been removed, because another request would undo the removal. A node that is still
-        // replaying entries from before its addition has not been a member yet, and keeps asking.
+        // Stop asking once this node is a voter. Also stop if it has been removed, because another request would add it again. A node that
+        // has never been in a committed configuration was not removed: it may still be replaying older entries, so it keeps asking.
         if role == .voter || (role == nil && hasBelonged) { isOver = true }
         guard role != nil, !hasBelonged else { return false }
         hasBelonged = true

@@ -4,9 +4,10 @@ import WireFormat
 /// Watches a large frame that is arriving from the leader, and decides whether the leader's link is too slow. The view may stall until the
 /// frame has arrived.
 ///
-/// If the rest of the frame will take long, the follower sends padding to the other voters. If a majority without the leader receives that
-/// clearly faster, the leader's link is to blame, and the follower abandons the leader. If all links are slow, it keeps waiting, because a
-/// successor would be just as slow.
+/// If the rest of the frame will take long, the follower tests its other links by sending filler bytes (padding) to the other voters. If
+/// the padding travels clearly faster than the frame, to enough voters for a majority without the leader, then the leader's link is to
+/// blame, and the follower abandons the leader. If all links are slow, the follower keeps waiting, because a new leader would be just as
+/// slow.
 struct LeaderLink: Equatable, Sendable {
     let connection: ConnectionID
     let term: Term
@@ -16,8 +17,8 @@ struct LeaderLink: Equatable, Sendable {
     /// In each state, `received` is how many bytes of the frame had arrived when the state began.
     private enum State: Equatable, Sendable {
         case measuring(since: MonotonicInstant, received: Int)
-        /// Padding is in flight to the other voters. Their links are clearly faster if it arrives before the frame has reached `goal`
-        /// bytes.
+        /// Padding is in flight to the other voters. Their links count as clearly faster if the padding is delivered before more than
+        /// `goal` bytes of the leader's frame have arrived.
         case racing(since: MonotonicInstant, received: Int, goal: Int)
         case decided
     }
@@ -41,14 +42,15 @@ struct LeaderLink: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - followers: how many nodes share the leader's uplink.
-    ///   - isDelivered: whether a majority without the leader has received everything that this node sent until the given time.
+    ///   - isDelivered: whether all that this node sent up to the given time has reached enough voters for a majority without the leader.
     mutating func received(
         _ part: PartialFrame, followers: Int, electionTimeout: Duration, at now: MonotonicInstant, isDelivered: (MonotonicInstant) -> Bool
     ) -> Step? {
         func isFarOff(since: MonotonicInstant, received: Int) -> Bool {
             (now - since) * (part.length - part.received) > electionTimeout * LeaderLink.tolerableWait * (part.received - received)
         }
-        // "Clearly faster" means twice the rate of the leader's whole uplink, which all followers share.
+        // To count as clearly faster, the padding must travel at twice the rate of the leader's whole uplink. All followers share that
+        // uplink, so its rate is taken to be the frame's rate times `followers`.
         let clearly: Int = 2 * followers
         switch state {
         case .measuring(let since, let received):
@@ -74,7 +76,8 @@ extension Node {
     mutating func watchLeadersLink(_ part: PartialFrame, from sender: NodeID, on connection: ConnectionID) {
         let status: RaftStatus = published.status
         if let link = leaderLink, link.connection == connection, link.term < status.term, status.leader != nil {
-            // Another leader has been elected. The rest of the frame is useless, and blocks all later messages of the former leader.
+            // Another leader has been elected, so close the connection. The rest of the former leader's frame is useless, and would delay
+            // all later messages from that node.
             leaderLink = nil
             emit(.close(connection, saying: nil))
             return closed(connection)

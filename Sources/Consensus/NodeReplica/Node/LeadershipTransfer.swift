@@ -2,13 +2,13 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// An operator's transfer of leadership, on the node that was asked. This type decides which outcome the operator is told.
+/// Tracks a transfer of leadership, on the node that received the operator's command. This type decides which outcome the operator is told.
 ///
 /// The former leader's reply says only whether it has stepped down. That reply is sent before the election, and can be lost. So the outcome
 /// depends on which leader this node follows in a later term.
 struct LeadershipTransfer: Equatable, Sendable {
     let ticket: UInt64
-    /// When the operator gets an outcome at the latest, based on what is known by then.
+    /// The latest time to respond to the operator. If the transfer is still open then, the response says what is known so far.
     private(set) var deadline: MonotonicInstant
     /// What the former leader has replied, or why there is no reply. Nil while this node waits for it.
     var reply: OperatorOutcome?
@@ -16,8 +16,8 @@ struct LeadershipTransfer: Equatable, Sendable {
     private let target: NodeID?
     private let formerLeader: NodeID?
     private let formerTerm: Term
-    /// The voters that lagged before the transfer, and are therefore not waited for. Nil under a leader before 0.5.0, which does not report
-    /// them.
+    /// The voters that already lagged before the transfer. The response does not wait for them to follow the new leader. Nil if the leader
+    /// is older than 0.5.0, and so does not report lagging voters.
     private let excused: [NodeID]?
     /// The requested voter, once it has won the election.
     private var winner: NodeID?
@@ -47,8 +47,8 @@ struct LeadershipTransfer: Equatable, Sendable {
             guard winner == elected else { return .unknown("\(words.name(of: winner)) took over, but leads no more. \(Self.advice)") }
             return isLate || votersFollow(in: state) ? .done(nil) : nil
         }
-        // `stays` is the refusal with which every version responds if the transfer's target is the leader itself. That refusal shows that
-        // the leader responds and is not handing over. So if the operator named the leader, the refusal counts as success.
+        // A leader of any version refuses a transfer to itself, and `stays` is that refusal. It shows that the leader is alive and is not
+        // handing over. So if the operator named the current leader as the target, this refusal counts as success.
         let stays: OperatorOutcome = words.outcome(.transferRefused(.noSuchVoter), of: .transferLeadership(formerLeader))
         switch reply {
         case nil:
@@ -72,8 +72,8 @@ struct LeadershipTransfer: Equatable, Sendable {
 
     private func isWanted(_ node: NodeID) -> Bool { target.map { $0 == node } ?? (node != formerLeader) }
 
-    /// Whether all voters that kept up before now keep up with the new leader. Until then, the leader would refuse an operator's next
-    /// command that relies on one of them.
+    /// Whether every voter keeps up with the new leader, except those in `excused`. The response waits for this, because the new leader
+    /// would refuse the operator's next command if that command relied on a lagging voter.
     private func votersFollow(in state: ReplicaSnapshot) -> Bool {
         guard let excused else { return true }
         return state.tolerance?.faults?.lagging.allSatisfy(excused.contains) ?? false

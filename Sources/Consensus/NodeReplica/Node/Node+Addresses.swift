@@ -19,19 +19,20 @@ extension Node {
         published.status.membership?.member(own.id).map { neighbours.hello.guessesAnotherName(than: $0.address) } ?? false
     }
 
-    /// The connected members that advertise an address other than the stored one. Being connected does not show that their stored address
-    /// works.
+    /// The connected members that advertise an address other than the stored one. Their stored address may be dead although they are
+    /// connected, because the connection need not use that address.
     public var membersWithAnotherAddress: [Membership.Member] {
         neighbours.moves.compactMap { published.status.membership?.member($0.member) }
     }
 
-    /// Whether a member responds at the host name that it guesses, and not at its stored IP address.
+    /// Whether a member is reached at the host name that it has guessed for itself, while dials to its stored IP address fail.
     public func missesStoredAddress(of member: NodeID) -> Bool { neighbours.missesStoredAddress(of: member) }
 
-    /// Schedules the next report of moved members. Two members that have moved at the same time cannot dial each other. So a node that
-    /// either of them has dialled tells all other members the new address, once per election timeout.
+    /// Schedules the next report of moved members. Two members that have moved at the same time cannot dial each other. But each can still
+    /// dial a third member, which then reports the caller's new address to all other members, once per election timeout.
     ///
-    /// This needs certificates. Without them, any node could claim a member's identity, and have the others dial it in that member's place.
+    /// Moves are reported only if certificates prove the nodes' names. Otherwise an impostor could claim a member's identity, and make the
+    /// other members dial the impostor's address.
     mutating func scheduleMoves() {
         guard admission.provesNames, !timers.isSet(.passOnMoves), !neighbours.moves.isEmpty else { return }
         timers.set(.passOnMoves, at: now + replica.configuration.raft.electionTimeout)
@@ -55,8 +56,9 @@ extension Node {
         if isNews { refreshPeers() }
     }
 
-    /// Updates the URL in this node's hello when its stored host has changed. A leader stores the URL that it reads in the hello, so the
-    /// inbound connections are closed, and the peers read the new hello when they dial again.
+    /// Updates the web URL in this node's hello when `OwnURL` chooses another one, for example because the stored address has changed. The
+    /// leader learns the URL only from a hello. So this also closes the inbound connections, which makes the peers dial again and read the
+    /// new hello.
     mutating func followStoredHost() {
         let instant: MonotonicInstant = now
         // A node that is being removed keeps its connections, because it needs them to learn that the removal is committed.

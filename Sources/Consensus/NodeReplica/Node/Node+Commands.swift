@@ -25,8 +25,8 @@ extension Node {
         if !ask(for: asker, command, within: budget, command.input) { answer(asker, .unavailable(OperatorWords.tooMany)) }
     }
 
-    /// The reason to refuse a maintenance whose end has already passed, or nil for any other command. Such an end results if the node that
-    /// was asked had been frozen, and computed the end from an outdated cluster time.
+    /// The reason to refuse a command that starts a maintenance whose end has already passed; nil for any other command. This can happen if
+    /// the node that received the command had been frozen, and so computed the end from an outdated cluster time.
     private func pastMaintenance(_ command: OperatorRequest.Command) -> String? {
         guard let maintenance = command.maintenance, let now = published.view.clusterTime,
             maintenance.endMilliseconds <= now.milliseconds
@@ -62,8 +62,8 @@ extension Node {
         if let command = request.command { conclude(command, for: request.asker, request.words.outcome(outcome, of: command)) }
     }
 
-    /// Whether to retry a command that was refused for a temporary reason. Either another change is uncommitted, such as a node's join, or
-    /// the replacing node has just joined and is still catching up.
+    /// Whether to retry a refused command. Two refusals are temporary: another membership change, such as a join, is still uncommitted; or
+    /// the new node of a `replace` command has just joined and is still catching up.
     private func retries(_ ticket: UInt64, after outcome: RequestOutcome?) -> Bool {
         guard case .membershipRefused(let refusal)? = outcome, let request = commands.requests.first(where: { $0.ticket == ticket }),
             let command = request.command, let end = request.retriesUntil, now < end
@@ -82,8 +82,9 @@ extension Node {
         return replica.membership?.member(successor.id).map { (old, $0.id) }
     }
 
-    /// Delivers a command's outcome. A new node may join by itself as soon as the lookup has dialled it. So an operator's `add` that is
-    /// refused as `alreadyMember` counts as done if the member has the requested address.
+    /// Delivers a command's outcome. If an operator's `add` was refused as `alreadyMember`, and the member has the requested address, the
+    /// command counts as done. The reason is that a `NodeLookup` dials the new node before the `add`, and the node may then join by itself
+    /// first.
     private mutating func conclude(_ command: OperatorRequest.Command, for asker: Commands.Asker, _ outcome: OperatorOutcome) {
         guard outcome.code == .alreadyMember, case .operator = asker, case .changeMembership(.add(let wanted)) = command else {
             return answer(asker, outcome)
@@ -153,7 +154,7 @@ extension Node {
         else { return }
         timers.cancel(.commandForwarded(reply.sequence))
         // A leader before 0.5.0 refuses a `replace` if the new node has joined while the command was in transit. The refusal has changed
-        // nothing, so it is safe to try again. `adapted` then sends only the removal.
+        // nothing, so it is safe to try again. On the retry, `adapted` turns the `replace` into a removal of the old member.
         if reply.refusal != nil, followsFormerVersion, replacementByMember(in: waiting.command) != nil {
             return begin(waiting.command, for: waiting.asker, within: waiting.deadline - now)
         }

@@ -2,8 +2,8 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// Detection of stores that were rolled back. Each hello carries the floors of all members, and a node whose store is below its own floor
-// heals or exits.
+// Detection of stores that were rolled back. A member's floor (`StoreFloor`) is the minimum that its store must contain. Each hello carries
+// the floors of all members. A node that finds its store below its own floor heals or exits.
 
 extension Node {
     /// Keeps this node from voting and campaigning while its store might be an old copy (see `Restart`).
@@ -11,12 +11,13 @@ extension Node {
         if restart.isHeldBack { hand(.heldBack) }
     }
 
-    /// Puts the newest floors into the hello of new connections.
+    /// Updates the members' floors (`StoreFloor`) in the hello that this node sends on new connections.
     mutating func tellFloors() {
         if neighbours.tell(replica.knownFloors) { emit(.greetWith(neighbours.hello)) }
     }
 
-    /// Compares this node's store with the floor in a peer's hello, and counts that peer towards the end of the wait after a restart.
+    /// Checks whether this node's store is below the floor that a peer's hello gives for it. If this node is still waiting after a restart
+    /// (see `Restart`), also records that the peer has been heard.
     mutating func learnFloor(from hello: Hello) {
         let floor: StoreFloor? = hello.floors[own.id]
         if replica.raft.isHealing || floor.map(replica.raft.isBelow) == true {
@@ -37,19 +38,19 @@ extension Node {
         if restart.end() { hand(.released) }
     }
 
-    /// Asks for a copy of the store if the leader overwrites committed entries. After a start, the commit index does not show which entries
-    /// of the log were committed. The floors that this node read from its log do, so they decide.
+    /// Has the driver save a copy of the store if the leader overwrites committed entries. The commit index cannot detect that, because it
+    /// is too low after a start. So an entry counts as committed if any member's floor covers it.
     mutating func noteTruncation(from index: LogIndex) {
         if neighbours.hello.floors.contains(where: { $0.value.index >= index }) { emit(.keepReplacedHistory) }
     }
 
     /// Exits if this node is healing and another process has taken over its name. This node must then be a clone.
     ///
-    /// A clone cannot learn that from a leader's heartbeats while the original is connected, because the other nodes keep dialling the
-    /// original. It finds out when a new connection of the original displaces its own.
+    /// While the original is connected, the other nodes keep dialling the original, so no heartbeats reach the clone. The clone only finds
+    /// out when a peer closes the clone's connection in favour of a new one from the original.
     mutating func endIfClone(_ rejection: Rejection, by peer: PeerEndpoint) {
-        // A peer that knows the name under an earlier incarnation also refuses with `nameTaken`, but it does so before the connection is
-        // established. So only the refusal of an established connection counts.
+        // Only the refusal of an established connection indicates a clone. During the handshake, `nameTaken` has another meaning: the peer
+        // knows this node's name under an earlier incarnation.
         let isDisplaced: Bool = rejection.reason == .nameTaken && neighbours.hello(at: peer.address) != nil
         if isDisplaced, replica.raft.isHealing { emit(.end(.storeWentBack(own.name, .nameTaken))) }
     }
@@ -59,8 +60,8 @@ extension Replica {
     /// The voters of the current configuration. Empty before the first configuration.
     var voters: [NodeID] { raft.membership?.voters ?? [] }
 
-    /// Whether this node is healing and follows no leader, so that it cannot take part in the cluster. Once it follows a leader again, its
-    /// acknowledgements and reports count.
+    /// Whether this node is healing and follows no leader, so that it cannot take part in the cluster. A healing node that follows a leader
+    /// no longer waits, because the leader counts its acknowledgements and reports.
     var waitsToHeal: Bool { raft.isHealing && raft.currentLeader == nil }
 
     /// The newest floors in this node's log, committed or not. An uncommitted entry counts too, because its floors were true when it was
@@ -75,12 +76,12 @@ extension Replica {
     /// the log: after a start, it has only the snapshot's floors.
     mutating func readLoggedFloors() { loggedFloors = floors(through: raft.lastLogIndex) }
 
-    /// This node's floor in the newest round of its log that is known to be committed. Floors cover only committed entries, so every round
-    /// up to the highest of `loggedFloors` is committed.
+    /// This node's floor, as recorded by the newest round that is known to be committed. A floor covers only committed entries, so the log
+    /// is committed up to the highest index in `loggedFloors`.
     func readCommittedFloor() -> StoreFloor? { floors(through: loggedFloors.values.map(\.index).max() ?? .zero)[id] }
 
-    /// Checks whether a leader's snapshot, which replaces the log, lacks entries that were committed here, and reports them as truncated. A
-    /// node's floor never falls unless the logs have forked. So entries are lost if the snapshot has a lower floor for this node.
+    /// Reports a truncation if the leader's snapshot, which replaces this node's log, lacks entries that were committed here. That is the
+    /// case if the snapshot gives this node a lower floor than it had, because a floor falls only when the logs have forked.
     mutating func noteReplacement(by snapshot: Snapshot) {
         let committed: StoreFloor? = view.floors[id]?.raised(by: floorAtStart) ?? floorAtStart
         floorAtStart = nil
@@ -93,7 +94,7 @@ extension Replica {
         }
     }
 
-    /// The floors of the last round through an index. Empty if the view has them already.
+    /// The floors of the newest round at or before the index `last`. Empty if that round has already been applied to the view.
     private func floors(through last: LogIndex) -> NodeMap<StoreFloor> {
         var floors: NodeMap<StoreFloor> = NodeMap()
         var index: LogIndex = last

@@ -2,12 +2,13 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// Compatibility with leaders before 0.5.0. Such a leader cannot replace a member by another member, and would promote a learner whose disk
-// hangs. So the node that receives the command makes both checks itself, from what it can see.
+// Compatibility with leaders before 0.5.0. Such a leader refuses a `replace` if the new node is already a member, and would promote a
+// learner whose disk hangs. So the node that receives an operator's `replace` or `promote` checks the command itself, as far as its own
+// state allows.
 
 extension Node {
-    /// Whether the leader is older than 0.5.0, and so reports no faults in its heartbeats. The view cannot tell, because it may still have
-    /// a sample from before the leader's upgrade or downgrade.
+    /// Whether the leader is older than 0.5.0, judging by the absence of `FailureTolerance.faults` in its heartbeats. The leader's version
+    /// in the view is not used, because it may date from before an upgrade or downgrade.
     var followsFormerVersion: Bool { published.tolerance?.faults == nil }
 
     /// Translates a command into one that has the requested effect under the current leader's version.

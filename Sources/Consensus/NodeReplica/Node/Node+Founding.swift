@@ -33,7 +33,8 @@ extension Node {
         guard admission.isFoundingAllowed, let founders = admission.bootstrap?.founders else { return }
         admission.bootstrap = nil
         hand(.bootstrap(Membership(clusterID: admission.newClusterID, members: founders)))
-        // Other connected nodes have seen a hello without a cluster ID. Close their connections, so that they reconnect and learn the ID.
+        // Connected nodes that are not initial members have only seen a hello without a cluster ID. Close their connections, so that they
+        // reconnect and learn the ID.
         for connection in neighbours.connections(besides: founders) {
             emit(.close(connection, saying: nil))
             closed(connection)
@@ -56,22 +57,22 @@ extension Node {
         }
     }
 
-    /// Joins instead of bootstrapping if a later member refuses this node's name. A cluster that knows the name with another store sends
-    /// this refusal instead of a hello.
+    /// Joins instead of bootstrapping if a node in `Admission.laterMembers` refuses this node with `nameTaken`. That refusal shows that a
+    /// cluster already exists, in which this node's name belongs to another store. Such a cluster sends no hello.
     mutating func learnOfFounding(from rejection: Rejection, by peer: PeerEndpoint) {
         if admission.bootstrap != nil, rejection.reason == .nameTaken, admission.laterMembers.contains(peer.address) { joinInstead() }
     }
 
     private mutating func joinInstead() {
         admission.bootstrap = nil
-        // A joining node says in its hello that it asks to join. So if a change that adds this node is overwritten, the leader does not
-        // mistake the node for a removed member.
+        // Setting `joining` also makes this node's hello say that it asks to join. Without that, the leader would mistake the node for a
+        // removed member if the change that adds it were overwritten.
         admission.joining = Joining(own: admission.own)
         timers.set(.foundersWaitedFor, at: now + Node.foundersPatience)
     }
 
-    /// Starts to join, unless this node has become a voter meanwhile. By now the leader has replicated the configuration to every member of
-    /// the bootstrap.
+    /// Starts to join, unless this node has become a voter meanwhile. If the bootstrap had included this node, the leader would have sent
+    /// it the configuration by now.
     mutating func joinUnlessFounder() {
         guard replica.membership?.member(admission.own.id)?.role != .voter else { return }
         for hello in neighbours.answering { admission.joining?.greeted(by: hello) }
@@ -80,8 +81,8 @@ extension Node {
 
     private static let foundersPatience = Duration.seconds(3)
 
-    /// Ends the bootstrap because a configuration has arrived. Warns if initial members are missing from it, since the bootstrapping node
-    /// used its own list, which may differ from this node's.
+    /// Ends the bootstrap because a configuration has arrived. Warns if the configuration lacks some of this node's initial members. That
+    /// happens if the node that bootstrapped had a different `--cluster.initial-members`.
     mutating func endFounding(in membership: Membership) {
         guard admission.bootstrap != nil else { return }
         admission.bootstrap = nil

@@ -49,8 +49,8 @@ extension Node {
         let isDirect = request.incarnation == sender
         guard isDirect ? neighbours.greetedName(of: sender) == request.name : status.membership?.member(sender) != nil else { return }
         guard let membership = status.membership else { return refuse(request, of: sender, "this node belongs to no cluster itself") }
-        // The hello check may have let a removed node through. If the node never applied the change that added it, its hello does not show
-        // that it was a member. So also check the list of removed members.
+        // Check the list of removed members, because `HelloCheck` may have accepted a removed node. If a node never applied the change that
+        // added it, its hello does not show that it was a member.
         if replica.removed.incarnations.contains(request.incarnation), membership.member(request.incarnation) == nil {
             return reply(.removed("this node was removed: to bring it back, empty its storage path first"), to: request, of: sender)
         }
@@ -74,8 +74,8 @@ extension Node {
     private mutating func admit(_ request: JoinRequest, for sender: NodeID) {
         let member: Membership.Member? = published.status.membership?.member(request.incarnation)
         if let member, member.role == .learner, !neighbours.isConnected(member.id, .outbound) {
-            // A learner that the leader has never reached has no log, so it does not know the leader and never dials it. If the learner's
-            // address has been corrected, the leader can therefore learn that only from this request.
+            // A learner that the leader has never reached has no log, so it does not know the leader and never dials it. So if the learner
+            // now advertises a corrected address, this request is the leader's only way to learn that address.
             if admission.provesNames, member.name == request.name, neighbours.heard(Move(member: member.id, address: request.address)) {
                 return refreshPeers()
             }

@@ -26,8 +26,8 @@ extension Node {
         case .contact(let connection, let roundTrip):
             if let peer = neighbours[connection]?.id { hand(.contact(peer, roundTrip: roundTrip)) }
         case .progress(let connection, let part):
-            // Ignore the progress of a 0.2.0 peer. Progress makes a follower send a heartbeat reply, and a 0.2.0 leader would react to that
-            // reply by sending everything again.
+            // Ignore this event if the peer runs 0.2.0. A follower reacts to a partly received frame with a heartbeat reply, and that reply
+            // would make a 0.2.0 leader send everything again.
             guard let hello = neighbours[connection]?.greeting.hello, hello.featureLevel >= FeatureLevel.decisions else { return }
             hand(.receiving(from: hello.incarnation))
             giveTurn(to: hello.incarnation, for: UploadTurn.afterProgress)
@@ -69,7 +69,8 @@ extension Node {
         if waitsToHeal != replica.observer.waitsToHeal(peer) { hand(.said(by: peer, waitsToHeal: waitsToHeal)) }
     }
 
-    /// Closes a connection that a newer one of the same node has replaced. The old one is either dead, or belongs to another process.
+    /// Closes a peer's older connection after the same peer has been connected again. The older connection is either dead, or belongs to
+    /// another process with the same incarnation.
     private mutating func replaced(_ older: Neighbours.Neighbour, by greeting: Greeting) {
         let hello = greeting.hello
         // If the older process is still running, it learns why it was disconnected, and waits before it dials again.
@@ -80,7 +81,7 @@ extension Node {
     }
 
     mutating func closed(_ connection: ConnectionID) {
-        // Record the peer's store once more, because the peer was present until now.
+        // If the peer used a member's name with a different store, record that it did so until now.
         if let greeting = neighbours[connection]?.greeting { neighbours.noteStore(in: greeting, at: now) }
         guard let (neighbour, hasNewPeers) = neighbours.closed(connection) else { return }
         lost(neighbour)

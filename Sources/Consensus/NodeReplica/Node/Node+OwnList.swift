@@ -4,16 +4,17 @@ import WireFormat
 
 /// The target list in this node's own files, and the state of offering it to the leader.
 ///
-/// The cluster remembers the content that each node last had. So a file takes effect when its content changes, and an old copy on another
-/// machine cannot undo a newer list. A follower offers the content's digest, and uploads the content only when the leader asks for it.
+/// The cluster remembers which list each node last reported, and a node's files take effect when they differ from that list. So an
+/// unchanged old copy on another machine cannot undo a newer list. A follower offers the content's digest, and uploads the content only
+/// when the leader asks for it.
 struct OwnList: Equatable, Sendable {
     /// The list that the files contain, or nil if the node has no target files.
     private(set) var content: TargetList?
     private(set) var formerReadings: [ListDigest] = []
-    /// The value of `--watch.protect`. This node holds back a stale list itself, instead of leaving that to the leader. So the protection
-    /// works under a leader of any version, and the cluster never records the stale list.
+    /// The value of `--watch.protect`. If it is set, this node does not send its list while the list is stale (`Roster.isStale`). The check
+    /// is made here and not on the leader, so that it works under a leader of any version, and the cluster never records the stale list.
     var isProtected: Bool = false
-    /// Whether the node has logged that the current list is held back or superseded.
+    /// Whether the node has logged why it does not send the current list (see `Node.heldList` and `Roster.supersedes`).
     var isHoldLogged: Bool = false
     /// Whether a command about this list is in flight.
     var isBeingSent = false
@@ -26,7 +27,8 @@ struct OwnList: Equatable, Sendable {
     var isNews = false
     /// Whether some member's version was too old for the list when it was last sent.
     var awaitsUpgrade = false
-    /// Set once the leader has asked for the full list. The upload is delayed, so that the leader can find the same list in its own files.
+    /// Set once the leader has asked for the full list. The upload then waits for `leadersFilesDelay`, because it is unnecessary if the
+    /// leader reads the same list from its own files meanwhile.
     var awaitsLeadersFiles: Bool = false
     /// The time until the list is offered again.
     private(set) var pause = OwnList.shortestPause
@@ -71,7 +73,8 @@ struct OwnList: Equatable, Sendable {
 extension Node {
     /// Why the cluster refuses this node's list; nil when it does not.
     public var ownListRefusal: String? {
-        // A refusal may arrive after the files have gone back to a content that the cluster knows.
+        // Ignore a refusal that no longer applies. For example, it may have arrived after the files were reverted to a list that the
+        // cluster already knows.
         isOwnListKnown || isOwnListSuperseded || heldList != nil ? nil : ownList.refusal
     }
 
@@ -87,16 +90,16 @@ extension Node {
         ownList.content.map { published.view.roster.supersedes($0.digest, formerReadings: ownList.formerReadings, of: own.id) } ?? false
     }
 
-    /// Whether this node has applied less than a majority, judging by the digest in the leader's heartbeats. A follower that returns from a
-    /// partition knows its leader before it knows the active list.
+    /// Whether a majority of the voters has applied entries that this node has not, judging by the digest in the leader's heartbeats. If
+    /// so, the active list in this node's view may be outdated, as when a follower has just returned from a partition.
     private var isBehindMajority: Bool { replica.digests.agreed.map { $0.index > published.appliedIndex } ?? false }
 
     /// Whether telling the leader of this node's list would change nothing.
     private var isOwnListKnown: Bool {
         guard let digest = ownList.content?.digest else { return true }
         guard let known = published.view.roster.files[own.id], known.checksum == digest.checksum else { return false }
-        // This node's view lacks the SHA-256 if it came from a 0.2.0 snapshot, although the leader may have it. Then rely on the leader's
-        // confirmation.
+        // If this node's view was loaded from a 0.2.0 snapshot, `known` has no SHA-256, although the leader's view may have one. In that
+        // case, the list counts as known once the leader has confirmed its digest.
         if known == digest || (known.sha256 == nil && ownList.confirmed == digest) { return true }
         return !(published.status.leader.map { published.view.member($0, hasLevel: FeatureLevel.decisions) } ?? false)
     }
@@ -117,8 +120,8 @@ extension Node {
         ownList.isHoldLogged = false
         (ownList.isBeingSent, ownList.sent) = (true, content.digest)
         ownList.awaitsUpgrade = published.view.member(below: content.requiredLevel) != nil
-        // If a member's version is too old for the list, use the full command instead of offering the digest. This node then refuses that
-        // command itself, so nothing is sent.
+        // If a member's version is too old for the list, use `.file` with the whole list instead of `.offer` with its digest. This node can
+        // then see that the list needs a newer version, and refuses the command without sending it.
         let offers: Bool =
             !isNeeded && !ownList.awaitsUpgrade && leader != own.id && published.view.member(leader, hasLevel: FeatureLevel.decisions)
         let command: RosterCommand = offers ? .offer(content.digest, of: own.id) : .file(content, of: own.id, name: own.name)
@@ -150,7 +153,8 @@ extension Node {
         }
         if case .done = outcome { ownList.isNews = true }
         if outcome == .done(nil) { ownList.confirmed = ownList.sent }
-        // Pause first, because the node would otherwise offer the list again before it has applied the change.
+        // Wait before the next offer. This node may not have applied the leader's change yet, and would otherwise offer the same list
+        // again.
         timers.set(.tellOwnList, at: now + ownList.pause)
     }
 
@@ -192,7 +196,7 @@ extension Node {
         watchOrder = order
     }
 
-    /// Passes the extra probes that the view requests on to the prober, if they have changed.
+    /// Tells the prober which extra probes the view requests (`ProbeWishes`), if those requests have changed.
     mutating func requestProbes() {
         let requests = ProbeWishes(of: published.view, holds: replica.appliedHolds ?? replica.configuration.holds)
         guard requests != wantedProbes else { return }

@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-/// The state of reporting this node's polls of one target source to the leader.
+/// One source of targets that this node polls, such as a Prometheus, and the state of reporting those polls to the leader.
 struct OwnSource: Equatable, Sendable {
     let name: String
     /// The newest poll that was not sent yet.
@@ -21,8 +21,8 @@ extension Node {
     /// Why the cluster refuses this node's polls; nil when it does not.
     public var sourceRefusal: String? { ownSources.compactMap(\.refusal).first }
 
-    /// Why this node's latest poll of a source has failed, or nil. The view cannot tell, because the Raft log has only the error that made
-    /// the source stale, and no later one.
+    /// Why this node's latest poll of a source has failed, or nil. The view may show an older error, because the Raft log records only the
+    /// error with which the source became stale.
     public func latestFailure(ofSource name: String) -> String? { ownSources.first { $0.name == name }?.failure }
 
     mutating func polled(_ poll: SourcePoll) {

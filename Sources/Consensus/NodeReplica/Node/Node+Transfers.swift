@@ -1,7 +1,8 @@
 import RaftCore
 import WireFormat
 
-// An operator's transfer of leadership goes to the leader like any command. Its `LeadershipTransfer` gets the reply and each new state.
+// An operator's transfer of leadership goes to the leader like any command. A `LeadershipTransfer` then works out the outcome, from the
+// leader's reply and from each state that this node publishes.
 
 extension Node {
     mutating func beginTransfer(to target: NodeID?, ticket: UInt64, within budget: Duration) {
@@ -13,7 +14,8 @@ extension Node {
         followTransfers()
     }
 
-    /// Passes the former leader's reply to its transfer. A reply is ignored if the operator already has the outcome.
+    /// Passes the former leader's reply to the `LeadershipTransfer` with this ticket. A reply is ignored if the operator already has the
+    /// outcome.
     mutating func transferAnswered(_ ticket: UInt64, _ reply: OperatorOutcome) {
         guard let position = transfers.firstIndex(where: { $0.ticket == ticket }) else { return }
         transfers[position].reply = reply

@@ -18,15 +18,15 @@ extension Node {
 
     var uploader: NodeID? { uploadTurn.flatMap { now < $0.end ? $0.member : nil } }
 
-    /// Begins or extends a member's turn, unless another member has it.
+    /// Begins or extends a member's turn to upload (`UploadTurn`), unless it is another member's turn.
     mutating func giveTurn(to member: NodeID, for duration: Duration) {
         guard published.status.role == .leader, published.status.membership?.member(member) != nil else { return }
         guard uploader == nil || uploader == member else { return }
         uploadTurn = UploadTurn(member: member, end: max(uploadTurn?.end ?? now, now + duration))
     }
 
-    /// Updates the turn after the leader has responded to a member's command. The member gets the turn when the leader asks for its list,
-    /// and keeps the turn until the leader has decided about that list.
+    /// Updates the `UploadTurn` after the leader has responded to a member's command. The member gets the turn when the leader asks for its
+    /// list, and keeps the turn until the leader has decided about that list.
     mutating func passTurn(after command: OperatorRequest.Command, of member: NodeID, _ outcome: OperatorOutcome) {
         if outcome.code == .listNeeded { return giveTurn(to: member, for: OwnList.budget) }
         switch command {

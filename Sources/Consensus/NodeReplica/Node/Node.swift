@@ -92,7 +92,8 @@ public struct Node: Sendable {
 
     // MARK: In single steps
 
-    // `start` and `handle`, split into steps, so that the recorder and the simulator's checkers can observe each input of the replica.
+    // These methods do the work of `start` and `handle` one step at a time, so that the recorder and the simulator's checkers can observe
+    // each input of the replica.
 
     /// Starts the node. Call `step` while there is a `nextStep`, then `takeEffects`.
     ///
@@ -142,7 +143,7 @@ public struct Node: Sendable {
         case .lookup(let lookup, let member, let ticket): look(lookup, replacing: member, ticket: ticket)
         case .stopping:
             hand(.stopping)
-            // A node without a cluster has nobody to announce its stop to.
+            // If this node belongs to no cluster, there is nobody to tell of the stop, so the shutdown may continue at once.
             if replica.membership == nil { emit(.stopAnnounced) }
         }
     }
@@ -294,7 +295,7 @@ public struct Node: Sendable {
         refreshPeers()
     }
 
-    /// Updates the hello of new connections with this node's cluster and its voters.
+    /// Puts the cluster's ID and voters into the hello that this node sends on new connections.
     private mutating func introduce() {
         guard let membership = replica.membership else { return }
         let isNews = neighbours.introduce(
@@ -309,7 +310,7 @@ public struct Node: Sendable {
             emit(.refuse(neighbour.connection, refusal))
             lost(neighbour)
         }
-        // A guest that is refused is no longer dialled back.
+        // Compute the endpoints again, because this node no longer dials a non-member that it has just refused.
         if !refused.isEmpty { _ = dialEndpoints() }
         for connection in neighbours.newlyTrusted() { emit(.trust(connection)) }
     }
@@ -326,7 +327,8 @@ public struct Node: Sendable {
     // MARK: Log messages
 
     private mutating func tell(_ transition: ClusterHealthView.Transition) {
-        // Delay the warning, because most suspicions end in a moment: the member is declared down, or is reached again.
+        // Delay the warning about a suspect member, because that state usually ends in a moment: the member is declared down, or is reached
+        // again.
         if transition.to == .suspect { timers.set(.suspicion(transition.member), at: now + Node.suspicionPatience) }
         emit(.transition(transition))
     }

@@ -6,7 +6,7 @@ public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
     case diverged(String, member: String)
     /// A committed change removed this node.
     case removed
-    /// The store of the member with this name is an older copy, or has lost confirmed writes, and it cannot heal.
+    /// This node's store is an older copy or has lost confirmed writes, and the node cannot heal. The string is the node's name.
     case storeWentBack(String, HealingObstacle)
 
     /// The exit status of a node that can no longer take part in its cluster. Restarting it does not help.

@@ -21,8 +21,8 @@ public struct NodeLookup: Equatable, Sendable {
     func finding(in event: NetworkEvent) -> Finding? {
         switch event {
         case .refusedByPeer(let peer, let rejection) where peer.address == address:
-            // If the node belongs to another cluster, do not repeat its text. That text is advice for a recovered cluster, and would tell
-            // the operator to wipe this cluster's members.
+            // If the node belongs to another cluster, do not show the text of its rejection. That text assumes that one of the two clusters
+            // came from `recover`, and could tell the operator to wipe this cluster's members.
             guard rejection.reason == .otherCluster else { return .nothing("it refuses: \(rejection.text)") }
             return .nothing("it belongs to another cluster, or has another --cluster.name")
         case .dialFailed(let peer, let problem, let isRefused) where peer.address == address:
@@ -33,8 +33,8 @@ public struct NodeLookup: Equatable, Sendable {
 
     /// The lookup's result once a node has responded at the address.
     ///
-    /// - Parameter refusal: why this node refuses the connection, if it does. A different incarnation does not fail the lookup, because a
-    ///   node that replaces a member of the same name has one.
+    /// - Parameter refusal: why this node refuses the connection, if it does. A refusal for a different incarnation does not fail the
+    ///   lookup, because the node may be about to replace a member of the same name.
     func finding(_ hello: Hello, refusal: Refusal?, members: Membership? = nil) -> Finding {
         if let refusal, ![.incarnation, .memberName, .clusterID].contains(refusal.cause) { return .nothing(refusal.text) }
         guard hello.memberName == name else { return .nothing("the node there calls itself \(hello.memberName)") }

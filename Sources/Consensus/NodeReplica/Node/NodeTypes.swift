@@ -13,7 +13,7 @@ public struct NodeSettings: Equatable, Sendable {
     public var firstPeers: [PeerEndpoint]
     /// The random ID that the cluster gets if this node bootstraps it.
     public var newClusterID: ClusterID
-    /// Whether certificates prove the names of all nodes that connect. Without that, only an operator can give a guest a vote.
+    /// Whether certificates prove the names of all nodes that connect. If not, a node that joins gets a vote only from an operator.
     public var provesNames: Bool
     /// The limit on inbound connections from non-members. Members are not limited.
     public var maximumGuests = 256
@@ -33,7 +33,7 @@ public struct NodeSettings: Equatable, Sendable {
         /// Ask to join a running cluster.
         case joining
 
-        /// How a node starts whose store has a configuration.
+        /// Chooses how a node starts if its store already has a configuration.
         ///
         /// A joining node may have stored a configuration that was never committed. So it keeps asking until it is a voter.
         ///
@@ -60,7 +60,8 @@ public struct NodeSettings: Equatable, Sendable {
 /// An event that a node takes, one at a time.
 public enum NodeInput: Sendable {
     case network(NetworkEvent)
-    /// All ports of this node are open, so it may bootstrap a cluster. A start that fails on a busy port must not leave a cluster behind.
+    /// All ports of this node are open, so it may bootstrap a cluster. The bootstrap waits for this event, so that a start that fails on a
+    /// busy port creates no cluster.
     case portsOpened
     /// The deadline last set has passed.
     case deadline
@@ -113,7 +114,7 @@ public enum NodeEffect: Equatable, Sendable {
     case greetWith(Hello)
     /// Hold connections with exactly these endpoints.
     case connect([PeerEndpoint])
-    /// Try the connection to a peer at once.
+    /// Check at once whether this peer can be reached.
     case probe(NodeID)
     /// Accept a connection whose hello has arrived. With `isTrusted`, the peer may send frames of full size.
     case accept(ConnectionID, isTrusted: Bool)
@@ -129,19 +130,21 @@ public enum NodeEffect: Equatable, Sendable {
 
     // MARK: Targets
 
-    /// Probe exactly the targets of this roster, and hand in each report as `NodeInput.targetsObserved`.
+    /// Probe exactly the targets in this `WatchOrder`, and hand in each report as `NodeInput.targetsObserved`.
     case watch(WatchOrder)
-    /// Request extra probes of exactly these targets: those whose results a page waits for, and those that are about to page.
+    /// Request extra probes of exactly these targets. A target is included if a page is waiting for its next result, or if its own page is
+    /// about to become due.
     case requestProbes(ProbeWishes)
 
     // MARK: Responses
 
-    /// The response to `proofRequested`. If the check passed, its snapshot was taken afterwards, at or above the read index.
+    /// The response to `proofRequested`. If the leadership check passed, the outcome has a state of the replica from after the check,
+    /// applied at least up to the read index.
     case answerProof(ticket: UInt64, ProofOutcome)
     case answerCommand(ticket: UInt64, OperatorOutcome)
     case answerLookup(ticket: UInt64, NodeLookup.Finding)
-    /// The shutdown need not wait any longer: this node's deliberate stop has been announced, there is nobody to tell, or the node leads
-    /// and cannot hand over (see `cannotHandOver`).
+    /// The shutdown need not wait any longer. Either this node has announced its deliberate stop, or it has nobody to tell, or it leads and
+    /// cannot hand over (see `cannotHandOver`).
     case stopAnnounced
 
     // MARK: Notifications

@@ -91,7 +91,8 @@ public struct OperatorWords: Equatable, Sendable {
             return .refused("no other voter is in contact with the leader")
         case .transferRefused(let refusal): return .refused(reason(refusal, name(of: command)))
         case .transferFailed:
-            // The leader cannot recall its `timeoutNow`, which may still be waiting in the voter's socket.
+            // The message warns of a late election, because the leader's `timeoutNow` may still be waiting in the voter's socket, and
+            // cannot be withdrawn.
             return .refused(
                 "\(name(of: command)) did not take over within an election timeout. If it hangs, it may still start an election when it "
                     + "continues. Run 'quorum-exporter status' before you try again")

@@ -11,8 +11,9 @@ struct OwnURL: Equatable, Sendable {
     /// When the stored address last counted as stale. Nil while it works.
     private var staleAt: MonotonicInstant?
 
-    /// How long the default URL stays after the stored address last counted as stale. After a restart, the other members need a while to
-    /// report the address again. The URL should not change meanwhile, because each change alters the label `instance`.
+    /// How long the default URL stays after the stored address last counted as stale. This bridges a restart, after which the other members
+    /// need a while to report the address as stale again. The URL should not change meanwhile, because each change alters the label
+    /// `instance`.
     static let memory: Duration = .seconds(60)
 
     /// - Parameter status: the node's status at its start. The URL in its Raft configuration shows what the previous process had chosen.
@@ -37,7 +38,8 @@ struct OwnURL: Equatable, Sendable {
     /// Whether all other running members report this node's stored address as stale. A report from only some of them is not enough, because
     /// those members may just lack a search domain or a route.
     ///
-    /// The URL first changes only while most other members run, so that a failure elsewhere does not change it.
+    /// For the address to become stale, more than half of the other members must be up, so that their failures cannot change this node's
+    /// URL. For it to stay stale, one is enough.
     private func isStale(_ own: Membership.Member, in view: ClusterHealthView) -> Bool {
         let others: [MemberRow] = view.rows.compactMap { $0.id != own.id && $0.value.isUp == true ? $0.value : nil }
         let areEnough: Bool = staleAt == nil ? 2 * others.count > view.rows.count - 1 : !others.isEmpty
@@ -49,7 +51,8 @@ struct OwnURL: Equatable, Sendable {
 }
 
 extension RaftStatus {
-    /// The base URL for links to this node's web pages. It follows the choice of `OwnURL`, once the leader has stored that choice.
+    /// The base URL for links to this node's web pages. It is the URL that `OwnURL` has chosen, once the leader has written that URL into
+    /// the configuration.
     ///
     /// - Parameter prefersStoredHost: whether `configured` is only the default `http://HOSTNAME:PORT`, so that the host of the stored
     ///   address is the better choice.
@@ -72,8 +75,8 @@ extension AddressRule {
             isNumeric(host) ? host == "[::1]" || host.hasPrefix("127.") : host.split(separator: ".").last?.lowercased() == "localhost"
         guard !isLoopback, let port = url.lastIndex(of: ":") else { return url }
         let stored: String = "http://\(host)\(url[port...])"
-        // A guessed address has the host name in lower case. Keep the URL's own spelling, because a change would alter the label `instance`
-        // of `/http_sd`.
+        // If the two URLs differ only in case, keep the original, because a change would alter the label `instance` of `/http_sd`. They can
+        // differ like that because a guessed address has the host name in lower case.
         return stored == url.lowercased() ? url : stored
     }
 }

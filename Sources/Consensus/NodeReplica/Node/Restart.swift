@@ -4,19 +4,20 @@ import WireFormat
 /// Keeps a restarted node out of elections until it knows whether its store is complete.
 ///
 /// A store may be an old copy, from a restored virtual machine, a backup, or a disk that lost confirmed writes. Such a node could vote
-/// twice in one term. So a node that starts with a store waits until it has heard from enough other voters to form a majority with them.
-/// One of those has taken part in the newest commits, and knows this node's floor.
+/// twice in one term. So a node that starts with a store waits until it has heard from enough other voters to form a majority with them. At
+/// least one voter of that majority has taken part in the newest commits, and so knows how much this node's store must contain (its
+/// `StoreFloor`).
 ///
-/// It is enough to hear a majority of any configuration that this node or a peer names. This node's own configuration cannot be required,
-/// because it may be old, with voters that are gone for good. The newest one cannot be required either, because it may never have been
-/// committed, and only the leader that wrote it may know it.
+/// The majority may be of any configuration: this node's own, or one in a peer's hello. Insisting on this node's own could block forever,
+/// because it may be old, with voters that are gone for good. So could insisting on the newest, because that configuration may be
+/// uncommitted, and known only to the leader that wrote it.
 ///
 /// A whole majority may have been restored together, and then none of them knows the newest floors. So unless there is a leader, the node
 /// waits one more election timeout for the remaining voters to connect.
 struct Restart: Equatable, Sendable {
     private let id: NodeID
     private var heard: [NodeID]
-    /// The voters of this node's own configuration, and of each different one that a peer's hello has named.
+    /// The distinct lists of voters seen so far: this node's own, and those in the peers' hellos.
     private var configurations: [[NodeID]]
     private(set) var isHeldBack: Bool
 

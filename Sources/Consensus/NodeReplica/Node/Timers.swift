@@ -14,7 +14,7 @@ struct Timers: Equatable, Sendable {
     enum Event: Equatable, Sendable {
         /// Send the next request to join.
         case askToJoin
-        /// The wait is over for an existing cluster to respond at the `--cluster.join` addresses.
+        /// Stop waiting for an existing cluster to respond at the `--cluster.join` addresses, and allow the bootstrap.
         case laterMembersWaitedFor
         /// This node has waited long enough to learn whether the bootstrap included it.
         case foundersWaitedFor
@@ -35,7 +35,7 @@ struct Timers: Equatable, Sendable {
         case suspicion(NodeID)
         /// Offer this node's own target list to the leader again.
         case tellOwnList
-        /// A majority has been heard after a restart, and the wait for the remaining voters is over.
+        /// After a restart, this node has heard from a majority, and now stops waiting for the remaining voters (see `Restart`).
         case votersWaitedFor
         /// Resend the polls that no leader could accept.
         case reportPolls

@@ -40,7 +40,7 @@ public struct EffectMark: Equatable, Sendable {
     }
 }
 
-/// Computes the marks of effects, in order.
+/// Computes an `EffectMark` for each effect, in order.
 ///
 /// The view's checksum is cached, because it is slow to compute for a large view. The cache holds until the applied index changes, since
 /// only applying an entry or a snapshot changes the view.

@@ -6,7 +6,7 @@ extension ReplicaConfiguration {
         bytes.add(raft.heartbeatInterval)
         bytes.add(raft.electionTimeout)
         for limit in raft.limits.inOrder { bytes.add(signed: Int64(limit)) }
-        // The format has a fourth duration, which is not used.
+        // The recording format has a fourth duration here, which readers ignore. So write a constant.
         for duration in [observer.downAfter, observer.tickInterval, observer.refusalDelay, .seconds(2)] { bytes.add(duration) }
         for duration in [rounds.interval, rounds.minimumSpacing, rounds.reportFreshness, roster.interval] { bytes.add(duration) }
         for number in [verdict.upAfterMilliseconds, verdict.flapLimit, verdict.flapWindowMilliseconds] { bytes.add(UInt64(number)) }

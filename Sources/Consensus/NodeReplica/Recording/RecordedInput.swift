@@ -23,7 +23,7 @@ public enum RecordedInput: Sendable {
         }
     }
 
-    /// Roughly how many bytes the input occupies in memory. It counts towards the limit of a queue of inputs.
+    /// Roughly how many bytes the input occupies in memory. `FlightRecorder` uses it to limit its queue of unwritten inputs.
     public var approximateBytes: Int {
         if case .input(.changeRoster(let command, _)) = self { return 256 + (command.list?.size ?? 0) }
         guard case .input(.received(let message, _, _)) = self else { return 256 }

@@ -14,8 +14,9 @@ public enum RecordingEnd: UInt8, Equatable, Sendable, CaseIterable {
 /// Encodes a recording, record by record, in the order of the inputs.
 ///
 /// The file begins with a magic string and the format version. Each record consists of the content's length, the content, and a checksum of
-/// the record's number and content. The first record is the head. The marks of an input's effects are stored in the next record, so that a
-/// recording also contains an input during which the process crashed.
+/// the record's number and content. The first record is the `RecordingHead`. An input is encoded before the replica handles it, so that a
+/// recording also contains an input that crashed the process. The fingerprints of that input's effects (`EffectMark`) therefore go into the
+/// next record.
 public struct RecordingEncoder: Sendable {
     private var marker = EffectMarker()
     /// The marks of the last input's effects, or nil while those effects are unknown.
@@ -79,7 +80,7 @@ public struct RecordingEncoder: Sendable {
     /// The maximum size of an end record. The last input's marks are left out if they might not fit.
     public static let maximumEndBytes = 4_096
 
-    /// Appends the pending marks, preceded by their count plus one. A 0 means that the effects are unknown.
+    /// Appends the number of `marks` plus one, and then the marks. If the last input's effects are unknown, it appends only a 0.
     private mutating func addMarks(to content: inout RecordingBytes) {
         content.add(UInt64(marks.map { $0.count + 1 } ?? 0))
         for mark in marks ?? [] {

@@ -13,7 +13,7 @@ public struct RecordingError: Error, Equatable, Sendable, CustomStringConvertibl
 public enum RecordingProblem: Error, Equatable, Sendable, CustomStringConvertible {
     /// The file does not begin with a recording's magic bytes.
     case notARecording
-    /// Made by a later version of the program.
+    /// The recording has a newer format than this version of the program can read.
     case newerFormat(found: UInt64, supported: UInt64)
     /// The file ends in the middle of a record, as when the process was killed during a write.
     case cutOff

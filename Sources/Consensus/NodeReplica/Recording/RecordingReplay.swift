@@ -34,7 +34,7 @@ public struct RecordingReplay: Sendable {
     /// Returns the next step, or nil once the replay is over. Each input is reported before the replica handles it, so that the caller
     /// knows which input made the replica trap.
     ///
-    /// - Throws: `RecordingError` for the first record that cannot be read: everything before it was replayed.
+    /// - Throws: `RecordingError` for the first record that cannot be read. All earlier records have been replayed by then.
     public mutating func next() throws(RecordingError) -> ReplayStep? {
         if !waiting.isEmpty { return waiting.removeFirst() }
         if let due { return try handOver(due.input, at: due.moment) }
