@@ -1,4 +1,5 @@
-/// The waits between the dials of one peer: none, then 10 ms doubling up to a maximum.
+/// The delays between attempts to dial one peer. The first attempt has no delay. After that, the delay starts at 10 ms and doubles up to a
+/// maximum.
 ///
 /// The first dial after a broken connection is immediate, because its outcome distinguishes a crash from a lost connection. If a peer keeps
 /// accepting and dropping connections, the backoff is reset at most once a second.
@@ -29,6 +30,6 @@ struct Backoff {
         step = 0
     }
 
-    /// Jumps to the longest wait after an explicit refusal, because an early retry would be refused again.
+    /// Jumps to the longest wait. Call it when either side has rejected the connection, because an early retry would be rejected again.
     mutating func peerRefused() { step = 32 }
 }

@@ -1,6 +1,6 @@
 import Certificates
 
-/// Reads which member a DER certificate belongs to from the URIs among its subject alternative names.
+/// Finds out which member a DER certificate belongs to. The member is named by a URI among the certificate's subject alternative names.
 enum CertificateIdentity {
     /// The subject alternative URIs, in the certificate's order.
     static func uris(of certificate: [UInt8]) -> [String] {

@@ -15,10 +15,11 @@ public import WireFormat
 ///     }
 ///
 /// 1. Every node dials every other one, and sends all its frames for a peer on the connection that it has dialled.
-/// 2. On the connections that others have dialled it only reads, after the hellos.
+/// 2. On a connection that a peer has dialled, a node sends its hello, and after that only reads.
 ///
-/// So the two directions of a pair fail separately and are seen separately. A pong travels on the connection that the responding peer has
-/// dialled, and so proves that this peer's replies arrive.
+/// So each pair of nodes has one connection per direction, and each can fail, and be seen to fail, separately. A pong travels on the
+/// connection that the responding peer has dialled, like all of that peer's frames. So it proves that the peer's other replies can arrive
+/// too.
 ///
 /// All state lives on one event loop. A call on that loop takes effect before it returns, and calls from other threads are queued for the
 /// loop in order. Events are delivered on the loop, in order, and never during a call into the transport. An event handler may call the
@@ -109,7 +110,7 @@ public final class ClusterTransport: Sendable {
     /// Closes a connection, accepted or not, and sends the peer the reason. No `closed` event follows.
     public func refuse(_ connection: ConnectionID, _ refusal: Refusal) { onLoop { $0.refuse(connection, refusal) } }
 
-    /// Closes a connection, for example one that a newer one replaces. No `closed` event follows.
+    /// Closes a connection, for example because a newer connection replaces it. No `closed` event follows.
     public func close(_ connection: ConnectionID, saying rejection: Rejection? = nil) { onLoop { $0.close(connection, saying: rejection) } }
 
     /// Reads the certificate files again. New connections use the new certificates, and open connections are not affected.
@@ -133,8 +134,8 @@ public final class ClusterTransport: Sendable {
         return true
     }
 
-    /// Keeps connections to exactly these endpoints. An existing link is kept if its address is still listed. An endpoint is skipped if it
-    /// has this node's own name, repeats an address, or exceeds the limit on peers.
+    /// Keeps connections to exactly these endpoints. An existing connection stays open if its address is still listed. An endpoint is
+    /// skipped if it has this node's own name, repeats an address, or exceeds the limit on peers.
     public func setPeers(_ peers: [PeerEndpoint]) { onLoop { $0.setPeers(peers) } }
 
     /// Queues a frame for a peer. A frame may be lost, but is never duplicated. Frames arrive in order, except that some may overtake a

@@ -17,10 +17,10 @@ final class Connection {
     private(set) var hello: Hello?
     /// Set when the transport's owner has closed the connection itself, and so needs no `closed` event.
     var isForgotten: Bool = false
-    /// Set when this side is done with the connection: what still arrives is ignored.
+    /// Set once `finish` has closed the connection. Anything that arrives afterwards is ignored.
     private(set) var isFinished: Bool = false
-    /// Becomes false when the unsent bytes exceed the high watermark, and true again below the low one. Meanwhile frames wait in the link's
-    /// queue, where stale ones can still be dropped.
+    /// Becomes false when the unsent bytes exceed `highWatermark`, and true again when they fall below `lowWatermark`. While it is false,
+    /// frames wait in the `PeerLink`'s queue, where stale ones can still be dropped.
     private(set) var isWritable: Bool = true
     var lastReceived: SuspendingClock.Instant = .now
     /// The socket's current timeout for unacknowledged bytes, or nil while the configured one applies.
@@ -29,20 +29,20 @@ final class Connection {
     private let stream: ByteStream
     private let usesTLS: Bool
     private var decoder: FrameDecoder
-    /// The bytes read since the last complete frame. They are counted before decryption, because one TLS record can take seconds on a slow
-    /// link.
+    /// The number of bytes read since the last complete frame. They are counted before decryption, so that progress shows even while a
+    /// single TLS record takes seconds to arrive on a slow link.
     private var unframedBytes: Int = 0
     private var helloTimer: IOLoop.Timer?
     private var paced: PacedFrame?
     private var pacingTimer: IOLoop.Timer?
 
-    /// The size of one read. When a paused process resumes, only one read is sure to happen before an expired timer fires. That read must
-    /// be large enough for the frames that arrived during the pause.
+    /// The size of one read. When a paused process resumes, only one read is sure to happen before its expired timers fire. That read must
+    /// fetch all frames that arrived during the pause, or a live peer could seem to have timed out.
     private static let readBytes: Int = 256 << 10
     private static let lowWatermark: Int = 64 << 10
     private static let highWatermark: Int = 256 << 10
-    /// An incomplete frame is reported as progress only once this many bytes have arrived. The message that closes a TLS session is
-    /// shorter, so it is not mistaken for the start of a frame.
+    /// An incomplete frame causes a `progress` event only once this many bytes have arrived. The threshold keeps the short message that
+    /// closes a TLS session from being mistaken for the start of a frame.
     private static let leastProgressBytes: Int = 1_024
     /// The rejection for a peer that connects without TLS. It is sent in plaintext, so that the peer can read it.
     private static let plaintextReply: [UInt8] = {

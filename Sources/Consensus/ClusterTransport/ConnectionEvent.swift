@@ -8,7 +8,7 @@ enum ConnectionEvent: Sendable {
     case unknownFrame
     /// More of a large frame has arrived.
     case progress(PartialFrame?)
-    /// An operator's request that would take long to decode.
+    /// An operator's request, still encoded because it is too large to decode on the event loop (see `ListCoder`).
     case longRequest([UInt8])
     /// The connection can accept frames again.
     case writable

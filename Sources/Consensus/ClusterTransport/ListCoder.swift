@@ -9,8 +9,8 @@ import WireFormat
 ///
 /// Other frames overtake such a request meanwhile. That is harmless, because a request depends on no other frame.
 ///
-/// The coder also encodes the append that carries such a list. This only copies a few megabytes, but can also take a second on a busy
-/// machine.
+/// The coder also encodes a Raft append whose entry holds such a list. That only copies a few megabytes, but even this can take a second on
+/// a busy machine.
 ///
 /// The class is safely `Sendable`, because only the event loop touches its state.
 final class ListCoder: @unchecked Sendable {
@@ -24,7 +24,7 @@ final class ListCoder: @unchecked Sendable {
     private static let maximumInFlight: Int = 8
     /// The size above which a request counts as long. It equals the default limit on a non-member's frames.
     private static let longBytes: Int = 128 << 10
-    /// The entry size above which an append counts as long. A batch of ordinary entries stays below it.
+    /// An append counts as long if one of its entries is larger than this. Ordinary entries are smaller, even as a whole batch.
     private static let longAppendBytes: Int = 2 << 20
 
     init(executor: LoopExecutor) { self.executor = executor }

@@ -21,9 +21,10 @@ final class NameBook: @unchecked Sendable {
     static let maximumLookups = 64
     /// The maximum number of cached names.
     static let maximumNames = 1_024
-    /// How long a dial waits for a lookup if it can fall back on the name's last known addresses.
+    /// How long a dial waits for a lookup before it falls back on the name's last known addresses. It applies only if there are such
+    /// addresses.
     static let patienceWithKnownNames: Duration = .milliseconds(50)
-    /// How often `isDenied` looks a name up.
+    /// How long `isDenied` relies on a lookup's result before it starts another lookup.
     private static let checkInterval: Duration = .seconds(15)
 
     /// The addresses of a name.
@@ -72,8 +73,8 @@ final class NameBook: @unchecked Sendable {
         names[host, default: Name()].dials.append(WaitingDial(number: number, expiry: expiry, answer: answer))
     }
 
-    /// Whether the last lookup found that the name does not exist. If there is no recent result, the call also starts a lookup, whose
-    /// result later calls return.
+    /// Whether the last lookup found that the name does not exist. If there is no recent result, this also starts a new lookup, but does
+    /// not wait for it.
     func isDenied(_ host: String) -> Bool {
         let isRecent: Bool = names[host]?.lookupEnded.map { SuspendingClock.now - $0 < NameBook.checkInterval } ?? false
         if !isRecent, names[host]?.lookupBegan == nil { _ = beginLookup(of: host) }

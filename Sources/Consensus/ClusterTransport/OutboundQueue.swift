@@ -26,7 +26,7 @@ struct OutboundQueue {
 
     /// Adds a frame at the end. O(1), or O(count) when the queue is full.
     ///
-    /// - Returns: how many frames were dropped. A new frame that exceeds the whole queue's size is itself dropped, and counts as one.
+    /// - Returns: how many frames were dropped. If the new frame alone exceeds `maximumBytes`, only that frame is dropped.
     mutating func append(_ item: Item) -> Int {
         guard item.buffer.count <= maximumBytes else { return 1 }
         var dropped = 0

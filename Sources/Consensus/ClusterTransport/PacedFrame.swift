@@ -1,8 +1,9 @@
 /// Sends a long target list to the leader in slices, so that it does not saturate a slow link.
 ///
-/// TCP alone would keep the queue in front of such a link full. The other followers' replies would then be dropped there, and the leader
-/// could commit nothing. So the bytes in flight are limited to what the peer has acknowledged in a little more than one round trip. That
-/// limit grows while the link has spare capacity, and then keeps the link's queue short.
+/// Without pacing, TCP would keep the network's queue at the slow link full. Other followers' replies that cross the same link would then
+/// be dropped, and the leader could commit nothing. So the bytes in flight are limited to the amount that the peer has acknowledged in the
+/// last round trip, plus a margin. That limit grows while the link has spare capacity. Once the link is fully used, the limit stops
+/// growing, so the queue stays short.
 struct PacedFrame {
     private var rest: ArraySlice<UInt8>
     private let horizon: Duration
@@ -30,7 +31,8 @@ struct PacedFrame {
     /// The bytes that may be written now, possibly none.
     mutating func nextSlice(unacknowledged: Int, at now: SuspendingClock.Instant) -> [UInt8] {
         if unacknowledged < inFlight { acknowledged.append((now, inFlight - unacknowledged)) }
-        // Always keep the last two records, so that the limit also grows on a busy machine, where the calls come late.
+        // Drop records older than `horizon`, but always keep the last two. On a busy machine, the calls can be further apart than
+        // `horizon`, and the limit could otherwise never grow.
         while acknowledged.count > 2, acknowledged[0].at + horizon < now { acknowledged.removeFirst() }
         let limit: Int = max(PacedFrame.leastBytes, acknowledged.reduce(0) { $0 + $1.bytes })
         let slice: [UInt8] = Array(rest.prefix(max(0, limit - unacknowledged)))

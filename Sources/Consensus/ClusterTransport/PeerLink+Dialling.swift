@@ -24,7 +24,7 @@ extension PeerLink {
 
     private func found(_ answer: NameBook.Answer, of place: HostPort) {
         guard answer.addresses.isEmpty else { return connect(to: answer.addresses, of: place) }
-        // The name does not resolve, so fall back on the source address of the peer's inbound connection. Skip the fallback if another link
+        // The name does not resolve, so dial the IP address from which the peer has connected to this node. Do not do that if another link
         // already reaches the peer. Otherwise the broken name would seem to work, and the cluster would keep it as the peer's address.
         guard id.flatMap(core.link(to:))?.openHello == nil, let source = core.sourceAddress(of: id) else {
             return brokeOff("\(answer.failure ?? .notFound)")
@@ -87,7 +87,7 @@ extension PeerLink {
         if let event { core.emit(event) }
     }
 
-    /// Dials at once when the link waits for its next dial; pings at once when it is open.
+    /// Tests the link at once. If the link is idle or waiting for its next dial, this dials. If the link is open, this sends a ping.
     func probe() {
         switch state {
         case .idle: dial()

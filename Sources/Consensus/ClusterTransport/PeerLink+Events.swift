@@ -5,7 +5,7 @@ import RaftCore
 import Streams
 import WireFormat
 
-/// The events on the outbound connection, and its closing by either side.
+/// Handles the events on the link's outbound connection, and closes the connection when either side ends it.
 extension PeerLink {
     func happened(_ event: ConnectionEvent, on connection: Connection) {
         switch event {

@@ -4,13 +4,14 @@ import RaftCore
 import Streams
 import WireFormat
 
-/// The connection this node dials to one peer, on which it sends everything for that peer; confined to the event loop.
+/// The connection that this node dials to one peer, and on which it sends everything for that peer. The class is confined to the event
+/// loop.
 ///
 /// Frames are queued only during a dial and while connected. They are dropped while the link waits for its next dial, because they would be
 /// outdated by then.
 final class PeerLink {
-    /// The core and its links retain each other on purpose, so that a live link always has its core. The core drops a link when it stops
-    /// it.
+    /// The core and its links retain each other on purpose, so that a live link always has its core. The core breaks the cycle by releasing
+    /// each link that it stops.
     let core: TransportCore
     var endpoint: PeerEndpoint
     /// The peer's node ID, from the last accepted hello.
@@ -20,17 +21,18 @@ final class PeerLink {
     var path: PathDelay = PathDelay()
     var counters = Counters()
     var queue: OutboundQueue
-    /// The frames that wait for a long append to be encoded, or nil if none is being encoded. Only expendable frames such as heartbeats may
-    /// overtake that append. If a later append arrived first, the peer would reject it, and the long one would be sent twice.
+    /// While `ListCoder` encodes a large Raft append on another thread, the frames that must be sent after that append. Nil at other times.
+    /// Only expendable frames such as heartbeats may overtake the large append. If a later append arrived first, the peer would reject it,
+    /// and the large append would be sent twice.
     var framesBehindAppend: [Frame]?
     var backoff: Backoff
-    /// Numbers the dials, so that a late name lookup of an abandoned dial is ignored.
+    /// The number of the current dial. It lets the link ignore a name lookup that finishes after its dial was abandoned.
     var attempt: UInt64 = 0
     var pings = PingTable()
     var failureLogged = false
     /// Why the last dial failed or the last connection ended; nil while one is open.
     var problem: String? { didSet { isNameTaken = false } }
-    /// Whether `problem` is that the peer knows another node under this node's name.
+    /// Whether the peer has refused the connection because it knows another node under this node's name.
     var isNameTaken: Bool = false
     var hasOnlyIPv6: Bool = false
     /// The peer's metrics path, from the last accepted hello that had one. It is kept after a disconnect.
@@ -63,10 +65,10 @@ final class PeerLink {
         backoff = Backoff(maximum: core.configuration.timing.maximumBackoff)
     }
 
-    /// The peer's identity as configured, else as its hello showed it.
+    /// The peer's configured node ID or, if none is configured, the ID from its hello.
     var id: NodeID? { endpoint.id ?? learned }
 
-    /// The peer's endpoint with all that is known of it.
+    /// `endpoint`, with the node ID filled in if it is known only from the peer's hello.
     var knownEndpoint: PeerEndpoint { PeerEndpoint(id: id, name: endpoint.name, address: endpoint.address) }
 
     /// The present connection, accepted or not.

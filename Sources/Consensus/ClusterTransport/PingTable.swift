@@ -21,7 +21,8 @@ struct PingTable {
     mutating func end(_ sequence: UInt64, at now: Int64) -> Duration? {
         guard let position = unanswered.firstIndex(where: { $0.sequence == sequence }) else { return nil }
         let sent = unanswered[position].sent
-        // Pongs arrive in the order of their pings, so all older pings have been lost.
+        // Forget the older pings too. Pongs arrive in the order of their pings, so an older ping that is still waiting will get no
+        // response.
         unanswered.removeFirst(position + 1)
         return .nanoseconds(max(0, now - sent))
     }

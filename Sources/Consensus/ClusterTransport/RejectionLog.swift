@@ -1,7 +1,7 @@
 /// Decides which rejected connections are worth a line in the log.
 ///
-/// A peer that tries again every second must not fill the disk, and neither must a stranger that gives another name each time. So each kind
-/// of rejection is logged once for each address, and all of them together have a budget.
+/// A peer that tries again every second must not fill the disk, and neither must a non-member that gives another name each time. So each
+/// kind of rejection is logged once for each address, and `LineBudget` limits the total number of lines per minute.
 struct RejectionLog {
     private var known: Set<Key> = []
     private var order: [Key] = []
@@ -12,7 +12,8 @@ struct RejectionLog {
     struct Key: Hashable {
         /// The peer's address. For an inbound connection the port is left out, because it differs with each attempt.
         let address: String
-        /// The peer's name, if this node knows it. Other names are left out, because a non-member can claim any name.
+        /// The peer's name, if it is a name that this node knows. Otherwise nil, because a non-member could claim a new name each time, and
+        /// get a new line for each.
         let member: String?
         let kind: String
     }

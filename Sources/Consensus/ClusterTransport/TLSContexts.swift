@@ -10,7 +10,7 @@ struct TLSContexts: Sendable {
     let client: TLSContext
     /// The file contents from which the contexts were made, to detect a change at a reload.
     let contents: TLSContents
-    /// When the other members will stop accepting this node, because its certificate or the last of the CAs expires.
+    /// When the other members will stop accepting this node, because either its own certificate or the last valid CA certificate expires.
     let term: CertificateTerm
 
     /// - Throws: `unusableFile` naming the file, `foreignCertificate` if the certificate does not name this member.

@@ -28,7 +28,8 @@ public struct TransportConfiguration: Sendable {
         public var queuedBytes = 2 * WireLimits.frameBytes
         /// The maximum size of a frame from a non-member. It is small, so that many such peers cannot exhaust the memory.
         public var guestFrameBytes = 128 << 10
-        /// The maximum number of inbound connections without an accepted hello. A further one displaces an older one.
+        /// The maximum number of inbound connections whose hello has not been accepted yet. At the limit, a new connection causes an older
+        /// one to be closed.
         public var strangerConnections = 64
         /// The maximum number of peers that are dialled.
         public var peers = WireLimits.nodes
@@ -47,17 +48,18 @@ public struct TransportConfiguration: Sendable {
         /// The longest wait between two dials of a peer. With the defaults, a repaired path is found within two seconds: one dial may be
         /// lost and take the `connect` timeout, and the next one follows after this wait.
         public var maximumBackoff: Duration = .milliseconds(800)
-        /// How long sent bytes may stay unacknowledged before the connection is closed and dialled again. A new connection is faster after
-        /// a partition. TCP doubles its wait with each retransmission, so the old connection would resume long after the partition ends.
+        /// How long sent bytes may stay unacknowledged before the connection is closed and dialled again. After a partition, a new
+        /// connection works sooner than the old one would: TCP doubles its wait with each retransmission, so the old connection would
+        /// resume long after the partition ends.
         public var unacknowledged: Duration = .milliseconds(1_500)
         /// How long an inbound connection may be silent before it is closed. A live peer sends several pings a second.
         public var inboundSilence: Duration = .seconds(30)
 
         public init() {}
 
-        /// The `unacknowledged` timeout for a path with this round trip. The timeout is raised to allow for three TCP retransmissions, but
-        /// to at most four times its usual value. On a long path, reconnecting would take longer than waiting, and would restart a large
-        /// frame.
+        /// The `unacknowledged` timeout for a path with this round trip. On a slow path, the timeout is raised to allow for three TCP
+        /// retransmissions, up to four times its usual value. Waiting is better there, because reconnecting would take longer, and a large
+        /// frame would have to be sent again from its start.
         func unacknowledged(roundTrip: Duration) -> Duration { min(max(unacknowledged, roundTrip * 24), unacknowledged * 4) }
     }
 

@@ -3,7 +3,7 @@ import RaftCore
 import Streams
 import WireFormat
 
-/// The connections that others dialled: hellos are exchanged on them, then this node only reads.
+/// Handles the connections that other nodes have dialled. After the exchange of hellos, this node only reads from them.
 extension TransportCore {
     /// Sets up a newly accepted socket, and starts the timeout for its hello.
     func admit(_ socket: Socket) {

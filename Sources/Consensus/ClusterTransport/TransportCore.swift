@@ -187,8 +187,8 @@ final class TransportCore {
             helloLimit: configuration.limits.helloBytes, tls: tls, loop: loop)
     }
 
-    /// Delivers an event to the owner, in order. During one of the owner's calls the delivery is deferred, so the owner need not be
-    /// re-entrant.
+    /// Delivers an event to the transport's owner, in order. If the owner is in the middle of a call into the transport, the delivery is
+    /// deferred until after that call, so the owner need not be re-entrant.
     func emit(_ event: NetworkEvent) {
         guard !isStopped else { return }
         undelivered.append(event)
@@ -213,7 +213,8 @@ final class TransportCore {
         return body(self)
     }
 
-    /// The hello on a connection, with everything this node knows about the other side.
+    /// Combines a peer's hello with what this node knows about the connection: the dialled endpoint, the remote host, and any problem with
+    /// the peer's certificate.
     func greeting(_ hello: Hello, on connection: Connection, dialled: PeerEndpoint?) -> Greeting {
         let problem = tls.flatMap { _ in
             CertificateIdentity.problem(of: connection.peerCertificate, cluster: self.hello.clusterName, name: hello.memberName)
@@ -239,7 +240,8 @@ final class TransportCore {
         logger.log(level: rejectionLog.isNew(key, at: .now) ? .warning : .debug, message, metadata: metadata)
     }
 
-    /// Logs a change of a peer's connection, within a budget of lines, because guests can connect and disconnect as often as they like.
+    /// Logs that a connection to a peer has opened or failed. Lines beyond the `LineBudget` get the debug level, because non-members can
+    /// connect and disconnect as often as they like.
     func logPeer(_ level: Logger.Level, _ message: String, _ metadata: Logger.Metadata) {
         logger.log(level: peerLines.allows(at: .now) ? level : .debug, message, metadata: metadata)
     }

@@ -31,7 +31,7 @@ public struct TransportStatistics: Equatable, Sendable {
         public var telemetryPath: String?
         /// Why the outbound connection is down, in plain words. Nil while it is up, and before the first dial has finished.
         public var problem: String?
-        /// Whether `problem` is that the peer knows another node under this node's name.
+        /// Whether the peer has refused the connection because it knows another node under this node's name.
         public var isNameTaken: Bool = false
         /// Whether the last dial had only IPv6 addresses to try.
         public var hasOnlyIPv6: Bool = false

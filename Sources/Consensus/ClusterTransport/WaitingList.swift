@@ -7,11 +7,12 @@ package import StatusDocuments
 /// Lists the nodes that this node is waiting for while it knows no leader, each with the reason.
 package struct WaitingList {
     let own: Membership.Member
-    /// The nodes that this one dials, as its transport sees them.
+    /// The transport's statistics for each node that this node dials.
     let peers: [TransportStatistics.Peer]
     let loopbackByName: String?
     let listensOnlyOnIPv4: Bool
-    /// The value of `Node.keepsStoredAddress`, except that it is false if the stored host name no longer exists.
+    /// Whether the cluster keeps this node's stored address on purpose, although the node has guessed another one, so that the difference
+    /// is not a move. It equals `Node.keepsStoredAddress`, except that it is false if the stored host name no longer exists.
     package var keepsStoredAddress: Bool = false
 
     private static let untried = "not reached yet"
@@ -29,7 +30,8 @@ package struct WaitingList {
         self.listensOnlyOnIPv4 = listensOnlyOnIPv4
     }
 
-    /// The nodes to wait for before the bootstrap: the initial members that have not responded or, once all have, the one that bootstraps.
+    /// The nodes to wait for before the cluster is bootstrapped. These are the initial members that have not responded. Once all have
+    /// responded, it is the member that performs the bootstrap.
     ///
     /// - Parameter others: the initial members without this node.
     package func founding(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
@@ -45,7 +47,8 @@ package struct WaitingList {
         return [document(founder) { _ in WaitingList.founds }]
     }
 
-    /// The nodes to wait for while joining: those that this node has reached or, if there are none, those that it is dialling.
+    /// The nodes to wait for while this node asks to join. These are the nodes in `others` that it has reached, or all of `others` if it
+    /// has reached none.
     ///
     /// - Parameter refusal: why the last request to join was refused, if it was.
     package func joining(through others: [PeerEndpoint], refusal: String?) -> [WaitingDocument] {
@@ -55,7 +58,7 @@ package struct WaitingList {
         }
     }
 
-    /// The voters that a member has no working connection with. Empty if the remaining voters are enough to elect a leader.
+    /// The voters with which this node has no working connection. Empty if the remaining voters are enough to elect a leader.
     ///
     /// - Parameters:
     ///   - emptied: the members whose name is now used by a node with a different store.
@@ -84,8 +87,8 @@ package struct WaitingList {
             + "If the others have not moved, start them."
     }
 
-    /// Advice for a node that listens on the wrong address, so that it cannot be dialled. A common cause is that Debian and Ubuntu resolve
-    /// a machine's own name to 127.0.1.1.
+    /// Advice for the case that this node or the peer cannot be dialled because it listens on the wrong address. A common cause is that
+    /// Debian and Ubuntu resolve a machine's own name to 127.0.1.1.
     private func listeningAdvice(about peer: TransportStatistics.Peer, _ name: String) -> String? {
         guard !(peer.outboundOpen && peer.inboundOpen), let there = HostPort(peer.endpoint.address), let here = HostPort(own.address),
             !there.isLoopback, there.host != here.host
@@ -124,7 +127,7 @@ package struct WaitingList {
 }
 
 extension TransportStatistics.Peer {
-    /// Why dialling the peer fails, although this node receives from it. Nil if the connection is not one-way like that.
+    /// If this node receives from the peer but cannot connect to it, the reason why the dial fails. Otherwise nil.
     package var oneWayProblem: String? { isHeard && !outboundOpen ? problem : nil }
 }
 
@@ -135,7 +138,8 @@ package struct WaitingLog {
 
     /// The minimum time between two log lines.
     static let pause = Duration.seconds(5)
-    /// How long a logged line is not repeated. Several lines are remembered, because the reasons may alternate for days.
+    /// A logged line is not repeated within this time. All lines of this period are remembered, not only the last, because the reasons for
+    /// waiting may alternate for days.
     static let memory = Duration.seconds(600)
     private static let maximumLines = 64
 

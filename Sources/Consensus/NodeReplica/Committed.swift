@@ -11,7 +11,8 @@ enum Committed: Equatable, Sendable {
         case noop
         case membership(Membership)
         case round(HealthRound, ClusterHealthView.ApplyOutcome)
-        /// A snapshot has replaced the view. `keptHistory` is true if the former view's uptime history was longer and has been kept.
+        /// A snapshot has replaced the view. `keptHistory` is true if the old view had more uptime history than the snapshot, and that
+        /// history was carried over.
         case restored(keptHistory: Bool)
         /// The entry or snapshot could not be decoded, so the view is unchanged.
         case unreadable(String)

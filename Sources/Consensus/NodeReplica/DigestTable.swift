@@ -1,7 +1,8 @@
 import ClusterHealth
 import RaftCore
 
-/// Digests of the view: this node's own recent ones, those the others report, and what a majority of the voters agrees on.
+/// Compares checksums of the view (digests) between nodes. It holds this node's recent digests, the digests that other voters report, and
+/// the digest on which a majority of the voters agrees.
 ///
 /// Replicas that applied the same entries hold the same view. A replica whose view differs has a bug or faulty memory, and must exit.
 struct DigestTable: Equatable, Sendable {
@@ -19,7 +20,7 @@ struct DigestTable: Equatable, Sendable {
         case nothing
         /// This node's view is not the one a majority has.
         case selfDiffers(at: LogIndex)
-        /// The nodes' views differ, and none of them has a majority.
+        /// The nodes' views differ, and no view is shared by a majority.
         case doubt(at: LogIndex)
     }
 

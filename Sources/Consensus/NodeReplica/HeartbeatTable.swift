@@ -8,7 +8,7 @@ struct HeartbeatTable: Equatable, Sendable {
     private struct Pending: Equatable, Sendable {
         /// The unacknowledged heartbeats, oldest first. There are several if the round trip is longer than the heartbeat interval.
         var inFlight: [Sent] = []
-        /// The start of the wait for a reply. A wait of a whole interval counts as one heartbeat failure.
+        /// When the wait for a reply began. Each whole heartbeat interval without a reply counts as one heartbeat failure.
         var unansweredSince: MonotonicInstant?
     }
 
@@ -17,7 +17,7 @@ struct HeartbeatTable: Equatable, Sendable {
         let at: MonotonicInstant
     }
 
-    /// The most heartbeats to one peer whose send times are kept. Further ones are not timed until the peer responds.
+    /// The limit on `Pending.inFlight`. While a peer has this many unacknowledged heartbeats, further heartbeats to it are not timed.
     private static let maximumInFlight: Int = 128
 
     mutating func sent(round: UInt64, to peer: NodeID, at now: MonotonicInstant, interval: Duration, counters: inout ReplicaCounters) {
@@ -28,7 +28,8 @@ struct HeartbeatTable: Equatable, Sendable {
             entry.unansweredSince = now
         }
         if entry.inFlight.count < Self.maximumInFlight { entry.inFlight.append(Sent(round: round, at: now)) }
-        // On a link with a long round trip, replies arrive unevenly. Allow extra time, so that such a gap does not count as a failure.
+        // On a link with a long round trip, replies arrive unevenly. Start the wait later there, so that a gap between two replies does not
+        // count as a failure.
         let allowance: Duration = max(.zero, (counters.heartbeatRoundTrip[peer] ?? .zero) * 2 - interval)
         entry.unansweredSince = entry.unansweredSince ?? now + allowance
         pending[peer] = entry

@@ -7,16 +7,17 @@ import WireFormat
 /// The history does not go through the log, because it may be too large for an entry, and because only the leader can append entries. The
 /// leader itself may lack history, so it also fetches from its followers. The most complete copy thus reaches every node.
 ///
-/// The donor's copy shows the history at some log index. When the fetch begins, the receiver saves its own view, and from then on collects
-/// the entries that it applies. Once the copy is complete, the receiver replays those entries on the saved view, and inserts the copy at
-/// the copy's index. The result is exactly the donor's history, brought up to date.
+/// The donor sends a copy of its history as of one log index, but the log moves on during the transfer. So the receiver saves its own view
+/// when the fetch begins, and collects the entries that it applies from then on. Once the copy is complete, the receiver replays those
+/// entries on the saved view, and swaps in the copy when the replay reaches the copy's index. The result is exactly the donor's history,
+/// brought up to date.
 struct HistoryExchange: Sendable {
-    /// This node's latest marks, oldest first. A mark says how much its history covered at one log index.
+    /// How much uptime history this node had at each of a few recent log indexes, oldest first.
     private var marks: [HistoryMessage.Mark] = []
     private var fetch: Fetch?
     private var pausedUntil: MonotonicInstant?
     private var offer: (index: LogIndex, archive: [UInt8], askedAt: MonotonicInstant)?
-    /// For each peer, the part that it has requested and that has not been sent yet.
+    /// For each peer, the part of this node's history that the peer has requested and that has not been sent yet.
     private var owed = NodeMap<HistoryMessage.Part>()
     private let heartbeatInterval: Duration
 
@@ -27,7 +28,7 @@ struct HistoryExchange: Sendable {
         /// The entries applied since `viewIndex`.
         var entries: [LogEntry] = []
         var entryBytes = 0
-        /// The log index of the donor's copy to which the parts received so far belong.
+        /// The log index at which the donor made the copy that is being received. Nil before the first part arrives.
         var index: LogIndex?
         var archive: [UInt8] = []
         var isComplete = false
@@ -35,7 +36,8 @@ struct HistoryExchange: Sendable {
         var progressAt: MonotonicInstant
     }
 
-    /// The size of one part. It equals a snapshot chunk, so that a heartbeat does not wait long behind it on a slow link.
+    /// The size of one part, the same as that of a snapshot chunk. It is small, so that a part does not delay heartbeats for long on a slow
+    /// link.
     private static let partBytes = 64 << 10
     private static let maximumMarks = 8
     private static let maximumEntryBytes = 64 << 20
@@ -52,8 +54,8 @@ struct HistoryExchange: Sendable {
 
     /// The history message to attach to a heartbeat or its reply.
     ///
-    /// - Parameter answeredThrough: the send time of the last ping that the peer has responded to. It does not advance while a part is in
-    ///   transit, which keeps the request from being repeated too early.
+    /// - Parameter answeredThrough: the send time of the last ping that the peer has responded to. A request is repeated by this time
+    ///   instead of `now`, because this time stands still while a requested part is still in transit.
     mutating func message(for peer: NodeID, answeredThrough: MonotonicInstant, at now: MonotonicInstant) -> HistoryMessage? {
         expire(at: now)
         guard let mark = marks.last else { return nil }
@@ -82,7 +84,7 @@ struct HistoryExchange: Sendable {
         fetch = Fetch(donor: peer, view: view, viewIndex: index, progressAt: now)
     }
 
-    /// Records an applied entry for the replay.
+    /// During a fetch, saves an applied entry, so that it can be replayed when the donor's copy is complete.
     ///
     /// - Returns: the donor's history, brought forward to this entry, once the fetch is complete. Otherwise nil.
     mutating func applied(_ entry: LogEntry, at now: MonotonicInstant) -> UptimeHistory? {
@@ -90,7 +92,7 @@ struct HistoryExchange: Sendable {
         fetch?.entryBytes += entry.size
         guard let fetch, fetch.isComplete, let index = fetch.index, index < entry.index else { return nil }
         end(at: now)
-        // The marks describe the less complete history that is about to be replaced.
+        // Drop the marks, because they describe this node's old history, which the donor's is about to replace.
         marks = []
         guard let history = UptimeHistory(archive: fetch.archive) else { return nil }
         var view = fetch.view

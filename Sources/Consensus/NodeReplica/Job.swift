@@ -29,7 +29,7 @@ public struct Job: Equatable, Sendable {
     enum Value: Sendable {
         case applied(Committed.Result, ClusterHealthView)
         case drafted(RosterDraft)
-        /// `flaw` says why the leader would be unable to read the report, and is nil for a valid report.
+        /// `flaw` is nil for a valid report. Otherwise it says why the leader would be unable to decode the report.
         case compared(position: Int, SourceReport, flaw: String?)
     }
 
@@ -66,7 +66,7 @@ extension Replica {
         }
     }
 
-    /// Whether the active targets together with `list` are so large that work on them should run as a `Job`.
+    /// Whether work on the active targets and on `list` is large enough to run as a `Job`.
     func isLong(_ list: TargetList?) -> Bool {
         view.roster.rows.count + (list?.targets.count ?? 0) > configuration.inlineTargets || list?.size ?? 0 > Replica.inlineBytes
     }

@@ -4,24 +4,26 @@ import RaftCore
 /// When a view last existed, by this process's monotonic clock.
 ///
 /// A round's arrival only shows that the view existed at that time or earlier. After a stalled connection or a paused process, old rounds
-/// arrive late, and their arrival times would hide an outage. So a round is also dated from the previous round, by adding the time that
-/// passed between the two on the leader.
+/// arrive late, and their arrival times would hide a period without a view. So a round's time is also estimated as the previous round's
+/// time, plus the interval between the two rounds on the leader's clocks. The earlier of the two times is used.
 struct LastView: Equatable, Sendable {
     let at: MonotonicInstant
     private let clusterTime: ClusterTime
     private let wallTime: WallTime
-    /// How many more rounds must arrive in step with the leader's clocks before `at` is reliable.
+    /// How many more rounds must arrive before `at` is reliable. A round does not count if it arrives much sooner than the leader's clocks
+    /// suggest, as in a backlog.
     private let roundsOwed: Int
 
     /// The leader's time between two rounds is stretched by 1/16. Otherwise the dates would fall further and further behind if this node's
     /// clock ran faster than the leader's.
     private static let driftDivisor: Int64 = 16
 
-    /// The initial `roundsOwed`. A process has no earlier round from which to date its first one, so that date is not reliable. One further
-    /// round is not enough either: a leader whose disk hangs delivers its old rounds together, and one more old round later.
+    /// The initial `roundsOwed`. The first round that a process receives can be dated only by its arrival, which is not reliable. One
+    /// further round is not enough to correct that, because a leader whose disk hangs delivers a batch of old rounds, and later one more
+    /// old round.
     private static let roundsToSettle: Int = 2
 
-    /// Whether `at` is more trustworthy than a comparison of wall clocks.
+    /// Whether the time since the last view is better measured from `at` than by comparing this node's wall clock with the leader's.
     var isReliable: Bool { roundsOwed == 0 }
 
     /// Dates a round that this node has proposed, so its time is known exactly.
@@ -39,7 +41,8 @@ struct LastView: Equatable, Sendable {
             (at, roundsOwed) = (arrival, LastView.roundsToSettle)
             return
         }
-        // Cluster time stands still during a restart, and a wall clock may be set back. So use the longer of the two intervals.
+        // Measure the interval between the two rounds in cluster time and in wall time, and use the longer result. Either can be too short:
+        // cluster time stands still during a restart, and a wall clock may be set back.
         let distance: Int64 = max(
             Int64(clamping: clusterTime.millisecondsSince(previous.clusterTime)), wallTime.milliseconds &- previous.wallTime.milliseconds)
         let waited: Int64 = (arrival - previous.at).wholeNanoseconds / 1_000_000

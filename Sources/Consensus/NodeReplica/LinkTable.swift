@@ -7,13 +7,13 @@ struct LinkTable: Equatable, Sendable {
     private struct Link: Equatable, Sendable {
         /// The peer's boot ID on the connection in each direction, or nil without a connection.
         ///
-        /// A connection whose boot ID differs from `lastBoot` belongs to an exited process or to a clone, and does not count. It stays
-        /// recorded, because it is still open, and counts again if its boot ID is seen again.
+        /// A connection whose boot ID differs from `lastBoot` belongs to an exited process or to a clone of the peer, so it does not make
+        /// the peer count as connected. The connection stays recorded while it is open, because it counts again if `lastBoot` changes back.
         var outbound: BootID?
         var inbound: BootID?
         /// The peer's most recently seen boot ID. It is kept after a disconnect.
         var lastBoot: BootID?
-        /// Whether a dial was refused since a connection with the peer last opened.
+        /// Whether the peer has refused a dial since the last time that a connection with it opened.
         var refused = false
         var roundTrip: Duration?
         var path: PathDelay = PathDelay()
@@ -29,7 +29,7 @@ struct LinkTable: Equatable, Sendable {
     /// What an opened, closed or refused connection reveals about the peer.
     enum News: Equatable {
         case nothing
-        /// The last connection with the process ended.
+        /// The last open connection with the peer's current process has ended.
         case disconnected
         /// The peer's process has exited: all its connections broke and a redial was refused, or a process with another boot ID responds.
         case processGone
@@ -77,8 +77,8 @@ struct LinkTable: Equatable, Sendable {
         links[peer] = link
     }
 
-    /// The send time of the peer's newest acknowledged ping, or nil before the first. A connection preserves order, so everything sent
-    /// before that time has either arrived or been lost with its connection.
+    /// The send time of the newest ping that the peer has responded to, or nil before the first response. A connection preserves order, so
+    /// everything sent to the peer before that time has either arrived or been lost with its connection.
     func deliveredThrough(_ peer: NodeID) -> MonotonicInstant? { links[peer]?.deliveredThrough }
 
     /// The round-trip time to a peer without queueing (see `PathDelay`). Nil if the peer has responded to no ping sent at or after `since`.
@@ -92,8 +92,8 @@ struct LinkTable: Equatable, Sendable {
         if let link = links[peer], link.hasNoConnection { links[peer] = nil }
     }
 
-    /// Forgets every peer that is neither in `peers` nor connected. A connected peer is kept because a later configuration may add it, and
-    /// its open connection would not be announced again.
+    /// Forgets every peer that is neither in `peers` nor connected. A connected peer is kept because it may become a member later, and
+    /// `opened` would not be called again for a connection that is already open.
     mutating func keep(_ peers: [NodeID]) { links.keep { peer, link in peers.contains(peer) || !link.hasNoConnection } }
 
     /// The longest of the connected peers' latest round trips, or zero if none has been measured.

@@ -1,5 +1,5 @@
-/// Estimates a network path's own round-trip time as the shortest recent measurement. Queues, lost packets and busy processes can only add
-/// to that time.
+/// Estimates the round-trip time that a network path has without load. The estimate is the shortest recent measurement, because queues,
+/// lost packets and busy processes can only make a measurement longer.
 public struct PathDelay: Equatable, Sendable {
     private var former: Duration?
     private var current: Duration?

@@ -62,15 +62,15 @@ extension Replica {
         if let divergence = outcome.divergence { effects.append(.diverged("entry \(entry.index): \(divergence)")) }
         appliedHolds = round.outages?.holds
         if exchange(&awaitsFirstRound, with: false) { firstRoundOfTerm = round.wallTime }
-        // Entries that are replayed after a start must not report their events again.
+        // After a start, the node replays old entries. Do not report their events a second time.
         let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .rosterEvent($0) } }
         let instant = now
         if round.roster != nil { rosterPlanner?.rosterChanged(at: instant) }
         if round.roster?.change != nil { targetsOrMembersChanged() }
-        // Set the cluster clock from every round except the last one that this node proposed itself. That round is recognised by its log
-        // position, because another node's round may have the same cluster time.
+        // Set the cluster clock from the round. Skip the round that this node proposed last, because the clock already counts from that
+        // proposal. That round is recognised by its log position, because another node's round may have the same cluster time.
         if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }
         let isOwn = roundInFlight?.index == entry.index && entry.term == raft.currentTerm && raft.isLeader
         if let inFlight = roundInFlight, isOwn {
@@ -83,7 +83,8 @@ extension Replica {
             lastRound = (entry.term, now)
             roundDate = RoundDate(round.clusterTime, round.wallTime, arrival: now, after: roundDate)
         }
-        // A round of an earlier term may be of any age, so it can be dated only relative to a round that is already dated.
+        // A round of an earlier term may be of any age, so its arrival says little. Use such a round only if `lastView` already has a time
+        // to count from.
         if isNews, entry.term == raft.currentTerm || lastView != nil {
             lastView =
                 isOwn

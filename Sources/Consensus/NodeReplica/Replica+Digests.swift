@@ -3,14 +3,15 @@ import RaftCore
 import WireFormat
 
 extension Replica {
-    /// Takes a digest of the view at the indexes at which all nodes do. Entries that are replayed after a start are skipped.
+    /// Takes a digest of the view if `index` is one of the indexes at which all nodes take one. No digest is taken while the node replays
+    /// old entries after a start.
     mutating func digestView(at index: LogIndex) {
         guard index.rawValue.isMultiple(of: DigestTable.interval), raft.hasCaughtUp(appliedThrough: index) else { return }
         digests.applied(SnapshotCoding.digest(of: view, at: index))
         history.mark(view, at: index)
     }
 
-    /// Compares the digest that a message carried.
+    /// Compares this node's view with the digest that was attached to a heartbeat or to its reply.
     mutating func take(_ digest: ViewDigest, of message: Message, from sender: NodeID) {
         guard message.term == raft.currentTerm else { return }
         switch message.body {

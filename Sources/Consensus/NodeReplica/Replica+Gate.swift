@@ -2,7 +2,8 @@ import ClusterHealth
 import RaftCore
 
 extension Replica {
-    /// Advances the write gate by one step. Returns whether a batch was released without needing the store.
+    /// Takes the next batch of writes from `gate`, if one is ready. Returns true if the batch had nothing to store, so that its messages
+    /// were sent at once.
     mutating func passGate() -> Bool {
         switch gate.next() {
         case nil: return false
@@ -40,7 +41,8 @@ extension Replica {
             var health = attachment(for: outbound)
             health.history = historyMessage(for: outbound.to)
             effects.append(.send(outbound.message, health: health, to: outbound.to))
-            // Ping the leader after a large report. The response shows that the report has arrived, so that the next one may be sent.
+            // After a large target report, ping the leader. The response shows that the report has arrived, and the next report waits for
+            // that.
             if health.targets?.isLarge == true { effects.append(.probe(outbound.to)) }
         case .preVoteRequest, .preVoteReply, .voteRequest, .voteReply, .append, .appendReply, .timeoutNow, .snapshotChunk, .snapshotReply:
             effects.append(.send(outbound.message, health: nil, to: outbound.to))

@@ -40,8 +40,8 @@ extension Replica {
         if let report = health?.targets, report.observer == member { rosterPlanner?.received(report, at: instant) }
     }
 
-    /// Whether a node is a member. The replica keeps records only for members, because anybody can connect under any number of IDs, and the
-    /// tables would grow without bound.
+    /// Whether a node is a member. The replica keeps records only for members. Anybody can connect under any number of IDs, so records for
+    /// non-members would grow without bound.
     private func isMember(_ node: NodeID) -> Bool { raft.membership?.member(node) != nil }
 
     mutating func contact(_ peer: NodeID, roundTrip: Duration?) {
@@ -52,10 +52,12 @@ extension Replica {
         raft.measured(roundTrip: quorumDistance)
     }
 
-    /// The round-trip time within which this node reaches its leader, and enough voters to keep a majority if one of them fails.
+    /// The longest round trip that this node depends on: either to its leader, or to the farthest voter that it needs for a majority if one
+    /// nearer voter fails.
     private var quorumDistance: Duration {
         let leader: NodeID? = raft.currentLeader
-        // A 0.2.0 leader does not lengthen its timeout on slow links. Waiting longer here would only delay its successor.
+        // Return zero under a leader of an old version such as 0.2.0, which does not lengthen its election timeout on slow links. A longer
+        // timeout on this node would only delay the election of the next leader.
         guard leader.map({ view.member($0, hasLevel: FeatureLevel.decisions) }) ?? true else { return .zero }
         let since: MonotonicInstant = now + configuration.raft.electionTimeout * -Replica.timeoutsWithoutRoundTrip
         let voters: [NodeID] = raft.membership?.voters ?? []
@@ -64,7 +66,7 @@ extension Replica {
         return max(nearest.prefix(Quorum.majority(of: voters.count)).last ?? .zero, toLeader ?? .zero)
     }
 
-    /// A voter's round-trip time no longer counts once the voter has responded to no ping for this many election timeouts.
+    /// `quorumDistance` ignores a voter that has responded to no ping for this many election timeouts.
     private static let timeoutsWithoutRoundTrip: Int = 4
 
     mutating func receiving(from peer: NodeID) {
@@ -104,10 +106,10 @@ extension Replica {
         }
     }
 
-    /// After a leader's crash, how long this node waits for each voter of lower rank. The wait gives that voter's campaign time to reach
-    /// all nodes.
+    /// After a leader's crash, the voters campaign in order of rank. This is how long this node waits for each voter that comes before it,
+    /// so that this voter's campaign has time to reach all nodes.
     ///
-    /// The slot is four times the sum of a round trip and a write, at least 20 ms, and at most a quarter of the election timeout.
+    /// The wait is four times the sum of a round trip and a write, at least 20 ms, and at most a quarter of the election timeout.
     private var campaignSlot: Duration {
         let measured = (links.slowestRoundTrip + counters.syncDuration.upperBound(ofQuantile: 0.99)) * 4
         return min(max(.milliseconds(20), measured), configuration.raft.electionTimeout / 4)
@@ -128,7 +130,7 @@ extension Replica {
         planner?.note(stamped, of: id)
     }
 
-    /// Rebuilds the sample from the last measurement, because its Raft state or one of its flags has changed.
+    /// Rebuilds `sample` from the last measurement. Call it when the Raft state or a flag that the sample reports has changed.
     mutating func stampAgain() {
         if let measuredSample { measured(measuredSample) }
     }

@@ -1,7 +1,8 @@
 import ClusterHealth
 public import RaftCore
 
-/// Tracks each requested leadership check ("proof") by its caller's ticket, until the caller gets a response.
+/// Tracks each requested leadership check ("proof") until its caller gets a response. A ticket is the number by which the caller identifies
+/// its request.
 struct ProofTable: Equatable, Sendable {
     /// The requests that wait for this node's campaign to end before they go to the Raft core.
     private var waiting: [UInt64] = []
@@ -11,9 +12,9 @@ struct ProofTable: Equatable, Sendable {
     private var proven: [(ticket: UInt64, readIndex: LogIndex, term: Term)] = []
     private var failed: [(ticket: UInt64, reason: ProofFailure)] = []
 
-    /// Keeps a request until a campaign is over.
+    /// Holds a request back until this node's campaign is over.
     ///
-    /// - Returns: false when too many are kept.
+    /// - Returns: false if too many requests are already waiting.
     mutating func wait(_ ticket: UInt64) -> Bool {
         guard waiting.count < RaftNode.maximumProofs else { return false }
         waiting.append(ticket)
@@ -70,8 +71,8 @@ struct ProofTable: Equatable, Sendable {
 }
 
 extension Replica {
-    /// Starts a leadership check, or defers it while this node campaigns. A campaign is short, and without the wait, no node would have a
-    /// view for a scrape that arrives during a handover.
+    /// Starts a leadership check, or defers it while this node campaigns. A campaign is short, so the wait costs little. If the check
+    /// failed at once instead, a scrape that arrives during a handover would get the view from no node.
     mutating func requestProof(ticket: UInt64) {
         guard raft.isCampaigning else { return askForProof(ticket) }
         if !proofs.wait(ticket) { proofs.fail(ticket, .timeout) }
@@ -94,8 +95,9 @@ extension Replica {
         }
     }
 
-    /// Responds to the leadership checks that have finished. A leader serves the view only if it has applied a recent round of its own
-    /// term. Heartbeats need no disk, so a leader that can no longer commit would otherwise pass every check and serve an old view.
+    /// Responds to the leadership checks that have finished. Passing the check is not enough to serve the view: the leader must also have
+    /// applied a recent round of its own term. The check uses only heartbeats, which need no disk, so a leader that can no longer commit
+    /// would pass it and serve an old view.
     mutating func answerProofs() {
         for (ticket, reason) in proofs.takeFailed() { effects.append(.answerProof(ticket: ticket, .failed(reason))) }
         guard raft.isLeader, let lastRound, lastRound.term == raft.currentTerm else { return }

@@ -5,7 +5,7 @@ public import RaftCore
 public enum RequestOutcome: Equatable, Sendable {
     /// The change is committed, at this index.
     case committed(LogIndex)
-    /// A `RosterCommand.end` is committed at this index. The summary says which maintenance it has ended.
+    /// A command to end maintenance (`RosterCommand.end`) is committed at this index. The summary says which maintenance it has ended.
     case ended(LogIndex, MaintenanceEnding.Summary)
     /// This node has told another voter to take over, and has stepped down. `LeadershipTransfer` determines whether that voter won.
     case transferred
@@ -13,7 +13,7 @@ public enum RequestOutcome: Equatable, Sendable {
     case joined
     case membershipRefused(MembershipRefusal)
     case transferRefused(TransferRefusal)
-    /// The target set already is as the command requests.
+    /// The command changes nothing, because the target set is already in the requested state.
     case unchanged
     case rosterRefused(RosterRefusal)
     /// The chosen voter did not take over within an election timeout.
@@ -41,8 +41,8 @@ struct RequestTable: Equatable, Sendable {
         transfers.removeAll { $0 == ticket }
     }
 
-    /// Removes and returns the requests that the entry applied at `position` decides. A request is committed if that entry is its own, and
-    /// lost if another leader's entry has replaced it.
+    /// Removes and returns the requests that were proposed at or before `position`, where an entry has just been applied. A request is
+    /// committed if it was proposed at exactly that index and term. Otherwise another leader's entry has replaced the request's entry.
     mutating func takeDecided(by position: LogPosition) -> [(ticket: UInt64, outcome: RequestOutcome)] {
         let due = changes.filter { $0.position.index <= position.index }
         changes.removeAll { $0.position.index <= position.index }
@@ -102,8 +102,8 @@ extension Replica {
         for ticket in requests.takeTransfers() { effects.append(.answerRequest(ticket: ticket, .transferFailed)) }
     }
 
-    /// Responds to the open requests when this node steps down. If a committed change has removed this leader, the proposed changes stay
-    /// open, because they get their response when they are applied.
+    /// Responds to the open requests when this node steps down. If it steps down because a committed change has removed it from the
+    /// cluster, requests that are already in the log stay open. They get their response when their entries are applied.
     mutating func answerRequestsOnStepDown(_ reason: StepDownReason) {
         for ticket in requests.takeTransfers() {
             effects.append(.answerRequest(ticket: ticket, reason == .transferred ? .transferred : .leadershipLost))

@@ -5,10 +5,10 @@ import WireFormat
 // The target set ("roster"). Each voter probes the targets and reports to the leader, which puts verdicts and changes of the list into its
 // rounds.
 
-/// The planned part of a round that concerns targets.
+/// The part of the next round that concerns targets, as the leader has planned it.
 struct PlannedRoster {
     let part: RosterRound
-    /// The encoded form of `part`. Like `wish`, it is set only if the part carries out a requested change.
+    /// The encoded form of `part`. This property and `wish` are set only if `part` carries out a queued `RosterCommand`.
     var encoded: HealthRoundCoding.EncodedRoster?
     var wish: RosterWishes.Wish?
 }
@@ -29,11 +29,13 @@ extension Replica {
         }
     }
 
-    /// The target report to attach to a reply to the leader. Nil if the leader already has it, or a large report is still in transit.
+    /// The target report to attach to a reply to the leader. Nil if the leader already has this report, or if an earlier large report is
+    /// still in transit.
     mutating func targetReport(for message: OutboundMessage) -> TargetReport? {
         guard let targetReport, raft.membership?.member(id)?.role == .voter else { return nil }
         if let sent = targetReportSentTo, sent == LeaderTerm(leader: message.to, term: message.message.term) { return nil }
-        // A prober can produce large reports faster than a slow link carries them. They would queue up and delay the heartbeat replies.
+        // Wait until the last large report has arrived. A prober can produce large reports faster than a slow link carries them, and the
+        // backlog would delay the heartbeat replies.
         if let sentAt = largeReportSentAt, !hasDelivered(to: message.to, sentAt: sentAt) { return nil }
         largeReportSentAt = targetReport.isLarge ? now : nil
         targetReportSentTo = LeaderTerm(leader: message.to, term: message.message.term)
@@ -77,7 +79,8 @@ extension Replica {
             do {
                 _ = try raft.proposeMembership(change, now: instant)
             } catch {
-                // The change was refused, for example during a handover. It stays due, and is tried again.
+                // Raft has refused the change, for example during a handover. The change is still due, so the planner returns it again
+                // later.
             }
             return nil
         case nil: return nil
@@ -106,8 +109,8 @@ extension Replica {
         return nil
     }
 
-    /// Handles the Raft core's refusal of a round that had a part about targets. If the entry was too large, the command in it fails. After
-    /// any other refusal, the command stays in the queue and is retried.
+    /// Called when the Raft core has refused to propose a round with a `RosterRound`. If the entry was too large, the command that the
+    /// round carried (`wish`) fails. After any other refusal, the command stays in the queue and is retried.
     mutating func rosterNotProposed(_ refusal: ProposalRefusal, _ wish: RosterWishes.Wish?) {
         let instant = now
         rosterPlanner?.rosterChanged(at: instant)

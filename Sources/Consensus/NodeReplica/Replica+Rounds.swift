@@ -64,9 +64,9 @@ extension Replica {
         if peers.contains(where: { raft.membership?.member($0.id) == nil }) { connectPeers() }
     }
 
-    /// Updates the peers to keep connections to: the other members, those whose removal is uncommitted, and removed nodes that still have
-    /// to be told. A removed leader stays connected until another node leads, because it needs this node's replies to commit its own
-    /// removal (thesis §4.2.2).
+    /// Updates `peers`, the nodes to keep connections to. These are the other members, the nodes whose removal is not committed yet, and
+    /// removed nodes that still have to be told of their removal. A leader that is being removed stays in `peers` until another node leads,
+    /// because that leader needs this node's replies to commit its own removal (thesis §4.2.2).
     private mutating func connectPeers() {
         guard let membership = raft.membership else { return }
         let departing = raft.departing
@@ -90,7 +90,7 @@ extension Replica {
         guard mayPlan, planner?.isSpaced(at: instant) ?? false else { return }
         planner?.note(observer.report(observer: id), at: instant)
         let time = clock.time(at: instant, wall: moment.wall)
-        // Planned maintenance comes first, so that no view shows a target as down that should already be in maintenance.
+        // Handle planned maintenance before verdicts. Otherwise a view could show a target as down after its maintenance should have begun.
         let roster = planMaintenance(at: time).map { PlannedRoster(part: $0) } ?? (mayPlan ? planRoster(at: time) : nil)
         guard mayPlan else { return }
         guard var round = planner?.plan(view: view, clusterTime: time, at: instant, wall: moment.wall, isPressed: roster != nil) else {
@@ -98,7 +98,8 @@ extension Replica {
         }
         planner?.proposed(round, at: instant)
         round.roster = roster?.part
-        // A round that carries a change of the list may already fill a whole entry, so its outages are planned without the reports.
+        // If the round carries a requested change, such as a new target list, it may already fill a whole entry. Then plan its outages
+        // without the probers' reports, to keep that part small.
         let reports: [TargetReport] = roster?.encoded == nil ? rosterPlanner?.agedReports(at: instant) ?? [] : []
         round.planOutages(after: view, holds: configuration.holds, reports: reports)
         round.unwatched = timeWithoutView()
@@ -116,13 +117,13 @@ extension Replica {
                 requests.proposed(wish.ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: wish.ending?.summary)
             }
         } catch {
-            // The core has counted the refusal. The next deadline tries again.
+            // The Raft core has already counted the refusal. The round is planned again at the next deadline.
             if let roster { rosterNotProposed(error, roster.wish) }
         }
     }
 
-    /// Adds this leader's election to the counters in its first round. The cluster's first election is not counted as unplanned, however
-    /// many terms it has taken.
+    /// Copies the election counters into the round. In this leader's first round, it also counts the election that this leader won, as a
+    /// handover or as unplanned. The cluster's very first election is not counted as unplanned, however many terms it has taken.
     private func countElection(in round: inout HealthRound) {
         (round.handovers, round.unplannedElections) = (view.handovers, view.unplannedElections)
         guard lastRound?.term != raft.currentTerm else { return }
@@ -133,10 +134,11 @@ extension Replica {
         }
     }
 
-    /// The period without a view that the next round ends. Nil if the gap is no longer than a normal change of leader takes.
+    /// The period from the last round until now, during which the cluster had no view. Nil if that gap is no longer than a normal change of
+    /// leader takes.
     ///
-    /// A process that has seen a few rounds measures the gap on its monotonic clock, plus any suspend that the kernel reports. Right after
-    /// a start, it can only compare its wall clock with the time that the last leader put into its last round.
+    /// If this process has seen a few rounds, it measures the gap on its monotonic clock, and adds any time for which the machine was
+    /// suspended. Right after a start, it can only compare its own wall clock with the wall time in the last round.
     private func timeWithoutView() -> Unwatched? {
         guard let lastRound = view.wallTime else { return nil }
         let known: LastView? = lastView?.isReliable == true ? lastView : nil
@@ -144,9 +146,9 @@ extension Replica {
         let age = elapsed.map { $0.wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
         let usual = max(configuration.unwatchedAfter, pace.formerServeLimit(usual: configuration.serveLimit))
         guard age > usual.wholeNanoseconds / 1_000_000 else { return nil }
-        // The previous leader may have recorded a part of this gap in its first round, and died right after. So start at the end of the
-        // last recorded gap, if that is later. If that leader's clock was ahead of this node's, that end can lie in the future, and nothing
-        // is recorded.
+        // Do not record the same time twice: the previous leader may have recorded a part of this gap in its first round, and died right
+        // after. So start no earlier than the end of the last recorded gap. If that leader's clock was ahead of this node's, that end can
+        // lie in the future, and then nothing is recorded.
         let began = max(moment.wall.milliseconds &- age, view.unwatched.last.map { min($0.to, lastRound).milliseconds } ?? .min)
         guard began < moment.wall.milliseconds else { return nil }
         return Unwatched(from: WallTime(milliseconds: began), to: moment.wall)

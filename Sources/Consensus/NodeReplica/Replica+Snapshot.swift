@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 
 extension Replica {
-    /// Asks for a snapshot to be encoded when one is due; never for two at once.
+    /// Asks the driver to encode a snapshot if one is due, unless another snapshot is still being encoded.
     mutating func requestSnapshotIfDue() {
         guard !isEncodingSnapshot, !isApplying, wantsSnapshot || raft.isSnapshotDue, let mark = raft.snapshotMark(at: appliedIndex) else {
             return

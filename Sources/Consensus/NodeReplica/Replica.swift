@@ -12,7 +12,7 @@ public struct Replica: Sendable {
 
     var raft: RaftNode
     var view = ClusterHealthView()
-    /// The leader's hold times for pages, from the last round that this process has applied.
+    /// How long an outage must last before it pages, as the leader stated it in the last round that this process has applied.
     var appliedHolds: PageHolds?
     var observer: Observer
     var clock = ClusterClock()
@@ -34,15 +34,17 @@ public struct Replica: Sendable {
     /// The log position of the last round that this node has proposed.
     var ownRound: LogPosition?
     var pace = CommitPace()
-    /// The last round applied: its term, and when it was proposed here or applied here.
+    /// The term and the time of the last applied round. The time is when this node proposed the round or, for another node's round, when
+    /// this node applied it.
     var lastRound: (term: Term, at: MonotonicInstant)?
-    /// The time of the first round in the last round's term. See `ReplicaSnapshot.firstRoundOfTerm`.
+    /// The wall time of the first round of the term to which `lastRound` belongs. See `ReplicaSnapshot.firstRoundOfTerm`.
     var firstRoundOfTerm: WallTime?
     /// Whether an entry of a new term has been applied, but no round of that term yet.
     var awaitsFirstRound: Bool = false
-    /// When the last applied round was current. It tells readers how old this node's copy of the view is.
+    /// An estimate of when the leader proposed the last applied round. It tells readers how old this node's copy of the view is.
     var roundDate: RoundDate?
-    /// When the cluster last had a view, as far as this process knows. A new leader measures the time without a view from it.
+    /// When the cluster last had a view, as far as this process knows. If this node becomes the leader, it uses this time to measure how
+    /// long the cluster was without a view.
     var lastView: LastView?
     /// The machine's last suspend. The monotonic clock does not count that time.
     var sleep: (endedAt: MonotonicInstant, length: Duration)?
@@ -52,10 +54,12 @@ public struct Replica: Sendable {
     var requests = RequestTable()
     var digests = DigestTable()
     var history: HistoryExchange
-    /// Set when the view holds uptime history that a replay of the log would not restore, so that a snapshot must store it.
+    /// Set when the view has uptime history that did not come from this node's log. A restart would lose that history, so a snapshot must
+    /// be taken to store it.
     var wantsSnapshot = false
     var isEncodingSnapshot = false
-    /// When the newest snapshot was taken or received here, or found at the start.
+    /// When this node took or received its newest snapshot. For a snapshot that was loaded at the start, it is the wall time of the
+    /// snapshot's view.
     var snapshotTakenAt: WallTime?
     /// The nodes to which this node keeps connections.
     var peers: [Membership.Member] = []
@@ -70,10 +74,11 @@ public struct Replica: Sendable {
     var isApplying: Bool = false
     /// The entries applied since the state was last published. They become the next `ReplicaSnapshot.appliedEntries`.
     var unpublished: [LogEntry] = []
-    /// The voters' store floors from the last round in the log, which may not be applied yet.
+    /// How much each voter's store must at least contain (`StoreFloor`), according to the last round in the log. That round may not be
+    /// applied yet.
     var loggedFloors: NodeMap<StoreFloor> = NodeMap()
-    /// This node's floor according to the committed rounds in the log that it had at its start. A leader's snapshot is checked against this
-    /// floor (see `noteReplacement`).
+    /// This node's own `StoreFloor`, according to the committed rounds that were in its log when the process started. `noteReplacement`
+    /// uses it to detect that a leader's snapshot lacks committed entries.
     var floorAtStart: StoreFloor?
     var appliedIndex = LogIndex.zero
     var appliedTerm = Term.zero

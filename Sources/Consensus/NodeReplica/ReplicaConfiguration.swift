@@ -27,7 +27,7 @@ public struct ReplicaConfiguration: Equatable, Sendable {
     /// A leader serves the view only while its last applied round is at most this old. Slow commits raise the limit (see `CommitPace`).
     public var serveLimit: Duration { observer.downAfter }
 
-    /// The shortest gap between rounds that is recorded as a time without a view. It is longer than a member may be silent, and longer than
-    /// a normal change of leader.
+    /// A gap between rounds must be longer than this to be recorded as a time without a view. The value exceeds both the timeout for a
+    /// silent member and the time that a normal change of leader takes.
     public var unwatchedAfter: Duration { rounds.interval + max(observer.downAfter, raft.electionTimeout * 3) }
 }

@@ -14,11 +14,11 @@ public struct Moment: Equatable, Sendable {
 
 /// What a node's transport and storage tell its replica.
 public enum ReplicaInput: Sendable {
-    /// A consensus message, with what the sender attached about health.
+    /// A Raft message, with the health data that the sender has attached.
     case received(Message, health: HealthAttachment?, from: NodeID)
     /// Any sign of life that is not a consensus message, such as a ping or its answer.
     case contact(NodeID, roundTrip: Duration?)
-    /// A peer's hello or ping says whether the peer waits to heal.
+    /// A peer's hello or ping has arrived. `waitsToHeal` is true if the peer cannot take part yet, because its store was rolled back.
     case said(by: NodeID, waitsToHeal: Bool)
     /// More of a large message has arrived.
     case receiving(from: NodeID)
@@ -32,7 +32,7 @@ public enum ReplicaInput: Sendable {
     case sample(HealthSample)
     /// A write is durable.
     case written(WriteNumber, duration: Duration)
-    /// The deadline last set has passed.
+    /// The time that the latest `ReplicaEffect.setDeadline` asked for has come.
     case deadline
     /// A caller requests a leadership check. The response is `ReplicaEffect.answerProof` with the same ticket.
     case proofRequested(ticket: UInt64)
@@ -59,15 +59,16 @@ public enum ReplicaInput: Sendable {
     case finished(Job.Outcome)
     /// The machine was suspended for this long.
     case slept(Duration)
-    /// The link to the leader is much slower than the links between the other voters, so this node stops following the leader.
+    /// This node must stop following its leader, because the link to the leader is much slower than the links between the other voters.
     case leaderAbandoned
     /// The node must neither vote nor campaign, because it does not know yet whether its store was rolled back.
     case heldBack
-    /// A peer's hello has arrived, with the floor that the peer knows for this node's store, and the peer's list of voters.
+    /// A peer's hello has arrived. `floor` is what this node's store must at least contain, as far as the peer knows. `voters` are the
+    /// voters in the peer's configuration.
     case greeted(by: NodeID, floor: StoreFloor?, voters: [NodeID])
-    /// The node may vote and campaign.
+    /// Ends `heldBack`, so the node may vote and campaign again.
     case released
-    /// The process was told to stop. A leader hands over, and the next sample announces the stop.
+    /// The process was told to stop. If this node leads, it hands over. Its next health sample announces that the stop is deliberate.
     case stopping
 }
 
@@ -79,13 +80,14 @@ public enum ReplicaEffect: Equatable, Sendable {
     case send(Message, health: HealthAttachment?, to: NodeID)
     /// Reset the timer, so that it delivers `ReplicaInput.deadline` at this time.
     case setDeadline(MonotonicInstant)
-    /// The response to `proofRequested`. If the check passed, its snapshot was taken afterwards, at or above the read index.
+    /// The response to `ReplicaInput.proofRequested`. If the leadership check passed, the outcome has a `ReplicaSnapshot` that was taken
+    /// after the check, at or above the read index.
     case answerProof(ticket: UInt64, ProofOutcome)
     /// Publish the newest state for readers that need no leadership check.
     case publish(ReplicaSnapshot)
-    /// Try the connection to this peer at once.
+    /// Test the connection to this peer at once: ping the peer if it is connected, and dial it otherwise.
     case probe(NodeID)
-    /// The peers to hold connections with have changed.
+    /// Keep connections to exactly these peers from now on.
     case connect([Membership.Member])
     /// Log this event of the Raft core.
     case log(RaftFact)
@@ -140,7 +142,7 @@ public enum ProofFailure: String, Equatable, Sendable, CaseIterable {
     case leadershipLost = "leadership_lost"
     /// The check timed out before this leader had applied a round of its own term.
     case noRound = "no_round"
-    /// The last applied round is older than the leader may serve: `down-after`, or longer while commits are slow.
+    /// The last applied round is too old for its view to be served. The limit is `down-after`, or longer while commits are slow.
     case stale = "stale"
     /// The check timed out for another reason, or too many checks were waiting.
     case timeout = "timeout"
@@ -157,11 +159,13 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var lastContact: NodeMap<WallTime>
     /// Each peer's connection as this node sees it.
     public var peers: NodeMap<PeerLink>
-    /// This node's own contact with each member. It can differ from `peers`, because the connection of a member that hangs stays open.
+    /// Whether each member responds, as this node's own failure detector sees it. This can differ from `peers`, because a member that hangs
+    /// keeps its connection open.
     public var observations: NodeMap<Observation> = NodeMap()
-    /// The other members whose latest hello or ping said that they wait to heal.
+    /// The other members that cannot take part yet because their stores were rolled back, according to their latest hello or ping.
     public var waitingToHeal: [NodeID] = []
-    /// Whether the node has applied everything up to the first commit index that it learned from a leader after its start.
+    /// Whether the node has caught up since its start, which means that it has applied the log through the first commit index that it
+    /// learned from a leader.
     public var caughtUp: Bool
     /// The factor by which the failure detector stretches its timeouts, in thousandths. It is 1000 while this node meets its own deadlines,
     /// and at most 2000.
@@ -169,12 +173,13 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var counters: ReplicaCounters
     /// When the newest snapshot was taken or received here; nil without one.
     public var snapshotTakenAt: WallTime?
-    /// The time at which the last applied round described the present. For a round that arrived late, this is earlier than its arrival. Nil
+    /// An estimate of when the leader proposed the last applied round. For a round that arrived late, this is earlier than its arrival. Nil
     /// until this process has applied a round.
     public var lastRoundAt: MonotonicInstant?
-    /// The time of the first round in the last round's term. Nil if the node received that part of the log only as a snapshot.
+    /// The wall time of the first round of the term to which the last applied round belongs. Nil if the node received that part of the log
+    /// only as a snapshot.
     public var firstRoundOfTerm: WallTime?
-    /// On a leader, how old the last round may be for its view to be served. It is longer while commits are slow.
+    /// On a leader, the maximum age of the last round at which the view is still served. The limit is higher while commits are slow.
     public var serveLimit: Duration?
     /// The failure tolerance as the leader sees it. Nil without a leader, and if the leader's version does not report it.
     public var tolerance: FailureTolerance?
@@ -236,7 +241,7 @@ public struct ReplicaCounters: Equatable, Sendable {
     }
 }
 
-/// Counts of durations in buckets of 0.05 ms × 2ⁿ, n = 0…16, and one beyond.
+/// A histogram of durations. Its buckets have the upper bounds 0.05 ms × 2ⁿ for n = 0…16, and one more bucket counts all longer durations.
 public struct LatencyHistogram: Equatable, Sendable {
     /// The count in each of the 18 buckets, not cumulative. The last bucket has no upper bound.
     public private(set) var counts: [UInt64] = Array(repeating: 0, count: 18)

@@ -4,13 +4,13 @@ import ClusterHealth
 struct RosterWishes: Equatable, Sendable {
     private var waiting: [Wish] = []
     private var job: JobState = .none
-    /// Whether the last round carried a requested change. Verdicts then have priority in the next round.
+    /// Whether the last round carried one of these requests. If so, verdicts have priority over requests in the next round.
     var hadTurn = false
 
     struct Wish: Equatable, Sendable {
         let ticket: UInt64
         let command: RosterCommand
-        /// What a `RosterCommand.end` ends. It is set when the command is planned into a round.
+        /// For a `RosterCommand.end`, the maintenance that the command ends. It is set when the leader puts the command into a round.
         var ending: MaintenanceEnding?
     }
 
@@ -63,7 +63,8 @@ struct RosterWishes: Equatable, Sendable {
         return draft
     }
 
-    /// Invalidates the draft, because the first request, the targets or the members have changed. New verdicts leave a draft valid.
+    /// Discards the `RosterDraft` that a job has computed, or is computing, for the first request. Call it when that request, the targets
+    /// or the members have changed. New verdicts do not invalidate a draft.
     mutating func discardDraft() {
         switch job {
         case .running: job = .running(isOutdated: true)

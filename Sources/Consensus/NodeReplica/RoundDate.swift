@@ -3,12 +3,13 @@ import RaftCore
 
 /// When the last applied round was current, by this process's monotonic clock. Readers measure the age of this node's view from it.
 ///
-/// A follower that was cut off or paused first applies a backlog of old rounds. So a round is dated from the previous round, by adding the
-/// time that passed between the two on the leader. Those dates cannot be used for ever, because the leader's clocks can drift or lose time.
-/// Once rounds arrive at the pace at which they were proposed, the backlog is over, and they are dated by their arrival again.
+/// A follower that was cut off or paused first applies a backlog of old rounds, which look new if they are dated by their arrival. So a
+/// round's time is estimated as the previous round's time, plus the interval between the two rounds on the leader's clocks. Such estimates
+/// cannot be chained for ever, because the leader's clocks can drift or lose time. Once rounds arrive at the pace at which they were
+/// proposed, the backlog is over, and rounds are dated by their arrival again.
 ///
-/// `LastView` handles drift differently: it adds a sixteenth to each interval. With that method, the dates would reach the present too
-/// early, and the last sixteenth of a long backlog would look new.
+/// `LastView` makes a similar estimate, but allows for drift by adding a sixteenth to each interval. That would not work here: in a long
+/// backlog, the estimates would reach the present too early, and the last sixteenth of the rounds would look new.
 struct RoundDate: Equatable, Sendable {
     let at: MonotonicInstant
     private let clusterTime: ClusterTime
@@ -29,7 +30,8 @@ struct RoundDate: Equatable, Sendable {
             roundsOwed = RoundDate.roundsToSettle
             return
         }
-        // Cluster time stands still during a restart, and a wall clock may be set back. So use the longer of the two intervals.
+        // Measure the interval between the two rounds in cluster time and in wall time, and use the longer result. Either can be too short:
+        // cluster time stands still during a restart, and a wall clock may be set back.
         let distance: Int64 = max(
             Int64(clamping: clusterTime.millisecondsSince(previous.clusterTime)), wallTime.milliseconds &- previous.wallTime.milliseconds)
         let waited: Int64 = (arrival - previous.arrival).wholeNanoseconds / 1_000_000

@@ -21,7 +21,8 @@ package struct WriteGate: Equatable, Sendable {
         guard inFlight == nil, let last = gathered.last else { return nil }
         let batch = StorageBatch(number: last.number, writes: gathered)
         gathered = []
-        // Empty writes only make their messages wait for earlier writes. Those are durable by now, so the store is not needed.
+        // An empty write exists only to hold its messages back until all earlier writes are durable. They are durable by now, so a batch of
+        // only empty writes need not go to the store.
         if batch.writes.allSatisfy({ $0.hardState == nil && $0.snapshot == nil && $0.entries.isEmpty }) { return .durable(batch) }
         inFlight = batch
         return .store(batch)

@@ -21,15 +21,16 @@ public enum Frame: Equatable, Sendable {
     /// Asks a member for its latest probe of a target. Earlier versions skip it.
     case measurementRequest(sequence: UInt64, TargetID)
     case measurementReply(sequence: UInt64, TargetMeasurement)
-    /// This many filler bytes, which only serve to measure the link's speed. Earlier versions skip the frame.
+    /// A frame with this many filler bytes, which is sent only to measure the link's speed. Earlier versions skip the frame.
     case padding(Int)
     /// A request for a member's recorded events, or the reply. Earlier versions skip the frame.
     case timeline(TimelineFrame)
-    /// The members that are connected to the sender, and give another address than the stored one. Earlier versions skip it.
+    /// Tells the receiver which members have moved. It lists each member that is connected to the sender and announces an address other
+    /// than the one in the cluster's configuration. Earlier versions skip the frame.
     case moves([Move])
 }
 
-/// The address that a member gives as its own.
+/// A member that has moved, with the new address that it announces.
 public struct Move: Equatable, Sendable {
     public var member: NodeID
     public var address: String
@@ -54,9 +55,9 @@ public struct Hello: Equatable, Sendable {
     public var boot: BootID
     /// The program's version, for people.
     public var programVersion: String
-    /// The `host:port` at which the sender can be dialled. Empty for an agent that does not listen.
+    /// The `host:port` at which the sender can be dialled. Empty if the sender is a `MemberKind.agent` that does not listen.
     public var listenAddress: String
-    /// Whether the sender has guessed `listenAddress` from the address that it listens on, or from its host name.
+    /// Whether `listenAddress` is only a guess, which the sender has derived from its listening socket or from its host name.
     public var isAddressGuessed: Bool = false
     /// The URL of the sender's web port. It may be empty.
     public var webURL: String
@@ -65,10 +66,10 @@ public struct Hello: Equatable, Sendable {
     public var kind: MemberKind
     /// Whether the sender's store has ever belonged to a bootstrapped cluster.
     public var bootstrapped: Bool
-    /// Whether the sender asks to join, and has never been a committed member as far as it knows. Any log that it has may stem from a
-    /// change that was overwritten.
+    /// Whether the sender asks to join and, as far as it knows, has never been a committed member. It may still have a log, from an earlier
+    /// attempt to add it that was overwritten before the commit.
     public var asksToJoin: Bool
-    /// The floors of the members' stores, as the sender knows them.
+    /// How much each member's store must at least contain, as far as the sender knows.
     public var floors = NodeMap<StoreFloor>()
     /// The voters of the sender's current configuration. Empty without a configuration.
     public var voters: [NodeID] = []
@@ -77,8 +78,8 @@ public struct Hello: Equatable, Sendable {
     /// cluster.
     public var waitsToHeal: Bool = false
 
-    /// The protocol versions that this program speaks. Unknown fields and frames are skipped, so the version changes only when an older
-    /// member would misunderstand.
+    /// The protocol versions that this program speaks. Older members skip unknown fields and frames, so a new version is needed only for a
+    /// change that they would misunderstand.
     public static let protocolVersions: ClosedRange<UInt32> = 1...1
 
     /// The names and the program version must be at most `WireLimits.nameBytes` long.
@@ -102,7 +103,7 @@ public struct Hello: Equatable, Sendable {
     }
 }
 
-/// The kind of a member. A node holds the log, and an agent does not.
+/// The kind of sender that a hello announces. A node has a copy of the Raft log, and an agent does not.
 public enum MemberKind: UInt8, Equatable, Sendable, CaseIterable {
     case node = 1
     case agent = 2
@@ -114,12 +115,13 @@ public struct Rejection: Equatable, Sendable {
     /// One line for the other side's log, at most `WireLimits.textBytes` long.
     public var text: String
 
-    /// The raw values are those on the wire. A reason that a later version adds fails to decode, which also closes the connection.
+    /// The raw values are sent on the wire. If a later version sends a reason that is not listed here, the frame fails to decode. The
+    /// connection is then closed, as it would be for a known reason.
     public enum Reason: UInt8, Equatable, Sendable, CaseIterable {
         case protocolVersion = 1
         case otherCluster = 2
         case unknownMember = 3
-        /// Another incarnation holds the name.
+        /// The rejected node's name belongs to a member with another node ID, that is, with another store.
         case nameTaken = 4
         case certificateMismatch = 5
         case malformed = 6

@@ -1,6 +1,6 @@
 import ClusterHealth
 
-// The encoding of notices in commands, rounds and snapshots.
+// The encoding of notices, which an operator writes for the public page, in commands, rounds and snapshots.
 
 func wireNotices(_ notices: Notices) -> WireNotices {
     var wire: WireNotices = WireNotices()

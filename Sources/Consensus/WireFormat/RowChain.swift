@@ -1,7 +1,7 @@
 /// A chained checksum, which covers one row and every row before it in the same chain. The log and the snapshot have separate chains.
 ///
-/// Each row stores its own value, and the state row repeats the last one. A changed or misplaced row therefore no longer matches its stored
-/// value, or those of the later rows.
+/// Each row stores its own chained checksum, and the state row repeats that of the last row. If a row is changed or misplaced, the
+/// recomputed checksum differs from the stored one, at that row or at a later one.
 public struct RowChain: Equatable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 

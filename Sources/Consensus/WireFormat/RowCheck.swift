@@ -1,10 +1,11 @@
 public import RaftCore
 
-/// Verifies that a store holds exactly the rows that its state row names, and that each row is unchanged.
+/// Verifies that a store has exactly the rows that its `StateRow` says it must have, and that each row is unchanged.
 ///
 /// Add the snapshot's rows and the log's, in either order, then call `finish`.
 ///
-/// The check never repairs or drops a row. A store with one flipped bit yields either the same entries or an error that names the row.
+/// The check never repairs or drops a row. If one bit of the store has flipped, the check either returns the original entries, or throws an
+/// error that names the row.
 public struct RowCheck: Sendable {
     private let state: StateRow
     private var end: LogEnd

@@ -12,7 +12,8 @@ func wireSchedule(_ schedule: MaintenanceSchedule) -> WireMaintenanceSchedule {
 }
 
 func readSchedule(_ wire: WireMaintenanceSchedule, _ field: String) throws(WireFormatError) -> MaintenanceSchedule {
-    // The limit is generous, because each window may also have an occurrence that is about to be ended.
+    // The limit counts the occurrences of recurring windows twice, because a window may also still have an old occurrence that is about to
+    // be ended.
     let limit: Int = MaintenanceSchedule.maximumPlans + 2 * MaintenanceSchedule.maximumWindows * MaintenanceSchedule.occurrencesAhead
     try checkedCount(wire.plans.count, field + ".plans", limit: limit)
     try checkedCount(wire.exempt.count, field + ".exempt", limit: TargetList.maximumTargets)

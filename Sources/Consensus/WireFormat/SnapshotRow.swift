@@ -68,7 +68,7 @@ public struct SnapshotRow: Equatable, Sendable {
     }
 }
 
-/// What the state row says of the stored snapshot.
+/// The description of the stored snapshot that `StateRow` keeps. The snapshot's rows are verified against it.
 public struct SnapshotMark: Equatable, Sendable {
     public var position: LogPosition
     /// The size of the snapshot's state, without the head row.

@@ -1,7 +1,7 @@
 public import RaftCore
 
-/// The store's single row of metadata. It says which node owns the store, holds the hard state, and names exactly the rows that the log
-/// must have.
+/// The store's single row of metadata. It says which node owns the store, holds Raft's hard state, and records where the log must start and
+/// end.
 public struct StateRow: Equatable, Sendable {
     /// The version of the store's layout.
     public var format: UInt32
@@ -24,8 +24,8 @@ public struct StateRow: Equatable, Sendable {
     /// The version of the layout that a new store has.
     public static let currentFormat: UInt32 = 2
 
-    /// The format of a store whose log or snapshot has targets. The layout is unchanged, but versions that do not know targets would drop
-    /// them from the view, so they must not open the store.
+    /// The format of a store whose log or snapshot has targets. Its layout is the same as in `currentFormat`. The higher number only keeps
+    /// versions without support for targets from opening the store, because they would drop the targets from the view.
     public static let formatWithWatchedServers: UInt32 = 3
 
     /// The format of a store whose log or snapshot needs `FeatureLevel.modules`.

@@ -11,17 +11,19 @@ public struct TargetMeasurement: Equatable, Sendable {
     public var latencyMicroseconds: UInt64?
     public var phases: [Phase] = []
     public var certificateExpiry: WallTime?
-    /// Names the relevant certificate if it is a CA's, or that of a host after a redirect. Empty if it is the target's own certificate.
+    /// Says which certificate `certificateExpiry` refers to, if that is a CA's certificate or the certificate of a host that a redirect led
+    /// to. Empty if it is the target's own certificate.
     public var certificateNote: String = ""
     public var recent: RecentProbes = RecentProbes()
     public var lastFailure: Failure?
-    /// The estimated traffic per day, if all probes were like the latest one. Both values are 0 without an estimate, as from an earlier
-    /// version.
+    /// The estimated traffic per day, if all probes were like the latest one. Both values are 0 if there is no estimate, for example
+    /// because the prober runs an earlier version.
     public var requestsPerDay: UInt64 = 0
     public var bytesPerDay: UInt64 = 0
-    /// The results for single addresses. Only hosts with several addresses are listed.
+    /// The result for each IP address of a host. A host with only one address is not listed.
     public var addresses: [Address] = []
-    /// Why the prober raises the target's fallback warning, as text. Empty if it does not raise that warning.
+    /// Why this prober raises the target's `fallback` warning: one of the target's IP addresses keeps failing, or requests for gzip do.
+    /// Empty if the prober does not raise that warning.
     public var fallback: String = ""
 
     public struct Address: Equatable, Sendable {

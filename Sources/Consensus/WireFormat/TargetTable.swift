@@ -1,6 +1,7 @@
 import ClusterHealth
 
-// Targets and reasons in columns, with each distinct text stored once. Decoded targets share the memory of their texts.
+// The encoding of targets, and of the reasons why their probes fail, as one array per field. Each distinct text is stored once, so decoded
+// targets with the same text also share its memory.
 
 /// Assigns each distinct text a number, in the order of first use. The empty text is 0.
 private struct TextTable {

@@ -16,7 +16,8 @@ public enum WireFormatError: Error, Equatable, Sendable {
     case notContiguous(field: String, expected: UInt64, found: UInt64)
     /// A list differs in length from the list that it must be paired with.
     case unpaired(field: String, count: Int, expected: Int)
-    /// A frame, message or command of a kind that a later version may have added; safe to skip where frames are independent.
+    /// A frame, message or command of an unknown kind, perhaps from a later version. The transport may skip such a frame, because frames do
+    /// not depend on each other.
     case unknownKind(what: String)
     /// A row of the store whose checksum does not match its content and the rows before it.
     case checksum(row: StoreRow)
@@ -26,7 +27,7 @@ public enum WireFormatError: Error, Equatable, Sendable {
     case wrongTerm(row: StoreRow, term: UInt64)
     /// The cluster ID in the state row differs from the one in the stored configuration.
     case wrongCluster(row: StoreRow)
-    /// Made by a later version of the program.
+    /// The store has a format that only a later version of the program can read.
     case newerFormat(found: UInt32, supported: UInt32)
 
     /// One row of the store.

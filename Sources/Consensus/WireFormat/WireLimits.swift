@@ -21,13 +21,13 @@ public enum WireLimits {
     public static let extraBytes = 4_096
     /// The maximum number of nodes in a membership.
     public static let nodes = 1_024
-    /// The maximum number of members in one round or report, including agents.
+    /// The maximum number of members in one round or report, including members without a Raft log (`MemberKind.agent`).
     public static let members = 65_536
     /// The maximum number of labels of one target.
     public static let targetLabels = 64
     /// The maximum number of file systems, or of reasons for being degraded, in one sample.
     public static let sampleItems = 1_024
-    /// The maximum of terms, log indexes and counters. A higher value can only come from corruption, and the limit rules out an overflow on
-    /// increment.
+    /// The highest allowed term, log index or counter. A higher value can only come from corruption. The limit also ensures that
+    /// incrementing a value cannot overflow.
     public static let counter: UInt64 = 1 << 62
 }
