@@ -69,12 +69,13 @@ public struct Alert: Equatable, Sendable {
     /// label has the start of the whole incident.
     var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }
 
-    /// When the page of the alert's outage became due, by the leader's clock and rounded down to a second.
+    /// When this alert became due (the annotation `due_since`), by the leader's clock and rounded down to a second.
     public var dueSince: WallTime? { WallTime(alertLabel: annotations["due_since"]) }
 
     var startWall: WallTime? { start.flatMap(WallTime.init(alertLabel:)) }
 
-    /// This alert with the label `since`, by which Alertmanager distinguishes one outage from the next. An empty `since` adds no label.
+    /// A copy of this alert with the label `since` set. Through that label, Alertmanager distinguishes one outage from the next. An empty
+    /// `since` adds no label.
     func identified(by since: String) -> Alert {
         Alert(labels: labels.filter { $0.name != "since" } + [Target.Label(name: "since", value: since)], annotations: annotations)
     }
@@ -90,7 +91,8 @@ extension Alert.Name {
     /// Whether the alert says that a target or member is down.
     var isOutage: Bool { self == .serverDown || self == .nodeDown || self == .mostServersDown }
 
-    /// The alerts whose labels cannot be derived from a view. There are few of them, so every node reads them from Alertmanager.
+    /// The alerts that every node reads back from Alertmanager, because their labels cannot be derived from a view. There are few of them,
+    /// so the reads are cheap.
     static let watched: [Alert.Name] = [
         .heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .pagesAtRisk, .receiverFailing, .test,
     ]

@@ -3,7 +3,8 @@ import RaftCore
 
 // Finds the outage that an alert is about.
 extension AlertAnnotator {
-    /// The position of an alert's target. The target of a `QuorumServerDown` may have been renamed since the alert was made.
+    /// The position of an alert's target in the active list. For a `QuorumServerDown`, this also finds a target that has been renamed since
+    /// the alert was made.
     func position(of alert: Alert) -> Int? {
         let closed: ClosedPage? = alert.name == .serverDown ? closedPage(of: alert) : nil
         return closed.flatMap { view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: $0.owner))) } ?? firingPosition(of: alert)
@@ -33,12 +34,12 @@ extension AlertAnnotator {
         return member(of: alert).flatMap { view.uptime?.nodes.outages(of: $0.id.rawValue) } ?? []
     }
 
-    /// Whether an alert is about the current outage. An alert without a start time is assumed to be.
+    /// Whether an alert is about the current outage. If there is such an outage, an alert without a start time counts as being about it.
     func isAboutPresentOutage(_ alert: Alert) -> Bool {
         guard let outage = presentOutage(of: alert) else { return false }
         guard let start = alert.start, start != outage.since.alertLabel else { return true }
-        // The alert may be about this outage although its start differs. An earlier version took the start from the target's row, and an
-        // edit of the list may have replaced that row since.
+        // The alert may be about this outage although their start times differ. An earlier version of this program took the alert's start
+        // from the target's `TargetRow`, and an edit of the target list may have replaced that row since.
         return outage.isAssumed && hasNotRecovered(alert, since: start)
     }
 
@@ -61,7 +62,7 @@ extension ClosedPage {
 }
 
 extension ClusterHealthView {
-    /// Whether alerts may carry the labels that identify an outage, such as `since`. They may once every member would keep such an alert
-    /// firing after becoming leader. A leader of version 0.3 would replace the alert, and so page again.
+    /// Whether alerts may carry the labels that identify an outage, such as `since`. True once every member runs a version that knows these
+    /// labels. If a member of version 0.3 became leader, it would replace such an alert, and so page again.
     public var identifiesOutages: Bool { member(below: FeatureLevel.outageIdentity) == nil }
 }

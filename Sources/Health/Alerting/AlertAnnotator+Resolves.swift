@@ -22,10 +22,10 @@ extension AlertAnnotator {
         /// - Parameters:
         ///   - history: the latest outages, newest first. The alert's outage is the one that began at `start`, or else the earliest one
         ///     that ended after `start`.
-        ///   - upSince: since when the row has been up. It is used if the history no longer has the outage.
+        ///   - upSince: since when the target or member has been up. It is used if the history no longer has the outage.
         init(recoveryOf name: String, from start: WallTime?, history: [Outage], upSince: WallTime, in view: ClusterHealthView) {
             let own: Outage? = start.flatMap { start in
-                // After a crash loop, a full history may have dropped the alert's outage, and list only later ones.
+                // If the history is full, as after a crash loop, it may have dropped the alert's outage. So skip later outages.
                 let listed: [Outage] = history.filter { history.count < Outage.maximumListed || $0.start <= start }
                 return history.first { $0.start.milliseconds / 1_000 == start.milliseconds / 1_000 }
                     ?? listed.last { $0.end.map { AlertAnnotator.isLater($0, than: start) } ?? false }
@@ -40,8 +40,7 @@ extension AlertAnnotator {
     /// An outage counts as recent for `hasFailedRepeatedly` if it began within this time before the target's last change of state.
     private static let repetitionMilliseconds: Int64 = 600_000
 
-    /// The alert with the same labels, and with annotations that say how it ended. Those annotations are left out if the view does not
-    /// tell.
+    /// A copy of `alert` with annotations that say how it ended. They are left out if the view does not show how it ended.
     func resolved(_ alert: Alert) -> Alert {
         let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert)
         return withLastCause(alert).setting([
@@ -52,8 +51,8 @@ extension AlertAnnotator {
         ])
     }
 
-    /// Rewrites the alert's texts with the outage's last cause. The existing texts may be outdated, because a former leader wrote them.
-    /// They may also say only that the target responds again, and so name no last cause.
+    /// Rewrites the alert's texts with the outage's last cause. The existing texts may be outdated, because a former leader wrote them. Or
+    /// they may name no last cause, and say only that the target responds again.
     private func withLastCause(_ alert: Alert) -> Alert {
         guard alert.name == .serverDown, let outage = closedPage(of: alert)?.details, let page = outage.page, let last = outage.lastReason,
             outage.respondsAgain || last != outage.reason
@@ -70,8 +69,8 @@ extension AlertAnnotator {
         return alert.setting(["cause": past, "summary": summary, "description": lines.joined(separator: "\n"), "past_cause": nil])
     }
 
-    /// Puts the cause in an alert of version 0.5.0 into the past tense. Such an alert has no `past_cause`, so this parses its text. The
-    /// phrases are those of that release, and must not change with `PresentCause`.
+    /// Puts a cause that version 0.5.0 wrote into the past tense. That version's alerts have no annotation `past_cause`, so this function
+    /// parses the words of their `cause`. The phrases below are those of 0.5.0, so keep them even if `PresentCause` is reworded.
     private static func pastCause(formerWords words: String) -> String? {
         guard let parts = words.hasPrefix("first ") ? words.firstRange(of: ", now ") : nil else { return nil }
         return "\(words[..<parts.lowerBound]), then \(words[parts.upperBound...].replacing("times out", with: "timed out"))"
@@ -117,14 +116,14 @@ extension AlertAnnotator {
         return hasData ? Ending(.down, "\(name) is still down") : Ending(.unknown, "\(name) has no data")
     }
 
-    /// The ending of an alert whose target is no longer in the list. `QuorumServerDown` follows its target through a rename, so its target
-    /// must have been removed. For any other alert, the target may have been removed or renamed.
+    /// The ending of an alert whose target is no longer in the list. For `QuorumServerDown`, the target must have been removed, because a
+    /// renamed target would still have been found. For any other alert, the target may have been removed or renamed.
     private func ending(ofUnlisted alert: Alert) -> Ending {
         Ending(.removed, "\(title(of: alert)) was \(alert.name == .serverDown ? "" : "renamed, or ")removed from the targets")
     }
 
     /// Whether the target is flapping, or has had several outages recently. The resolved notification says so, because a flapping target
-    /// must be down for longer before it alerts, and its owner may hear nothing of further short outages.
+    /// must be down for longer before it alerts, so the people who get its pages may hear nothing of further short outages.
     private func hasFailedRepeatedly(_ row: TargetRow, _ history: [Outage]) -> Bool {
         let recent: Int = history.count { row.sinceWall.milliseconds &- $0.start.milliseconds < Self.repetitionMilliseconds }
         return recent > 1 || view.clusterTime.map(row.isFlapping) == true
@@ -164,7 +163,7 @@ extension AlertAnnotator {
         }
     }
 
-    /// Whether `time` is at least a second after `start`, because an alert records its start only to the second.
+    /// Whether `time` is at least a second after `start`. The margin is needed because an alert records its start only to the second.
     private static func isLater(_ time: WallTime, than start: WallTime?) -> Bool {
         start.map { time.milliseconds >= $0.milliseconds + 1_000 } ?? false
     }

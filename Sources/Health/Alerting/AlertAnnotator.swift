@@ -10,8 +10,8 @@ import StatusDocuments
 ///     annotator.annotated(alert, probes: probes)
 ///     annotator.resolved(formerAlert)
 ///
-/// An alert that changes is posted again. Two rules keep such posts rare. Only a parent's alert has a count of other down targets, namely
-/// those that wait behind it. And a measured figure changes at most once a minute.
+/// An alert is posted again whenever its annotations change, so two rules keep changes rare. First, an alert counts other down targets only
+/// if they depend on its target as their parent. Second, a measured figure changes at most once a minute.
 struct AlertAnnotator: Sendable {
     private(set) var view: ClusterHealthView = ClusterHealthView()
     /// The state of each target, by position. Empty before the first round.
@@ -22,11 +22,12 @@ struct AlertAnnotator: Sendable {
     private(set) var outages: OpenOutages = OpenOutages(undecided: ClusterHealthView())
     /// The renamed targets whose page still has the former name. `member` is that former name, by which the array is sorted.
     private(set) var renamed: [(member: String, position: Int)] = []
-    /// The indexes of the targets' closed pages, ascending by name.
+    /// Indexes into `view.uptime.targets.closedPages`, sorted by the name of each page's target.
     private(set) var closedByName: [Int] = []
-    /// For each item of `outages.targets`, the positions of the targets that wait behind it.
+    /// For each item of `outages.targets`, the positions of the down targets that depend on it, and whose own pages are therefore held
+    /// back.
     private var waiting: [[Int]] = []
-    /// The targets' groups by label. They are computed when an outage first needs them.
+    /// The targets, grouped by label. The groups are computed when an outage first needs them.
     private var groups: FailedGroups?
     private var blamesGroups: Bool = false
 
@@ -46,7 +47,7 @@ struct AlertAnnotator: Sendable {
     }
 
     mutating func blameGroups(_ overview: RosterOverview, firing: [Alert]) {
-        // Blame no group while most targets are down, because most of each rack is then down too.
+        // While most targets are down, do not name a group, such as a rack, as the cause. Most targets of every rack are then down too.
         blamesGroups =
             !firing.isEmpty && overview.count(.down) >= FailedGroups.fewest
             && !firing.contains { $0.subject.name == Alert.Name.mostServersDown.rawValue }
@@ -55,15 +56,16 @@ struct AlertAnnotator: Sendable {
         groups?.count(states)
     }
 
-    /// Annotates a target's alert with its failed group, the targets that wait behind it, and its exact cause. While the target has no
-    /// data, the group and the waiting targets stay as they were.
+    /// Annotates a target's alert with the exact cause, the group that failed with the target (`FailedGroups`), and the dependent targets
+    /// whose pages are held back. While the target has no data, only the cause is updated.
     func annotated(_ alert: Alert, probes: OwnProbes.Lookup) -> Alert {
         guard alert.subject.name == Alert.Name.serverDown.rawValue, let position = firingPosition(of: alert),
             let index = outages.index(of: position)
         else { return alert }
         let (outage, target): (Outage.Details, Target) = (outages.targets[index].details, view.roster.targets[position])
         let own: OwnProbes? = probes(view.roster.rows[position].id, target)
-        // If the history keeps no details, only the row knows why the target fails at a new address.
+        // If the outage has no `lastReason`, take the cause from the target's `TargetRow`. The target's address may have been edited, and
+        // only the row says why the new address fails.
         let first: String? = outage.lastReason == nil ? view.roster.rows[position].problem?.label : nil
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: own?.cause)
         let caused: Alert = withCause(
@@ -94,8 +96,8 @@ struct AlertAnnotator: Sendable {
             cause = "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - expiry.milliseconds / 1_000)) ago"
             advice = "Renew it."
         }
-        // Store the past-tense cause in the alert for its resolved notification, because the view may no longer know the last cause by
-        // then.
+        // Store the cause in the past tense too. The resolved notification needs it, and by then the view may no longer have the last
+        // cause.
         let past: String? = present?.text(first: first, isOver: true).flatMap { $0.plain == cause ? nil : $0.plain }
         guard let former = alert.annotations.value(of: "cause"), (former, alert.annotations["past_cause"]) != (cause, past ?? "") else {
             return alert

@@ -28,7 +28,7 @@ public struct AlertRules: Sendable {
     /// The firing alerts, sorted as `Outbox` needs them.
     public var firing: [Alert] { entries.map(\.alert) }
 
-    /// Adopts the alerts of a former leader. They keep their labels, and keep firing if the next view supports them.
+    /// Adopts the alerts of a former leader. They keep their labels, and keep firing if the next view shows that they are still due.
     public mutating func adopt(_ found: [Alert]) {
         let unknown: [Entry] = found.filter { entry(about: $0.subject) == nil }.map { Entry(alert: $0) }
         entries = (entries + unknown).sorted { $0.alert.precedes($1.alert) }
@@ -38,7 +38,7 @@ public struct AlertRules: Sendable {
     ///   - titles: the title of each target, by position.
     ///   - standing: the cluster's standing as the leader sees it. Without it, an alert about a member does not state the failure
     ///     tolerance.
-    ///   - reports: the probers' latest reports, which say who has lost a target.
+    ///   - reports: the probers' latest reports, which say for which probers a target fails.
     /// - Complexity: O(targets + alerts × log alerts)
     public mutating func evaluate(
         _ view: ClusterHealthView, titles: [String], standing: ClusterStanding? = nil, reports: [TargetReport] = [],
@@ -75,8 +75,8 @@ public struct AlertRules: Sendable {
         return awaitsPage && resolve.outcome == .down && entry(about: alert.subject) == nil ? nil : resolve
     }
 
-    /// This leader's firing alert about the same outage as `alert`. The two may have different labels, if a leader made one of them while
-    /// it could not read Alertmanager.
+    /// This leader's firing alert about the same outage as `alert`. The two alerts may have different labels, if a leader made the second
+    /// while it could not read the first from Alertmanager.
     func counterpart(of alert: Alert) -> Alert? {
         guard let own = entry(about: alert.subject)?.alert else { return nil }
         // One outage can alert twice, if a maintenance or an edit of the list ends its first alert. The two alerts then have different due
@@ -96,15 +96,17 @@ public struct AlertRules: Sendable {
         entry(about: Alert.Subject(name: name.rawValue, member: member))
     }
 
-    /// The alert that already fires for an outage with reconstructed details (`isAssumed`), or nil if there is none. A leader of an earlier
-    /// version may have sent the alert, so it keeps firing even if the view does not say that it is due.
+    /// The alert that already fires for `outage`. Nil unless the outage's details were reconstructed rather than recorded
+    /// (`Outage.Details.isAssumed`). A leader of an earlier version may have sent such an alert, so the alert keeps firing even if the view
+    /// does not say that it is due.
     private func held(_ name: String, _ member: String, about outage: Outage.Details) -> Alert? {
         guard outage.isAssumed, let alert = entry(about: Alert.Subject(name: name, member: member))?.alert else { return nil }
         return annotator.isAboutPresentOutage(alert) ? alert : nil
     }
 
     private func members(_ due: DueList, _ view: ClusterHealthView, _ standing: ClusterStanding?) -> [Entry] {
-        // Keep the alert of a replaced member, because its successor inherits the outage only with the next round.
+        // If a member was replaced by a new one of the same name, keep its alert. The new member inherits the outage only with the next
+        // round.
         let successors: [Entry] = view.rows.compactMap { id, row in
             row.state == .unknown && annotator.outages.members[id] == nil ? entry(.nodeDown, row.name) : nil
         }
@@ -135,9 +137,9 @@ public struct AlertRules: Sendable {
         return alerting.map(\.entry) + [Entry(alert: sender.mostServersDown(newestFirst, mass))]
     }
 
-    /// The current mass failure. It normally comes from the history. But this node's alerts may differ from those that the history has
-    /// recorded as due, if all waits are skipped or if an outage's details were reconstructed. The mass failure is then computed again from
-    /// `alerting`.
+    /// The current mass failure, which normally comes from the history. It is computed again from `alerting` if `sender.isImmediate` is
+    /// set, or if an outage's details were reconstructed (`isAssumed`). In those cases, this node's alerts may differ from the ones that
+    /// the history records as due.
     private func massFailure(_ view: ClusterHealthView, _ overview: RosterOverview, alerting: [OpenOutages.Item]) -> MassFailure? {
         let stored: MassFailure? = view.uptime?.massFailure
         guard sender.isImmediate || alerting.contains(where: \.details.isAssumed) else { return stored }

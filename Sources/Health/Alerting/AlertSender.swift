@@ -11,7 +11,7 @@ public struct AlertSender: Equatable, Sendable {
     /// The operator's fixed labels for all alerts. None of their names is in `reservedLabels`.
     public var labels: [Target.Label] = []
     public var alertmanagers: [String] = []
-    /// Whether the operator wants the warnings of targets and probers too.
+    /// Whether the cluster posts warnings as well as pages (`--alert.warnings`).
     public var sendsWarnings: Bool = false
     /// Whether `AlertRules` skips all waits, and so lists every alert that a view could lead to.
     var isImmediate: Bool = false
@@ -37,8 +37,8 @@ public struct AlertSender: Equatable, Sendable {
     /// Matchers that select this cluster's own alerts in Alertmanager's API.
     public var matchers: [String] { [#"sender="cluster""#, #"\#(Self.clusterIDLabel)="\#(clusterID)""#] }
 
-    /// The label name and the pattern of a matcher for this cluster's ID. The pattern also accepts an empty value, so that it selects the
-    /// alerts of the Prometheus rules, which lack that label.
+    /// The label name and the pattern of a matcher for this cluster's ID. The pattern also accepts an empty value, so that it also selects
+    /// the alerts of the Prometheus rules, which lack that label.
     var ownOrRules: Target.Label { Target.Label(name: Self.clusterIDLabel, value: clusterID + "|") }
 
     /// Whether the leader that sent `heartbeat` has the same alert settings as this node.
@@ -58,8 +58,8 @@ public struct AlertSender: Equatable, Sendable {
     /// The cluster's name in texts. As in the Prometheus rules, the label `cluster` or `job` is preferred.
     var title: String { labels.value(of: "cluster") ?? labels.value(of: "job") ?? clusterName }
 
-    /// - Parameter listed: a target's labels. They override the operator's fixed labels. A name that the alert sets itself gets the prefix
-    ///   `exported_`, as do `cluster`, `job` and `instance`. The target's `severity` is left out.
+    /// - Parameter listed: a target's labels. They override the operator's fixed labels. A target's label gets the prefix `exported_` if
+    ///   the alert sets a label of the same name, or if it is named `cluster`, `job` or `instance`. The target's `severity` is left out.
     func alert(
         _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [],
         texts: KeyValuePairs<String, String?> = KeyValuePairs()
@@ -68,8 +68,8 @@ public struct AlertSender: Equatable, Sendable {
     }
 
     /// - Parameters:
-    ///   - held: the alert that already fires. The values of `due.own` and the `quorum_` settings are taken from that alert. The target's
-    ///     other labels, by which Alertmanager routes, are the current ones.
+    ///   - held: the alert that already fires. The labels in `due.own` and the target's `quorum_` labels keep the values that they have in
+    ///     that alert. The target's other labels, by which Alertmanager routes, are the current ones.
     ///   - settings: the target's `quorum_` labels, which `due` leaves out.
     func alert(
         _ due: DueAlert, settings: [Target.Label] = [], continuing held: Alert? = nil, texts: KeyValuePairs<String, String?>
@@ -115,8 +115,8 @@ extension [Target.Label] {
 }
 
 extension Target.Label {
-    /// Whether the label is one of a target's `quorum_` settings. Two labels that the cluster itself sets have the same prefix, and do not
-    /// count.
+    /// Whether the label is one of a target's `quorum_` settings. `clusterIDLabel` and `outageSeverityLabel` have the same prefix, but do
+    /// not count, because the cluster sets them.
     fileprivate var isKept: Bool { isSetting && name != AlertSender.clusterIDLabel && name != DueAlert.outageSeverityLabel }
 }
 
@@ -157,7 +157,7 @@ extension AlertSender {
             ])
     }
 
-    /// A `QuorumNoLeader` from which to build the resolved notification, when the node that sent the original no longer has it.
+    /// A rebuilt `QuorumNoLeader`. A leader uses it to resolve the original alert when the node that sent the original no longer has it.
     var formerNoLeader: Alert {
         alert(.noLeader, ["severity": "critical"], texts: ["summary": "Cluster \(title) has no leader", "page_url": url + "/"])
     }

@@ -9,7 +9,7 @@ import StatusDocuments
 /// Some of these alerts may not be firing yet.
 public struct DueAlerts: Sendable {
     let sender: AlertSender
-    /// The alerts, sorted. Prometheus may add further labels to those that its rules send.
+    /// The alerts, sorted. If the Prometheus rules send an alert, the real one may have more labels than it has here.
     private let all: [Alert]
     /// The same alerts grouped by name, so that each silence examines only the names that it matches.
     let groups: [ArraySlice<Alert>]
@@ -71,7 +71,8 @@ public struct DueAlerts: Sendable {
 }
 
 extension AlertSender {
-    /// The alert as the Prometheus rules would send it. It lacks the label `sender`, and the cluster's ID, which Prometheus does not know.
+    /// The alert as the Prometheus rules would send it. It has no label `sender`. Nor does it have the cluster's ID, because Prometheus
+    /// does not know that ID.
     fileprivate func fromRules(_ name: String, like alert: Alert) -> Alert {
         let kept: [Target.Label] = alert.labels.filter { !["alertname", "sender", ownOrRules.name].contains($0.name) }
         return Alert(labels: kept + [Target.Label(name: "alertname", value: name)], annotations: [])

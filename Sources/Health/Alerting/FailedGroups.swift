@@ -24,7 +24,7 @@ struct FailedGroups: Sendable {
     /// The minimum size of a group. Two targets that are down may share a label by chance.
     static let fewest: Int = 3
 
-    /// - Complexity: O(n log n) for n labels of all targets, so keep the value while the list stays.
+    /// - Complexity: O(n log n) for n labels of all targets, so reuse the instance until the target list changes.
     init(_ targets: [Target]) {
         memberships = Array(repeating: [], count: targets.count)
         var all: [(label: Target.Label, position: Int)] = []

@@ -1,7 +1,7 @@
 public import ClusterHealth
 public import StatusDocuments
 
-/// What the leader's own probes of a target have measured. The log holds no measurements, so the figures in alerts come from here.
+/// What the leader's own probes of a target have measured. The Raft log holds no measurements, so the figures in alerts come from here.
 public struct OwnProbes: Sendable {
     let recent: RecentProbes
     let certificates: ShownCertificates?

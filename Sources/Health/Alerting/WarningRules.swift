@@ -15,8 +15,8 @@ struct WarningRules: Sendable {
     private struct Finding {
         let subject: Alert.Subject
         var since: ClusterTime
-        /// The inputs from which a target's alert was made. They include the minute, so that the alert's figures change only once a minute,
-        /// because each change is posted.
+        /// The inputs from which a target's alert was made. They include the current minute, so the alert's figures are refreshed only once
+        /// a minute. Refreshing them more often would cause more posts.
         var source: (target: Target, title: String, parent: String?, minute: UInt64)?
     }
 
@@ -32,7 +32,7 @@ struct WarningRules: Sendable {
 
         func held(_ subject: Alert.Subject) -> Alert? { former.position(of: subject, by: \.subject).map { former[$0] } }
 
-        /// The probers that have lost a target, each with the reason, ascending.
+        /// The probers for which the target fails, each with its reason, sorted by the prober's name.
         func losses(of target: TargetID) -> [(prober: String, reason: String)] {
             reports.compactMap { report -> (prober: String, reason: String)? in
                 guard let name = view.rows[report.observer]?.name, let position = report.exceptions.position(of: target, by: \.target),
@@ -45,9 +45,9 @@ struct WarningRules: Sendable {
 
     private typealias Result = (finding: Finding, alert: Alert?)
 
-    /// How long a warning waits before it alerts. This wait and `unwatchedWait`, which is for `QuorumServersUnwatched`, match the
-    /// Prometheus rules unless the operator has set a shorter hold. `unwatchedWait` has a minimum, because a restart of all probers must
-    /// not page.
+    /// `targetWait` is how long a warning waits before it alerts, and `unwatchedWait` is the same for `QuorumServersUnwatched`. Both match
+    /// the Prometheus rules unless the operator has set a shorter hold. `unwatchedWait` has a minimum, because a restart of all probers
+    /// must not page.
     private var targetWait: Duration { min(sender.hold * 2, .seconds(60)) }
     private var unwatchedWait: Duration { max(targetWait * 2, .seconds(30)) }
 
@@ -92,8 +92,9 @@ struct WarningRules: Sendable {
     private func unwatched(_ due: DueAlert, at moment: Moment) -> Result {
         let roster: Roster = moment.view.roster
         var finding: Finding = finding(due.name, "", at: moment)
-        // Start the wait when the probers stopped being ready, so that a change of leader does not postpone the alert. Do not date the wait
-        // back if all targets name their probers, because `QuorumProbersMissing` may already have alerted for that time.
+        // If too few probers are ready (`isBlind`), count the wait from when that began, so that a change of leader does not postpone the
+        // alert. Skip this if every target has the label `quorum_probers`, because `QuorumProbersMissing` may then already have alerted for
+        // that period.
         if roster.isBlind, roster.proberGroups.contains(where: { $0.names == nil }),
             let event = roster.events.last(where: { $0.kind == .blind })
         {
@@ -111,7 +112,7 @@ struct WarningRules: Sendable {
         let (held, minute): (Alert?, UInt64) = (moment.held(finding.subject), moment.time.milliseconds / 60_000)
         if let held, let source = finding.source, source == (target, warning.title, warning.parent, minute) { return (finding, held) }
         finding.source = (target, warning.title, warning.parent, minute)
-        // The view has only the time of a target's newest warning, so use this node's own start time if that is earlier.
+        // The view records only when a target's newest warning was raised. If this node saw this warning earlier, use that earlier time.
         let raisedAt: ClusterTime = min(finding.since, moment.view.roster.warnings.item(of: id)?.raisedAt ?? finding.since)
         let age: Int64 = Int64(clamping: moment.time.millisecondsSince(raisedAt))
         let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(

@@ -82,8 +82,8 @@ extension ProberTrouble {
     fileprivate var words: String { self == .notReady ? "not ready" : label }
 }
 
-// A majority of the probers raises a warning, and the leader's own probes may disagree. So each figure is nil unless it supports the
-// warning.
+// A warning is raised by a majority of the probers, but these figures come from the leader's own probes, which may disagree. So each figure
+// is nil unless it supports the warning.
 extension OwnProbes {
     fileprivate func summary(_ row: WarningRow, of title: String, at now: WallTime) -> String? {
         switch row.kind {

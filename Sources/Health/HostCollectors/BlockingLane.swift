@@ -6,8 +6,8 @@ import Synchronization
 ///     let disk = BlockingLane(name: "disk", timeout: .seconds(2))
 ///     if case .returned(let size, _) = await disk.run({ sizeOfFile("/mnt/nfs/a") }) { … }
 ///
-/// A call that hangs keeps its thread for as long as it hangs. Until it returns, nothing else is started, and every further run ends at
-/// once. So the threads in use are bounded by the number of lanes.
+/// A call that hangs keeps its thread for as long as it hangs. Until it returns, the lane starts no other call, and `run` returns
+/// `.occupied` at once. So the threads in use are bounded by the number of lanes.
 public final class BlockingLane: Sendable {
     private let queue: DispatchQueue
     private let timeout: Duration

@@ -13,7 +13,7 @@ enum MemoryHeadroom {
         /// tmpfs, which it cannot reclaim.
         let caches: [String]
         /// The file with the kernel's own memory usage, all of which is treated as reclaimable. Cgroup version 1 does not say how much of
-        /// it is cache, but when there is much, it is cached directory entries.
+        /// that memory is cache. But when the usage is large, it consists mostly of cached directory entries.
         var kernelUsage: String?
 
         static let one: Version = Version(
@@ -23,7 +23,8 @@ enum MemoryHeadroom {
             limits: ["memory.max", "memory.high"], usage: "memory.current", caches: ["active_file", "inactive_file", "slab_reclaimable"])
     }
 
-    /// Values from this size on are ignored, because that is how cgroup version 1 says "no limit". Sums of smaller values cannot overflow.
+    /// Values of this size or more are ignored, because cgroup version 1 reports "no limit" as a huge number. Sums of smaller values cannot
+    /// overflow.
     private static let maximumBytes: UInt64 = 1 << 60
     private static let maximumDepth: Int = 32
 
@@ -42,7 +43,7 @@ enum MemoryHeadroom {
         return headroom
     }
 
-    /// The available memory of a cgroup and of each ancestor that has a limit, as far as they are mounted.
+    /// The available memory of a cgroup and of each of its ancestors. Cgroups that have no limit, or are not mounted, are left out.
     ///
     /// - Parameter line: a line of `/proc/self/cgroup`, as `ID:CONTROLLERS:PATH`. Version 2 lists no controllers.
     private static func supplies(of line: String, _ table: MountTable) -> [Headroom.Supply] {

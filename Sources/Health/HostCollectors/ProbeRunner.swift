@@ -42,8 +42,9 @@ public final class ProbeRunner: Sendable {
 
     /// Runs every probe, all at once.
     ///
-    /// This returns within the timeout. The CPU usage covers about the last minute. It is nil at the first call, and if the kernel has not
-    /// counted a clock tick (10 ms) since, but the probe still succeeds. A call that overlaps another reports its probes as failed.
+    /// This returns within the timeout. The CPU usage covers about the last minute. The usage is nil at the first call, and until the
+    /// kernel has counted a clock tick (10 ms) after that call. The CPU probe still succeeds then. If two calls overlap, the later one
+    /// reports the probes that are still running as failed.
     public func measure() async -> ProbeRound {
         async let cpu = cpu.run()
         async let load = load.run()
@@ -98,8 +99,8 @@ private final class LastTimes: Sendable {
     func usage(until times: CPUTimes) -> UInt32? { window.withLock { $0.usageMillionths(until: times, at: .now) } }
 }
 
-/// Caches the `Headroom`. Reading the cgroups costs as much as all other measurements together, and a shortage has to last for minutes
-/// before it is reported.
+/// Caches the `Headroom`. Reading the cgroups costs as much as all other measurements together. A slightly old value does no harm, because
+/// a memory shortage is reported only after it has lasted for minutes.
 private final class LastHeadroom: Sendable {
     private let last: Mutex<(headroom: Headroom, at: ContinuousClock.Instant)?> = Mutex(nil)
 

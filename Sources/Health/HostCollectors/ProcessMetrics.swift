@@ -22,8 +22,8 @@ public struct ProcessMetrics: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - procRoot: Where the kernel's files are mounted.
-    ///   - startTime: The start time from an earlier measurement, which is reused. The kernel derives it from the wall clock, so each step
-    ///     of the clock would move it.
+    ///   - startTime: The start time from an earlier measurement, which is reused. The kernel derives the start time from the wall clock,
+    ///     so a new reading would differ whenever that clock has been set.
     public static func measure(procRoot: String = "/proc", startTime: WallTime? = nil) -> ProcessMetrics {
         var metrics = ProcessMetrics()
         metrics.startTime = startTime

@@ -6,7 +6,7 @@ extension AlertSender {
     /// Adapts an alert for posting by this node. Its links are redirected to this node, because a former leader may have made the alert,
     /// and that machine may be down.
     ///
-    /// - Parameter isStandIn: whether this node renews the alert without having a view.
+    /// - Parameter isStandIn: whether this node has no view, and only keeps a former leader's alerts firing.
     func relaying(_ alert: Alert, isStandIn: Bool) -> Alert {
         let description: String = alert.annotations["description"]
         let isDoubtful: Bool = isStandIn && alert.name != .noLeader
@@ -15,7 +15,7 @@ extension AlertSender {
         return withOwnLinks(alert.setting(["description": reworded]))
     }
 
-    /// Points the alert's links at this node. The URL of the node that made the alert is taken from the runbook link.
+    /// Points the alert's links at this node. The runbook link shows which URL to replace: that of the node that made the alert.
     private func withOwnLinks(_ alert: Alert) -> Alert {
         let runbook: String = alert.annotations["runbook_url"]
         guard let end = runbook.lastIndex(of: "/"), case let maker = runbook[..<end], maker != url else { return alert }

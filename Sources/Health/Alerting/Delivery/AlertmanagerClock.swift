@@ -20,7 +20,8 @@ public struct AlertmanagerClock: Sendable {
             switch alert.name {
             case .heartbeat: Self.heartbeatSeconds
             case .test: 60
-            // This alert expires soon, because it inhibits the heartbeat, and a next leader of version 0.4 would not resolve it.
+            // Let this alert expire soon. It inhibits the heartbeat, and if the next leader runs version 0.4, that leader will not resolve
+            // it.
             case .pagesAtRisk: 150
             default: 3_600
             }
@@ -37,8 +38,8 @@ public struct AlertmanagerClock: Sendable {
 
     /// How many seconds the `Date` header is ahead of Alertmanager's own clock, which happens when a proxy sets the header.
     ///
-    /// This compares the heartbeat's end, which a leader set by the `Date` header, with its arrival, which Alertmanager recorded by its own
-    /// clock.
+    /// This compares two times of the heartbeat. A leader computed `endsAt` from the `Date` header, whereas Alertmanager set `updatedAt` by
+    /// its own clock.
     static func secondsAhead(of heartbeat: ListedAlert) -> Int64? {
         guard let end = heartbeat.endsAt, let arrival = heartbeat.updatedAt else { return nil }
         return max(0, arrival.age(at: end) / 1_000 - heartbeatSeconds - 1)

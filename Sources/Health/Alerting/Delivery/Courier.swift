@@ -3,26 +3,27 @@ import RaftCore
 
 /// Manages all of this node's requests to one Alertmanager. There are four kinds of request, and none waits for another:
 ///
-/// - The **pulse** is a post every few seconds, with the heartbeat on a leader and empty elsewhere. It shows whether posts are accepted,
-///   and gives Alertmanager's time.
+/// - The **pulse** is a post every few seconds. A leader's pulse carries the heartbeat, and any other node's is empty. The pulse shows
+///   whether posts are accepted, and gives Alertmanager's time.
 /// - **Batches** carry the alerts.
 /// - **Reads** show what has really arrived, what others have posted, and whether Alertmanager has restarted.
 /// - **Inspections** show whether Alertmanager's receivers work.
 ///
 /// Alerts are dated by Alertmanager's clock, taken from the `Date` header of its responses, so the nodes' clocks do not matter. If a proxy
-/// with a fast clock sets that header, the heartbeat's `updatedAt` corrects the times of resolved alerts.
+/// with a fast clock sets that header, the error is measured from the heartbeat's `updatedAt`, and subtracted from the times of resolved
+/// alerts.
 struct Courier: Sendable {
     var poster: Poster = Poster()
     private(set) var pulse: Routine = Routine()
     private(set) var read: Routine = Routine()
     private var inspection: Routine = Routine()
     private(set) var heartbeat: Heartbeat = Heartbeat()
-    /// The alerts named in `Alert.Name.watched` that the last successful read listed, except for the heartbeat and the test alert.
+    /// The alerts from the last successful read whose names are in `Alert.Name.watched`. The heartbeat and the test alert are left out.
     private(set) var watched: [Alert] = []
     private(set) var errors: UInt64 = 0
     private(set) var sent: UInt64 = 0
-    /// When Alertmanager last accepted a post. A successful read or an error response does not count, because a proxy may allow reads while
-    /// it refuses this node's posts, for example because of the node's certificate.
+    /// When Alertmanager last accepted a post. Error responses do not count. Nor do successful reads, because a proxy may allow this node
+    /// to read but not to post, for example on the basis of its certificate.
     private(set) var acceptedAt: MonotonicInstant?
     private(set) var clock: AlertmanagerClock?
     /// How far `clock` is ahead of Alertmanager's own. Nil until a read has shown a heartbeat.
@@ -33,8 +34,8 @@ struct Courier: Sendable {
     private var lastNumber: UInt64 = 0
     /// When a read last listed all alerts. Nil if the next read should list them all.
     private var listedAt: MonotonicInstant?
-    /// Whether Alertmanager may have restarted, because pulses have failed or the heartbeat's start has changed. A later read settles the
-    /// question.
+    /// Whether a restart of Alertmanager is suspected. It is set when pulses work again after a failure, or when the heartbeat's `startsAt`
+    /// has changed. `judgeRestart` settles the question after a read.
     private var mayHaveRestarted: Bool = false
     /// A reference time for detecting a restart: the start of the last successful read minus one request timeout, by Alertmanager's clock.
     /// If Alertmanager still lists an alert that started before this time, it has not restarted since that read.
@@ -42,7 +43,7 @@ struct Courier: Sendable {
     /// The earliest start among the alerts of the last full read, by Alertmanager's clock. Nil if that read failed or listed no alerts.
     private var oldestStart: WallTime?
     /// The last period in which Alertmanager accepted no posts for longer than a restart takes. `Delivery.reloads` uses the period to
-    /// decide on a reload. It calls `takeEndedAbsence`, which clears the period once Alertmanager has caught up.
+    /// decide on a reload. `takeEndedAbsence` clears the period once Alertmanager has accepted the resolved alerts that it missed.
     private var absence: ClosedRange<MonotonicInstant>?
 
     /// The state of a request that is repeated for ever, with at most one in flight.
@@ -66,8 +67,8 @@ struct Courier: Sendable {
     struct Heartbeat: Sendable {
         /// The heartbeat as the last successful read listed it.
         var listed: ListedAlert?
-        /// When the newest heartbeat that a read has listed was posted, by Alertmanager's clock. All nodes that read this Alertmanager get
-        /// the same time.
+        /// When the newest heartbeat was posted, by Alertmanager's clock. Only heartbeats that a read has listed count. All nodes that read
+        /// this Alertmanager get the same time.
         var newest: LeaderlessAlarm.Sign?
         /// Until this time, the node assumes that a leader exists, because a read has listed the heartbeat. The time is late enough that
         /// one read that times out does not end the assumption.
@@ -76,8 +77,9 @@ struct Courier: Sendable {
         var missingSince: MonotonicInstant?
         /// When Alertmanager last accepted this node's own heartbeat. It is reset when a read fails to list that heartbeat.
         var acceptedAt: MonotonicInstant?
-        /// The start of the first heartbeat that this leader has posted since a read last listed one. If a read lists a later start,
-        /// Alertmanager has lost that heartbeat. This detects a restart even without an earlier read to compare with.
+        /// The `startsAt` of the first heartbeat that this leader has posted since it last read a heartbeat back. Alertmanager keeps an
+        /// alert's earliest start, so if a read lists a later one, Alertmanager has lost the posted heartbeat. This detects a restart even
+        /// without an earlier read to compare with.
         var unreadStart: WallTime?
         /// Whether the read in flight should list this node's own heartbeat.
         var isExpected: Bool = false
@@ -187,7 +189,8 @@ struct Courier: Sendable {
         var (failure, listed): (DeliveryFailure?, [ListedAlert]?) = (nil, nil)
         switch outcome {
         case .accepted(let date):
-            // Repeat the pulse at once. The first one carried no heartbeat, because Alertmanager's clock was not known yet.
+            // After a leader's first accepted pulse, send another at once. The first carried no heartbeat, because Alertmanager's clock was
+            // not known yet.
             if clock == nil, duty == .lead { pulse.dueAt = nil }
             (clock, acceptedAt) = (AlertmanagerClock(date ?? wall, at: now), now)
         case .listed(let alerts): listed = alerts
@@ -223,7 +226,7 @@ struct Courier: Sendable {
 
     private mutating func finishPulse(_ failure: String?, beat: Posting?, startedAt: MonotonicInstant, at now: MonotonicInstant) {
         if failure == nil, let trouble = pulse.trouble {
-            // Abandon a read that was sent during the outage, because it may hang until its timeout.
+            // If Alertmanager was unreachable for long, abandon the read in flight, because that read may hang until its timeout.
             if trouble.lasting(at: now) != nil { (absence, read.flight) = (trouble.since...now, nil) }
             poster.recovered(at: now)
             mayHaveRestarted = true
@@ -238,7 +241,7 @@ struct Courier: Sendable {
         _ listed: [ListedAlert]?, _ failure: String?, _ duty: Duty, startedAt: MonotonicInstant, at now: MonotonicInstant
     ) {
         // Pause longer after a slow read. With thousands of alerts, a read can cost Alertmanager many seconds of CPU time that it needs for
-        // notifying. Time beyond the timeout does not count, because this node itself must have been stalled.
+        // notifying. Count at most the timeout: if the read seems to have taken longer, this node itself was stalled.
         let took: Duration = min(now - startedAt, DeliveryRequest.timeout)
         let pause: Duration = max(duty == .look || duty == .standIn ? .seconds(1) : Self.interval, took * 5)
         let seen: ListedAlert? = listed?.first { $0.alert.name == .heartbeat }
@@ -246,7 +249,8 @@ struct Courier: Sendable {
         read.land(failure: failure, startedAt: startedAt, at: now)
         read.dueAt = now + pause
         guard let listed else { return heartbeat.missingSince = nil }
-        // After a restart, the next heartbeat may have arrived before this read. But that heartbeat then has a different start.
+        // If the heartbeat is gone or has a different start, suspect a restart. Its presence alone proves nothing, because it may have been
+        // posted again between the restart and this read.
         if duty == .lead, let former = heartbeat.listed, former.startsAt != seen?.startsAt { mayHaveRestarted = true }
         if let start = seen?.startsAt {
             if duty == .lead, let posted = heartbeat.unreadStart, posted < start { mayHaveRestarted = true }
@@ -265,25 +269,26 @@ struct Courier: Sendable {
         }
     }
 
-    /// Decides from a read whether Alertmanager has restarted. After a restart, the outbox sends all its alerts again. A wrong guess has a
-    /// cost, because a resolved alert that is repeated without need notifies again. Even so, a suspected restart is assumed to have
-    /// happened if the read has failed.
+    /// Decides from a read whether Alertmanager has restarted. After a restart, the outbox sends all its alerts again. Assuming a restart
+    /// wrongly has a cost, because a repeated resolved alert notifies again. Even so, if a restart is suspected and the read has failed,
+    /// this method assumes the restart.
     private mutating func judgeRestart(
         _ listed: [ListedAlert]?, _ duty: Duty, isComplete: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant
     ) {
         if mayHaveRestarted {
-            // A read that was sent while posts were failing has failed for the same reason, so the next read decides.
+            // If this failed read was sent while posts were failing too, it says nothing about a restart. Let the next read decide.
             if listed == nil, let worked = pulse.worked, startedAt < worked.lowerBound { return readAgain() }
             let earliest: WallTime? = listed?.compactMap(\.startsAt).min()
             let hasSurvived: Bool = earliest.flatMap { start in knownSince.map { start < $0 } } ?? false
-            // A new start of the heartbeat does not prove a restart, because the heartbeat may have expired. So read all alerts first.
+            // A new start of the heartbeat does not prove a restart, because the heartbeat may have expired. So a leader reads all alerts
+            // before it decides.
             if !hasSurvived, listed != nil, !isComplete, duty == .lead { return readAgain() }
             if !hasSurvived { poster.outbox.restarted(isListed: listed != nil, at: now) }
             mayHaveRestarted = false
             if pulse.trouble == nil { poster.outbox.awaySince = nil }
         }
         if listed != nil, heartbeat.listed != nil { poster.outbox.hiddenSince = nil }
-        // Go back by one timeout, because any post with an earlier start has either arrived by now or never will.
+        // Subtract one request timeout, because a post that began before that time has either arrived by now or never will.
         if listed != nil { knownSince = clock?.time(-DeliveryRequest.timeout.components.seconds, from: startedAt) }
     }
 }

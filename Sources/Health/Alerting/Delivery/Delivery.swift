@@ -11,7 +11,7 @@ public import StatusDocuments
 /// 3. Call `finish` for each.
 /// 4. After `lead`, transfer the leadership to a `successor`, if there is one. Put `describe` into the node's sample.
 ///
-/// An owner that may reload its Alertmanagers also calls `reloads` whenever it calls `requests`.
+/// If that code may make the Alertmanagers reload their configuration, it also calls `reloads` whenever it calls `requests`.
 public struct Delivery: Sendable {
     private var couriers: [Courier]
     private var standing: Standing?
@@ -21,8 +21,8 @@ public struct Delivery: Sendable {
     private var standIns: [[Alert]]
     private var alarm: LeaderlessAlarm = LeaderlessAlarm()
     private var receivers: ReceiverWatch
-    /// The recent pages whose delivery is being checked, oldest first. Each is judged after its own wait, so that a series of outages does
-    /// not postpone the check.
+    /// The recent pages whose delivery is being checked, oldest first. Each page has its own deadline, so that later outages do not
+    /// postpone the check of an earlier page.
     private var pages: [DuePage] = []
     private var handover: Handover
     /// Set while this node has a view and believes that it leads, but no leadership check passes. The node posts no alerts meanwhile.
@@ -152,7 +152,8 @@ public struct Delivery: Sendable {
         }
     }
 
-    /// The Alertmanagers that should be reloaded, because they have just returned and caught up. Each is reported once.
+    /// The Alertmanagers that should reload their configuration, because they were unreachable and have just received the alerts that they
+    /// missed. Each is reported once.
     ///
     /// A notification keeps its own copy of the alerts while it waits for peers or retries, so resolving an alert does not stop it. A
     /// reload cancels the notification, and starts again with the current alerts. No page is lost, because another Alertmanager has had all
@@ -161,14 +162,15 @@ public struct Delivery: Sendable {
         guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
         func isAboutOutage(_ alert: Alert) -> Bool { alert.name?.isOutage == true || alert.warning?.standsInForPage == true }
         return couriers.indices.filter { position in
-            // An Alertmanager before 0.30 is not reloaded while an alert about an outage fires. The reload is only postponed, because that
-            // alert is often about the Alertmanager's own machine, and then ends in a moment.
+            // Before version 0.30, a reload can wrongly close an incident at the pager (`ReceiverSite.reloadsWholeGroups`). So postpone the
+            // reload of such an Alertmanager while an alert about an outage fires. That alert is often about the Alertmanager's own
+            // machine, and then ends in a moment.
             let hasOutage: Bool = couriers[position].poster.outbox.records.contains { $0.isFiring && isAboutOutage($0.alert) }
             let mayCloseIncident: Bool = hasOutage && !receivers.sites[position].reloadsWholeGroups
             guard !mayCloseIncident else { return false }
             guard let absence = couriers[position].takeEndedAbsence(), now - absence.upperBound < Self.staleCopiesLast else { return false }
-            // Do not reload while a pager fails elsewhere. After a reload, a hanging page may be mistaken for a leftover of the old
-            // configuration, and the heartbeat would continue.
+            // Do not reload while a receiver of pages fails at another Alertmanager. After a reload, a hanging notification may be mistaken
+            // for a leftover of the old configuration. The failure would then go unnoticed, and the heartbeat would not be inhibited.
             let others: [ReceiverSite] = couriers.indices.filter { $0 != position }.map { receivers.sites[$0] }
             let doesPagerFailElsewhere: Bool = others.flatMap(\.pagers).contains { $0.acute?.isFailing == true }
             guard !doesPagerFailElsewhere else { return false }
@@ -187,8 +189,8 @@ public struct Delivery: Sendable {
         let duty: Courier.Duty = leader == nil ? duty(at: position, at: now) : .lead
         guard let listing = couriers[position].finish(request, outcome, duty, at: now, wall: wall) else { return }
         leader?.take(listing, from: position, at: now)
-        // A stand-in renews the alerts that the last leader has left. Missing data must not resolve them, and this node's copy of the view
-        // may be old.
+        // A node that stands in for a missing leader renews the alerts that the last leader left in Alertmanager. It does not check them
+        // against its own view, which may be old, because a lack of data must not resolve an alert.
         let standsInWithoutHeartbeat: Bool = duty == .standIn && couriers[position].heartbeat.listed == nil
         guard standsInWithoutHeartbeat, case .found(let left) = listing else { return }
         standIns[position] = LeaderAlerts.distinct(standIns[position] + left)
@@ -212,10 +214,11 @@ public struct Delivery: Sendable {
         couriers.indices.map { DeliveryReport(couriers[$0], sender: unconfirmed, receivers, position: $0, at: now) }
     }
 
-    /// Whether `inspection` shows that an Alertmanager has reached a peer since the last regular inspection.
+    /// Whether `inspection` shows that the Alertmanager at `position` has pinged a peer successfully since the last periodic inspection.
     public func hasNewPings(_ inspection: Inspection, at position: Int) -> Bool { receivers.hasNewPings(inspection, at: position) }
 
-    /// Whether the default pagers fail at every Alertmanager that accepts this node's posts, or `QuorumPagesFailing` still fires.
+    /// Whether pages fail. True if the default pagers (`ReceiverRoles.paging`) fail at every Alertmanager that accepts this node's posts,
+    /// and also while `QuorumPagesFailing` still fires.
     public func doPagesFail(at now: MonotonicInstant) -> Bool {
         findings(at: now).doAllPagesFail || listed.contains { $0.name == .pagesFailing }
     }
@@ -285,8 +288,8 @@ public struct Delivery: Sendable {
     /// elsewhere. It posts the alert even then, because a needless page is better than a lost one.
     private mutating func standIn(at position: Int, _ standing: Standing, unreached: [String], at now: MonotonicInstant) {
         if standIns[position].isEmpty {
-            // Wait after a restart of Alertmanager. A leader needs one interval to post its heartbeat again, and this node needs one read
-            // to see it.
+            // Wait until Alertmanager has accepted posts for a while, because it may just have restarted. A leader needs one
+            // `Courier.interval` to post its heartbeat again, and this node needs one read to see it.
             guard let worked = couriers[position].pulse.worked, now - worked.lowerBound > Courier.interval + .seconds(2) else { return }
             couriers[position].readAgain()
         }

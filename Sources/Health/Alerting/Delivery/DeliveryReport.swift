@@ -5,8 +5,8 @@ public import StatusDocuments
 public struct DeliveryReport: Equatable, Sendable {
     /// Why the heartbeat or a critical alert does not arrive. Nil if they do.
     public let error: String?
-    /// A problem that does not stop pages, such as a refused warning. The Prometheus rules do not take over the alerting because of it. Nil
-    /// while there is an `error`.
+    /// A problem that does not stop pages, such as a warning alert that Alertmanager refuses. Unlike an `error`, it does not make the
+    /// Prometheus rules take over the alerting. Nil while there is an `error`.
     public let warning: String?
     /// The number of failed requests.
     public let errors: UInt64
@@ -22,7 +22,7 @@ public struct DeliveryReport: Equatable, Sendable {
     public let missingPeers: [Int]
     /// The hash of Alertmanager's configuration. Use it only for comparing, because the configuration contains secrets.
     public let configurationHash: String?
-    /// The index of an inhibit rule by which one target's page mutes the outages of unrelated targets.
+    /// The index of a faulty inhibit rule: one that lets a target's page mute the alerts about unrelated targets.
     let mutingRule: Int?
 
     /// How many reads in a row must miss an alert to count as a failure. A single miss may come from a restart.

@@ -17,8 +17,9 @@ struct Handover: Sendable {
 
     /// Whether a follower's posts have worked steadily enough for it to take over from the leader.
     ///
-    /// An Alertmanager that fails or returns for all nodes at once must not cause a handover. After a failure, the result turns false
-    /// before the leader has waited for `silence`. After a return, the result turns true only once the leader has had time to post too.
+    /// If an Alertmanager fails or returns for all nodes at once, there must be no handover. So when it fails, a follower stops counting as
+    /// steady before the leader's wait (`silence`) is over. When it returns, a follower counts as steady only after the leader has had time
+    /// to post too.
     static func isSteady(_ worked: ClosedRange<MonotonicInstant>?, at now: MonotonicInstant) -> Bool {
         guard let worked else { return false }
         return worked.lowerBound + DeliveryRequest.timeout + .seconds(2) <= now && now < worked.upperBound + Courier.interval * 2

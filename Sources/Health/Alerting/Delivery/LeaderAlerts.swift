@@ -11,8 +11,8 @@ struct LeaderAlerts: Sendable {
     /// left.
     private(set) var firing: [Alert]?
     private(set) var confirmedAt: MonotonicInstant
-    /// Duplicate alerts about an outage, made by a leader that could not read the first alert. They keep firing, because resolving one
-    /// would announce that the outage is over.
+    /// Second alerts about an outage that already has one. A leader makes such a duplicate if it cannot read the first alert from
+    /// Alertmanager. The duplicates keep firing, because resolving one would announce that the outage is over.
     private var twins: [Alert] = []
     private var found: [Found] = []
     private var unread: [Int]
@@ -36,7 +36,7 @@ struct LeaderAlerts: Sendable {
         let readAt: MonotonicInstant
     }
 
-    /// The result of evaluating one view, which the outboxes need in addition to `firing`.
+    /// What the outboxes need from the evaluation of a view, in addition to `firing`.
     struct Decision: Sendable {
         let found: [Found]
         let recalled: [PastOutages.Page]
@@ -49,7 +49,7 @@ struct LeaderAlerts: Sendable {
         restsUntil = now
     }
 
-    /// Whether all alerts that reads have found have been evaluated, and so are known to the outboxes.
+    /// Whether this leader has evaluated every alert that it has read from the Alertmanagers. The outboxes then know all those alerts.
     var hasJudgedAll: Bool { firing != nil && found.isEmpty }
 
     mutating func finishTurn(at now: MonotonicInstant) {

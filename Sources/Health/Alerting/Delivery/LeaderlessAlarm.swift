@@ -5,20 +5,23 @@ import RaftCore
 /// quorum.
 ///
 /// A node adopts the label of an alert that an Alertmanager already lists. The first nodes to alert find no such alert. They use the time
-/// of the last heartbeat, which is the same for all of them, whereas their last rounds can differ. A node that has read no heartbeat uses
-/// the time of its last round.
+/// of the last heartbeat, because they all read the same heartbeat, whereas each may have applied a different last round. A node that has
+/// read no heartbeat uses the time of its last round.
 struct LeaderlessAlarm: Sendable {
-    /// The label for the current loss of the quorum, if any. It is empty while a member runs version 0.3.
+    /// The label for the current loss of the quorum, or nil if there is no such loss. It is the empty string if some member runs version
+    /// 0.3.
     private var since: String?
-    /// The labels of earlier losses, which must not be adopted. An Alertmanager that has missed the resolved alert still lists such a
-    /// label.
+    /// The labels of earlier losses of the quorum, which must not be adopted. An Alertmanager that missed the end of such a loss still
+    /// lists its alert.
     private var former: [String] = []
     private var lastRound: Sign?
 
-    /// A sign of a leader: a wall-clock time at which there was one, and when this node last saw that evidence.
+    /// Evidence that a leader existed, such as a heartbeat or a round. `wall` is the time of the evidence, and `seenAt` is when this node
+    /// last saw it.
     typealias Sign = (wall: WallTime, seenAt: MonotonicInstant)
 
-    /// How long a `Sign` can be used for the label. A node that has been cut off for longer may see several losses after its last sign.
+    /// How long a `Sign` can be used for the label. An older sign may predate several losses of the quorum, and would give them all the
+    /// same label.
     private static let signCounts: Duration = .seconds(60)
     private static let maximumFormer: Int = 16
 

@@ -8,8 +8,8 @@ import RaftCore
 struct Outbox: Sendable {
     /// The records, sorted by their alerts' labels.
     private(set) var records: [Record] = []
-    /// When Alertmanager last accepted a post, set only while it may have restarted. Resolved alerts do not age meanwhile, because
-    /// Alertmanager may have lost them.
+    /// While failed posts suggest that Alertmanager has restarted, the time of the last successful `Courier.pulse`. Otherwise nil. Resolved
+    /// alerts do not age after this time, because Alertmanager may have lost them.
     var awaySince: MonotonicInstant?
     /// Since when no read has listed the heartbeat. A restart between two posts would go unnoticed meanwhile, so resolved alerts are kept
     /// for longer.
@@ -24,7 +24,8 @@ struct Outbox: Sendable {
         /// When the alert began to fire, or when it was resolved.
         let since: MonotonicInstant
         var need: Need? = .news
-        /// Whether the alert has stopped firing, but is not resolved until its outcome is known. Nothing is sent for it meanwhile.
+        /// Whether the alert has stopped firing, but its outcome, such as "recovered", is not known yet. Nothing is sent for the alert
+        /// meanwhile.
         var isUndecided: Bool = false
         var isInFlight: Bool = false
         /// Whether Alertmanager has ever accepted the alert as firing, or listed it. If not, resolving the alert is only a precaution.
@@ -33,10 +34,12 @@ struct Outbox: Sendable {
         var acceptedAt: MonotonicInstant?
         var firstAcceptedAt: MonotonicInstant?
         var isConfirmed: Bool = false
-        /// How many reads in a row have contradicted an accepted post.
+        /// How many reads in a row have shown that an accepted post had no effect: a firing alert is missing, or a resolved one is still
+        /// listed.
         var misses: Int = 0
         var trouble: Trouble?
-        /// The largest batch that this alert may be part of. Each failure halves the batch, until an alert that is refused is sent alone.
+        /// The largest batch that this alert may be part of. Each failure halves this size, so that an alert that Alertmanager refuses ends
+        /// up being sent alone.
         var company: Int = Outbox.batchSize
         var retryAt: MonotonicInstant
 
@@ -45,8 +48,8 @@ struct Outbox: Sendable {
         }
 
         /// The order of posting, lowest rank first. Critical alerts come before the others. An alert comes last once failures have shrunk
-        /// its batch to that alert alone. Among alerts of the same urgency, resolved ones follow firing ones. A restarted Alertmanager that
-        /// had only a resolved alert would report its whole group as resolved.
+        /// its batch to that alert alone. Among alerts of the same urgency, resolved ones follow firing ones. Otherwise a restarted
+        /// Alertmanager could have only a group's resolved alert, and report the whole group as resolved.
         fileprivate var rank: Int {
             (company == 1 && trouble != nil ? 8 : 0) + (isCritical ? 0 : 4) + (!isFiring ? 2 : need == .renewal ? 1 : 0)
         }
@@ -65,10 +68,10 @@ struct Outbox: Sendable {
     /// The size limit of a batch, which is half of what nginx accepts by default.
     private static let batchBytes: Int = 512 << 10
     /// How long a resolved alert is kept after it was accepted. If Alertmanager restarts before the group's next notification, the alert
-    /// must be sent again. That notification comes within one `group_interval`, whose default is this time.
+    /// must be sent again. That notification comes within one `group_interval`, which is five minutes by default.
     static let resolvesLast: Duration = .seconds(300)
     /// How long Alertmanager may take to notify about a resolved alert. This is the `group_interval` of the bundled routes for pages, plus
-    /// the waits of peers.
+    /// the time for which an Alertmanager waits for its peers to notify first.
     private static let resolvesLeave: Duration = .seconds(90)
     /// How long resolved alerts are kept at most for an Alertmanager that accepts posts but can never be read.
     private static let hiddenResolvesLast: Duration = .seconds(3_600)
@@ -121,7 +124,8 @@ struct Outbox: Sendable {
         for position in alerts.compactMap(position) where haveArrived { records[position].hasArrived = true }
     }
 
-    /// Adds resolved alerts that a former leader may already have sent. One without `isOwed` is sent only if Alertmanager restarts.
+    /// Adds resolved alerts that a former leader may already have sent. An alert whose `isOwed` is false is sent only if Alertmanager
+    /// restarts.
     mutating func recall(_ resolves: [(alert: Alert, isOwed: Bool)], at now: MonotonicInstant) {
         let unknown: [Record] = resolves.filter { position(of: $0.alert) == nil }.map { alert, isOwed in
             var record: Record = Record(alert, isFiring: false, at: now)
@@ -162,19 +166,19 @@ struct Outbox: Sendable {
         renew(at: now)
     }
 
-    /// Call this when Alertmanager has restarted and lost its alerts. Resolved alerts are sent again too, because their pages have already
-    /// gone out.
+    /// Call this when Alertmanager has restarted and lost its alerts. Resolved alerts are sent again too, because people were paged about
+    /// them, and may not yet have been told of the end.
     ///
-    /// - Parameter isListed: whether a read has confirmed the restart. A confirmed restart may have happened as early as `hiddenSince`, so
-    ///   resolved alerts that were accepted around then or later are kept longer. A restart that is only assumed is not dated back like
-    ///   that, because resolved alerts would pile up.
+    /// - Parameter isListed: whether a read has confirmed the restart. If so, the restart may have happened as early as `hiddenSince`, and
+    ///   the resolved alerts that were accepted around then or later are kept longer. If the restart is only assumed, `hiddenSince` is
+    ///   ignored, because resolved alerts would otherwise pile up.
     mutating func restarted(isListed: Bool = false, at now: MonotonicInstant) {
         renew(at: now)
         forgetSupersededResolves(alsoUnsent: isListed)
         let ranUntil: MonotonicInstant = min(awaySince ?? now, isListed ? hiddenSince ?? now : now)
         for position in records.indices {
-            // Alertmanager may have stopped before it notified anybody of this alert, as in a crash loop. Forget the first acceptance, so
-            // that a resolved alert is kept for the full time after it is accepted again.
+            // If Alertmanager stopped soon after it accepted this alert, as in a crash loop, it may have notified nobody. Then forget the
+            // first acceptance, so that a resolved alert is kept for the full time after it is accepted again.
             if let acceptedAt = records[position].acceptedAt, ranUntil < acceptedAt + Self.resolvesLeave {
                 records[position].firstAcceptedAt = nil
             }
@@ -182,9 +186,9 @@ struct Outbox: Sendable {
         }
     }
 
-    /// Drops the resolved alerts of earlier outages of a member, or of the quorum, if a later outage has a record. All such outages share
-    /// one notification group, and a restarted Alertmanager can flush that group with only the earlier resolved alert. That would close the
-    /// latest outage's page with the wrong text, and the right resolved alert would notify nobody.
+    /// Drops a resolved `QuorumNodeDown` or `QuorumNoLeader` if the outbox has a later alert with the same subject. The two alerts share a
+    /// notification group, and a restarted Alertmanager might notify when it has received only the earlier one. That would close the later
+    /// outage's page with the wrong text, and the later resolved alert would then notify nobody.
     private mutating func forgetSupersededResolves(alsoUnsent: Bool) {
         let shared: [Int] = records.indices.filter { records[$0].alert.name == .nodeDown || records[$0].alert.name == .noLeader }
         var superseded: [Int] = []
@@ -194,7 +198,7 @@ struct Outbox: Sendable {
                 let alert: Alert = records[other].alert
                 return alert.subject == earlier.alert.subject && (records[other].isFiring || alert.start ?? "" > earlier.alert.start ?? "")
             }
-            // Resolving the later alerts must now close the earlier alert's page too.
+            // If the earlier alert has reached Alertmanager, mark the later ones as arrived too. Resolving them must now close its page.
             for other in later where earlier.hasArrived { records[other].hasArrived = true }
             if !later.isEmpty { superseded.append(position) }
         }

@@ -29,8 +29,8 @@ struct PastOutages: Sendable {
 
     /// Removes and returns the resolved alerts whose outcome is now known.
     ///
-    /// - Parameter listed: the alerts that an Alertmanager still has. Their pages are dropped here, because those alerts are resolved with
-    ///   their own labels.
+    /// - Parameter listed: the alerts that an Alertmanager still has. A rebuilt alert that matches one of them is dropped, because the
+    ///   listed alert itself will be resolved, with its original labels.
     mutating func takeResolves(_ rules: AlertRules, listed: [Alert]) -> [Page] {
         guard !waiting.isEmpty else { return [] }
         let known: [String] = (rules.firing + listed).map(Self.identity).sorted()
@@ -43,7 +43,8 @@ struct PastOutages: Sendable {
     }
 
     /// The key by which a rebuilt alert is matched with an existing one. Alerts about targets must agree in all label values. For a member
-    /// or the quorum, the name and the subject are enough, because those alerts share a notification group, and any of them resolves it.
+    /// or the quorum, the name and the subject are enough, because alerts that agree in those share a notification group, and resolving any
+    /// one of them closes the group's page.
     private static func identity(of alert: Alert) -> String {
         let isAboutTargets: Bool = alert.name == .serverDown || alert.name == .mostServersDown
         return (isAboutTargets ? alert.labels.map(\.value) : [alert.subject.name, alert.subject.member]).joined(separator: " ")
@@ -53,7 +54,7 @@ struct PastOutages: Sendable {
         let closed: [ClosedPage] = view.closedPagesOfMembers(holds: PageHolds(usual: sender.hold))
         var pages: [Page] = closed.map(\.name).distinct.compactMap { name in
             guard let outage = closed.last(where: { $0.name == name })?.details, let page = outage.page else { return nil }
-            // Leave out the advice, because it stated the failure tolerance at that time, which the history does not have.
+            // Leave out the advice. The original alert's advice stated the cluster's failure tolerance, which the history does not record.
             let alert: Alert = sender.nodeDown(page.subject, outage, since: outage.since.alertLabel, standing: nil)
             return Page(alert: alert.withoutAdvice, postedAt: page.dueAt)
         }

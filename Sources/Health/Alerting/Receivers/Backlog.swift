@@ -1,8 +1,10 @@
 import RaftCore
 
-/// Tracks the unfinished notifications of one counter, and distinguishes a hanging notification from notifications that merely overlap.
+/// Tracks the unfinished notifications that one of Alertmanager's counters shows, and distinguishes a hanging notification from
+/// notifications that merely overlap.
 struct Backlog: Sendable {
-    /// How many of the unfinished notifications belong to an earlier configuration, and so block nothing.
+    /// How many of the unfinished notifications began before Alertmanager last reloaded its configuration. They block no new notification,
+    /// so they are ignored.
     private var leftOver: Int64
     private var unfinished: Int64
     private var stretch: Stretch?
@@ -25,8 +27,8 @@ struct Backlog: Sendable {
         /// Whether the receiver is only busy, so that notifications overlap although none hangs.
         ///
         /// If `fewest` notifications were always in flight and none hung, the durations of the finished requests add up to `fewest` times
-        /// the length of the stretch. A hanging request adds nothing to that sum. The factor is reduced by 0.25 to allow for requests that
-        /// have not finished yet.
+        /// the length of the stretch. A hanging request adds nothing to that sum. The comparison subtracts 0.25 from `fewest`, to allow for
+        /// requests that have not finished yet.
         func isBusy(at now: MonotonicInstant) -> Bool { requestSeconds >= (Double(fewest) - 0.25) * ((now - since) / .seconds(1)) }
     }
 
@@ -40,7 +42,8 @@ struct Backlog: Sendable {
         // Lower `leftOver` only once two reads in a row show fewer unfinished notifications, because a scrape is not atomic.
         (leftOver, unfinished) = (min(leftOver, max(unfinished, count)), count)
         let open: Int64 = count - leftOver
-        // A failure restarts the stretch. The notification then only waits for its retry, which says nothing more about the receiver.
+        // If a request has failed, begin a new `Stretch`. The notification is then unfinished because it waits for its retry, not because
+        // it hangs.
         guard open > 0, change.failures == 0, var longer = stretch else {
             stretch = open > 0 ? Stretch(since: now, fewest: open) : nil
             return open > 0 ? .undecided : .clear

@@ -1,15 +1,17 @@
 import RaftCore
 
-/// Judges one notification counter of one Alertmanager. The counter is failing once its failures span 45 s, and until a quiet time has
-/// passed without failures.
+/// Judges one notification counter of one Alertmanager. The counter counts as failing once a streak of failures has lasted 45 s. The streak
+/// ends after a period without failures (`ReceiverSite.quietTime`).
 ///
-/// A success alone does not end the failure, because several URLs can share the counter and only one of them may work. But a streak is
-/// undone once no notification is unfinished and none was abandoned, because the retries have then delivered every notification.
+/// A success alone does not end the failure, because several URLs can share the counter and only one of them may work. But the failures are
+/// taken back once no notification is unfinished and none was abandoned, because Alertmanager's retries have then delivered every
+/// notification.
 struct CounterHistory: Sendable {
     let key: NotificationCounters.Key
-    /// The current streak of failures that follow each other as closely as the retries of a page do.
+    /// The current streak of failures with gaps shorter than `ReceiverSite.quietTime`. The retries of a page are that close together.
     private(set) var acute: Streak?
-    /// The current streak of failures that follow each other within `warningLasts`, as the retries of a warning do.
+    /// The current streak of failures with gaps of up to `warningLasts`. This also covers warnings, which are retried less often than
+    /// pages.
     private(set) var lasting: Streak?
     private(set) var succeededAt: MonotonicInstant?
     private var successes: ConfirmedSuccesses = ConfirmedSuccesses()
@@ -29,12 +31,13 @@ struct CounterHistory: Sendable {
         /// How many notifications were unfinished before these failures. The number need not be 0, because Alertmanager never counts a
         /// resolved notification as finished if `send_resolved: false` skips it.
         let baseline: Int64
-        /// The streaks before these failures, which are restored if the retries succeed. Nil once the failures can no longer be forgiven.
+        /// The streaks before these failures, which are restored if the retries succeed. Nil once a notification was abandoned or `acute`
+        /// counts as failing, because the failures then stand.
         var former: (acute: Streak?, lasting: Streak?)?
         /// Whether the last read showed no retry left. A scrape is not atomic, so the next read must confirm this by showing no failure.
         var seemOver: Bool = false
-        /// Whether a request has succeeded since the failures. A retry that was unfinished at the first read is part of the baseline, so
-        /// only a success shows that it has ended.
+        /// Whether a request has succeeded since the failures. If a retry was already unfinished at the first read, it is counted in
+        /// `baseline`, so only a success shows that it has ended.
         var haveSucceeded: Bool = false
     }
 

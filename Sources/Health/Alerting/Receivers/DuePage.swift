@@ -1,10 +1,10 @@
 import ClusterHealth
 import RaftCore
 
-/// A critical alert that Alertmanager has routed to the default pagers, and has neither silenced nor inhibited.
+/// A critical alert that Alertmanager has routed to the default pagers (`ReceiverRoles.paging`), and has neither silenced nor inhibited.
 struct DuePage: Sendable {
-    /// When the page became due, by the leader's wall clock. The time comes from the alert itself, because an alert that is only posted
-    /// again notifies nobody.
+    /// When the page became due, by the leader's wall clock. The time comes from the alert's own annotations or labels. The time of the
+    /// post would be wrong, because posting an alert again notifies nobody.
     private let wall: WallTime
     /// When the page became due, on this node's monotonic clock. This is no later than its first notification.
     let dueAt: MonotonicInstant

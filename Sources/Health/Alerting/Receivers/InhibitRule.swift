@@ -15,10 +15,11 @@ public struct InhibitRule: Equatable, Sendable {
         self.equal = equal
     }
 
-    /// Whether this rule lets the page of an unrelated target mute an alert that one of `targets` is down. That happens when neither alert
-    /// has the labels in `equal`.
+    /// Whether this rule lets a page about an unrelated target mute the alert about an outage of one of `targets`. That can happen when
+    /// both alerts lack the labels named in `equal`, because Alertmanager treats missing labels as equal.
     ///
-    /// A rule that requires a label from the target list, or a label of an outage, relates two targets on purpose and does not count.
+    /// A rule does not count if it relates two targets on purpose. Such a rule requires a label from the target list, or compares one of
+    /// `Routing.outageLabels`.
     func mutesUnrelated(_ targets: [Target], _ sender: AlertSender) -> Bool {
         let page: [Target.Label] = sender.alert(.serverDown, ["member": "another", "severity": "critical"]).labels
         guard source.matches(page), !equal.contains(where: Routing.outageLabels.contains) else { return false }

@@ -25,6 +25,7 @@ public struct Gossip: Equatable, Sendable {
 
     public func reaches(_ other: Gossip?) -> Bool { other.map { peers.contains($0.name) } ?? false }
 
-    /// The positions of the clustered Alertmanagers that are not among this one's peers. Each of them sends duplicate notifications.
+    /// The positions of the clustered Alertmanagers that are not among this one's peers. They do not share its notification log, so they
+    /// repeat its notifications.
     func missing(among all: [Gossip?]) -> [Int] { all.indices.filter { all[$0].map { $0.name != name && !reaches($0) } ?? false } }
 }

@@ -11,7 +11,8 @@ struct ReceiverFindings: Sendable {
     /// How long this process has been reading the counters.
     let watched: Duration
 
-    /// How long a notification attempt may take to show up. This covers the waits of peers and the next read of the counters.
+    /// How long a notification attempt may take to show up. This covers the time for which an Alertmanager waits for its peers to notify
+    /// first, and the next read of the counters.
     private static let attemptShows: Duration = .seconds(25)
 
     var failures: [ReceiverFailure] {
@@ -29,7 +30,8 @@ struct ReceiverFindings: Sendable {
     /// The last success of a receiver to which `QuorumPagesFailing` is routed.
     var pagedAt: MonotonicInstant? { sites.flatMap(\.defaultPagers).compactMap { $0?.succeededAt }.max() }
 
-    /// Whether all default pagers keep failing at every Alertmanager, and none has succeeded since shortly before the failures began.
+    /// Whether all default pagers (`ReceiverRoles.paging`) keep failing at every Alertmanager, and none has succeeded since shortly before
+    /// the failures began.
     var doAllPagesFail: Bool {
         let pagedAt: MonotonicInstant? = pagedAt
         return losesPages { counter in
@@ -39,7 +41,8 @@ struct ReceiverFindings: Sendable {
         }
     }
 
-    /// Whether a pager fails everywhere. Two conditions must hold:
+    /// Whether some pager (a receiver of pages) fails at every Alertmanager. `hasSign` says whether a counter shows a failure. Two
+    /// conditions must hold:
     /// - Every Alertmanager in `paging` has a pager whose counter satisfies `hasSign`.
     /// - One of those pagers satisfies `hasSign` at every Alertmanager that may notify it.
     func doesAPagerFail(by hasSign: (CounterHistory) -> Bool) -> Bool {
@@ -67,7 +70,8 @@ struct ReceiverFindings: Sendable {
         guard isUndecided, !mayHaveArrived else { return false }
         return losesPages { counter in
             let hasFailed: Bool = counter.lasting.map { page.dueAt <= $0.lastAt && $0.since <= triedAt + wait } ?? false
-            // Without an acute streak, no retry is pending: Alertmanager has given up, because the outage ended before the next attempt.
+            // If `acute` is nil, the failures have stopped and no retry is pending. Alertmanager has then given up on the page, because the
+            // outage ended before the next attempt.
             let awaitsRetry: Bool = counter.acute?.isFailing == false
             return hasFailed && !awaitsRetry
         }

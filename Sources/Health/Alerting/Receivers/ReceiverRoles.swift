@@ -1,7 +1,7 @@
 /// Which of an Alertmanager's receivers page, and which feed a dead man's switch.
 public struct ReceiverRoles: Equatable, Sendable {
     public let all: [Routing.Receiver]
-    /// The names of the default pagers, which get `QuorumPagesFailing`.
+    /// The names of the "default pagers": the receivers to which Alertmanager routes `QuorumPagesFailing`.
     let paging: [String]
     /// The names of the receivers that get the page about a listed target or a member.
     let owners: [String]
@@ -9,7 +9,7 @@ public struct ReceiverRoles: Equatable, Sendable {
     /// The longest `group_wait` of the default pagers, and the longest `group_interval` of any page.
     let pageWait: Duration
     let pageInterval: Duration
-    /// The index of an inhibit rule by which one target's page mutes the outages of unrelated targets.
+    /// The index of a faulty inhibit rule: one that lets a target's page mute the alerts about unrelated targets.
     var mutingRule: Int?
 
     public init(all: [Routing.Receiver], paging: [String], owners: [String], switches: [String], pageWait: Duration, pageInterval: Duration)
@@ -25,7 +25,7 @@ public struct ReceiverRoles: Equatable, Sendable {
         }
     }
 
-    /// How many notifications one alert to these receivers adds to a counter.
+    /// By how much the counter `key` rises when one alert is sent to the receivers `names`.
     func itemCount(of names: [String], countedBy key: NotificationCounters.Key) -> Int {
         receivers(of: key).filter { names.contains($0.name) }.flatMap(\.items).count { $0 == key.integration }
     }

@@ -8,8 +8,8 @@ import RaftCore
 /// - `QuorumPagesFailing` says that a page was lost. It is a page itself, which Alertmanager keeps retrying, so it arrives as soon as the
 ///   pager works again.
 ///
-/// An alert that fires, even one from a former leader, lasts while there is any sign of its failure. A node that has just started cannot
-/// have seen a sign yet, so it keeps the alert for the quiet time.
+/// Once one of these alerts fires, it lasts while the counters show any sign of the failure. This also holds for a former leader's alerts.
+/// A node that has just started may not have seen such a sign yet, so it keeps the alert until it has read the counters for long enough.
 struct ReceiverRules: Sendable {
     private let sender: AlertSender
     private var firing: [Alert] = []

@@ -49,15 +49,15 @@ struct ReceiverSite: Sendable {
         return !numbers.lexicographicallyPrecedes([0, 30])
     }
 
-    /// How long a counter must go without failures to end an acute streak. This is long enough for the next attempt of a page that was
-    /// refused.
+    /// How long a counter must go without failures to end its `CounterHistory.acute` streak. This is long enough for the next attempt of a
+    /// page that was refused.
     var quietTime: Duration { max(Self.shortestQuietTime, (roles?.pageInterval ?? .zero) + .seconds(30)) }
 
     var failing: [FailingReceiver] {
         FailingReceiver.all(histories.filter { $0.lasting?.isFailing == true }.map(\.key), roles: roles)
     }
 
-    /// The counters that include a receiver of pages. If the configuration is unknown, all counters are included.
+    /// The counters of the receivers that may get pages. If Alertmanager's configuration is unknown, this has all counters.
     var pagers: [CounterHistory] { histories.filter { roles?.mayPage($0.key) ?? true } }
 
     /// The counters of the receivers that get `QuorumPagesFailing`. An element is nil if its counter is still 0.

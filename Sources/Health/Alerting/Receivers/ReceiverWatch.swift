@@ -16,8 +16,8 @@ struct ReceiverWatch: Sendable {
         var pings: (count: Double, since: MonotonicInstant)?
     }
 
-    /// After this time without a successful ping, an Alertmanager counts as cut off from its peers. Alertmanagers that advertise stale
-    /// addresses still join by name, so they list each other and only their pings fail.
+    /// After this time without a successful ping, an Alertmanager counts as cut off from its peers. The list of peers alone would not show
+    /// this: Alertmanagers that advertise stale addresses still join by name and list each other, and only their pings fail.
     private static let longestWithoutPing: Duration = .seconds(45)
 
     init(alertmanagers: Int, at now: MonotonicInstant) {
@@ -39,7 +39,8 @@ struct ReceiverWatch: Sendable {
         for one in peers.indices { peers[one].lonelySince = lacking(at: one).isEmpty ? nil : peers[one].lonelySince ?? now }
     }
 
-    /// The heartbeat alert, annotated with the current streaks of failures for nodes that have just started.
+    /// The heartbeat alert, with an annotation that lists the receivers' current streaks of failures. A node that has just started adopts
+    /// those streaks.
     func heartbeat(of sender: AlertSender, at now: MonotonicInstant) -> Alert {
         func age(_ time: MonotonicInstant) -> UInt32 { UInt32(clamping: (now - time).components.seconds) }
         let notes: [StreakNote] = order(of: sender).enumerated().flatMap { rank, position in
@@ -55,7 +56,8 @@ struct ReceiverWatch: Sendable {
         guard !hasInherited, now - startedAt < CounterHistory.tolerated, sender.hasSettings(of: heartbeat) else { return }
         let order: [Int] = order(of: sender)
         for note in StreakNote.all(in: heartbeat.annotations["receiver_failures"]) where note.alertmanager < order.count {
-            // Skip a streak that began after this node started. The node has seen those failures itself, and may have forgiven them.
+            // Skip a streak that began after this node started. The node has seen those failures itself, and may have dropped them because
+            // a retry succeeded.
             guard postedAt + .seconds(-Int64(note.firstAge)) < startedAt else { continue }
             sites[order[note.alertmanager]].inherit(note, writtenAt: postedAt)
             hasInherited = true
@@ -75,8 +77,8 @@ struct ReceiverWatch: Sendable {
 
     /// - Parameter present: the positions of the Alertmanagers that accept this node's posts.
     func findings(among present: [Int], pages: [DuePage] = [], at now: MonotonicInstant) -> ReceiverFindings {
-        // Leave out an Alertmanager whose receivers of pages are all empty. It notifies nobody, so it cannot make up for another one's
-        // failure.
+        // Leave out an Alertmanager if none of its receivers of pages has an integration. It notifies nobody, so it cannot make up for
+        // another one's failure.
         let paging: [ReceiverSite] = present.map { sites[$0] }.filter {
             $0.roles.map { !$0.keys(of: $0.paging + $0.owners).isEmpty } ?? true
         }

@@ -35,7 +35,8 @@ public struct Routing: Equatable, Sendable {
 
         fileprivate var testedNames: [String] { filter.tests.map(\.matcher.name) + children.flatMap(\.testedNames) }
 
-        /// Whether the route matches an alert with these labels. Nil if that depends on labels that only an outage provides.
+        /// Whether the route matches an alert with these labels. Nil if that depends on `outageLabels`, whose values are not known before
+        /// an outage.
         private func accepts(_ labels: [Target.Label]) -> Bool? {
             let known: [LabelFilter.Test] = filter.tests.filter { !Routing.outageLabels.contains($0.matcher.name) }
             guard known.allSatisfy({ $0.accepts(labels[$0.matcher.name]) }) else { return false }
@@ -60,9 +61,10 @@ public struct Routing: Equatable, Sendable {
         public let name: String
         /// The receiver's integrations, named as in Alertmanager's counters, such as `slack`.
         public let integrations: [String]
-        /// The integrations that have an item with `send_resolved: false`.
+        /// The integrations that have a configured entry with `send_resolved: false`.
         let skippingResolves: [String]
-        /// The integration of each configured item. An item, such as one address, gets a notification of its own.
+        /// The integration of each item of the receiver. An item is one entry in a list such as `email_configs`, and gets a notification of
+        /// its own.
         let items: [String]
 
         /// - Parameter items: the integration of each configured item, or nil if each integration has one item.
@@ -82,8 +84,8 @@ public struct Routing: Equatable, Sendable {
         public let interval: Duration
     }
 
-    /// The labels of an alert that cannot be derived from the target list. They include `member` and `address`, because an alert keeps
-    /// those when its target is edited.
+    /// The labels of an alert that cannot be derived from the target list. They include `member` and `address`, because an alert keeps its
+    /// old values of those two when its target is edited.
     static let outageLabels: [String] = ["member", "address", "reason", "since", "incident", "probers"]
 
     public init(root: Route, receivers: [Receiver]) { (self.root, self.receivers) = (root, receivers) }
@@ -109,8 +111,8 @@ public struct Routing: Equatable, Sendable {
         let alerts: [Alert] = pages.map { sender.alert($0, ["severity": "critical"]) } + distinctPages(of: targets, sender)
         let owning: [Route] = alerts.flatMap { root.possibleLeaves(for: $0.labels) }.filter(notifies)
         let watchdog: [Target.Label] = [Target.Label](["alertname": "QuorumWatchdog", "severity": "none"])
-        // Without a route of its own, the watchdog alert goes to people. So its receiver counts as a dead man's switch only if it is not
-        // the default receiver.
+        // If no route matches `QuorumWatchdog`, that alert goes to the default receiver, which notifies people. So count its receiver as a
+        // dead man's switch only if that is not the default receiver.
         let switches: [String] =
             root.leaves(for: sender.heartbeat.labels).map(\.receiver)
             + root.leaves(for: watchdog).map(\.receiver).filter { $0 != root.receiver }

@@ -30,9 +30,9 @@ public struct TestOutcome: Sendable {
         var hasWorked: Bool = false
         var hasFailed: Bool = false
         /// Whether a notification is stuck, possibly one from before the test. A stuck notification of an earlier test keeps this test's
-        /// from being tried at all.
+        /// notification from being tried at all.
         var isBlocked: Bool = false
-        /// The successes since the post. Each configured item that shares the counter needs one.
+        /// The successes since the post. One is needed for each destination that shares the counter (`Routing.Receiver.items`).
         var successCount: Int64 = 0
         var successes: ConfirmedSuccesses = ConfirmedSuccesses()
         /// Whether the test's notification could have been sent by the time of the last read.
@@ -43,7 +43,8 @@ public struct TestOutcome: Sendable {
 
         var hasPassed: Bool { hasWorked && deadline == nil }
 
-        /// - Parameter isExact: false if `unfinished` can include a skipped resolved notification, such as that of an earlier test.
+        /// - Parameter isExact: false if a receiver has `send_resolved: false`. A resolved notification that it skips, such as that of an
+        ///   earlier test, counts as `unfinished` for ever.
         mutating func take(_ change: NotificationCounters.Count, isExact: Bool, isDue: Bool, after elapsed: Duration) {
             if successes.take(change) { (mayHaveWorked, hasWorked) = (true, hasWorked || wasDue) }
             wasDue = isDue

@@ -1,6 +1,6 @@
 import ClusterHealth
 
-/// The alerts in Alertmanager that `alerts silence` is about, whether this cluster has sent them or Prometheus has.
+/// The firing alerts that the command `alerts silence` would silence, whether this cluster has sent them or Prometheus has.
 public struct FiringAlerts: Sendable {
     public private(set) var chosen: [Alert]
     /// The targets and members of the scope that are down, and have no alert yet.
@@ -9,7 +9,7 @@ public struct FiringAlerts: Sendable {
     public private(set) var leavesMass: Bool = false
     private let due: DueAlerts
 
-    /// How many targets wait behind the chosen alerts.
+    /// How many down targets do not page because they depend on a target of the `chosen` alerts.
     public var dependents: Int {
         chosen.map(\.subject).distinct.reduce(0) { $0 + (due.alert(about: $1).flatMap { Int($0.annotations["waiting_targets"]) } ?? 0) }
     }
@@ -35,8 +35,9 @@ public struct FiringAlerts: Sendable {
         if !leavesMass { chosen += mass }
     }
 
-    /// Whether an alert belongs to this cluster. The Prometheus rules do not know the cluster's ID, so their alerts count unless something
-    /// contradicts that. Their `cluster` and `job` must match `--alert.label`, and an outage must match the view.
+    /// Whether an alert belongs to this cluster. The Prometheus rules do not know the cluster's ID, so an alert without an ID is assumed to
+    /// belong to this cluster, with two exceptions: its `cluster` or `job` differs from `--alert.label`, or it reports an outage that the
+    /// view does not have.
     private static func belongs(_ alert: Alert, to due: DueAlerts) -> Bool {
         let (labels, sender): ([Target.Label], AlertSender) = (alert.labels, due.sender)
         if let id = labels.value(of: sender.ownOrRules.name) { return id == sender.clusterID }

@@ -39,8 +39,8 @@ struct SilenceFilter {
                 AlertSender.reservedLabels.contains(name) ? isOutage && ["reason", "address"].contains(name) : value.isEmpty
             else { return false }
         }
-        // Check the times last, because they need the history. The outage must also predate the silence, because a later outage can join
-        // the same incident.
+        // Check the matchers on `since` and `incident` last, because they need the history. The outage must also have begun before the
+        // silence. Otherwise a later outage that joins the same incident would count as covered.
         return times.allSatisfy { test in
             test.literals?.contains { due.mayHaveKept($0, as: test.matcher.name, alert) } == true && due.began(alert, by: start)
         }

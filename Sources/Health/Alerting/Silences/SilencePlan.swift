@@ -6,7 +6,7 @@ public struct SilencePlan: Equatable, Sendable {
     public private(set) var creations: [Silence] = []
     /// The IDs of the silences to end.
     public private(set) var endings: [String] = []
-    /// The targets and members whose silence ends. For an alert that is about neither, this has the alert's name.
+    /// The names of the targets and members whose silence ends. An alert that is about neither is listed by its own name.
     public private(set) var released: [String] = []
     /// The silences that still cover alerts in the scope. They are not ended, because they can cover other alerts too.
     public private(set) var kept: [Silence] = []
@@ -20,8 +20,8 @@ public struct SilencePlan: Equatable, Sendable {
     ///
     /// - Parameter wanted: the author, the comment and the end.
     public init(silencing alerts: [Alert], as wanted: Silence, sender: AlertSender, existing: [Silence]) {
-        // Alerts with and without `since` get separate silences. The Prometheus rules' alert about a member has no `since`, and must not
-        // widen the silence of the cluster's own alert.
+        // Give alerts with and without `since` separate silences. The Prometheus rules send a member's alert without `since`. A shared
+        // silence would have to accept that too, and would no longer be limited to the current outage.
         func kind(_ alert: Alert) -> [String] {
             ["alertname", "cluster", "job"].map { alert.labels[$0] } + [alert.labels["since"].isEmpty ? "" : "since"]
         }
@@ -40,12 +40,14 @@ public struct SilencePlan: Equatable, Sendable {
         for silence in existing where silence.isMade(by: sender) { release(from: silence) { subjects.position(of: $0) != nil } }
     }
 
-    /// Plans to end the cluster's own silences in the scope, and other silences that cover nothing outside the scope.
+    /// Plans to end the silences of the alerts in `scope`. A silence that this cluster did not create is ended only if it covers nothing
+    /// outside the scope.
     public init(unsilencing scope: SilenceScope, due: DueAlerts, existing: [Silence], compile: LabelFilter.Compiler) {
         let isAnyDown: Bool = due.groups.contains { $0.first?.name == .serverDown && $0.contains { scope.includes($0.subject) } }
         for silence in existing {
             if silence.isMade(by: due.sender) {
-                // Also end the silence of QuorumMostServersDown, which is justified only while all down targets are silenced.
+                // If a target in the scope is down, also end the silence of `QuorumMostServersDown`. That silence is justified only while
+                // all down targets are silenced.
                 release(from: silence) { scope.includes($0) || isAnyDown && $0.name == Alert.Name.mostServersDown.rawValue }
                 continue
             }
@@ -63,7 +65,7 @@ public struct SilencePlan: Equatable, Sendable {
         }
     }
 
-    /// Removes the steps that are already done, because a peer has passed on the same changes meanwhile.
+    /// Removes the steps that are already done, because another Alertmanager has meanwhile passed the same changes on to this one.
     public mutating func subtract(changesFrom before: [Silence], to after: [Silence]) {
         let (old, active): ([String], [String]) = (before.map(\.id).sorted(), after.map(\.id).sorted())
         creations.removeAll { wanted in after.contains { old.position(of: $0.id) == nil && $0.isCopy(of: wanted) } }

@@ -8,7 +8,7 @@ public struct SilenceScope: Sendable {
     /// The name of an alert, if the scope is all alerts of that name instead of `names`.
     public let alertName: String?
     private var isAllTargets: Bool = false
-    /// The values of the label `probers` for the `QuorumProbersMissing` alerts whose targets are all in `names`.
+    /// The `QuorumProbersMissing` alerts that affect only targets in `names`. Each is given by the value of its label `probers`.
     private var losses: [String] = []
     /// The names under which the scope's targets page, sorted. The page of a renamed target keeps the former name.
     private var pagedNames: [String] = []

@@ -57,7 +57,8 @@ public struct SilenceSummary: Sendable {
         }
     }
 
-    /// The silences that cover a target or member that `isIncluded` accepts, and those about the cluster as a whole.
+    /// The silences that cover some target or member for which `isIncluded` is true. The result also has the silences about the cluster as
+    /// a whole.
     public func documents(about isIncluded: (String) -> Bool) -> [SilenceDocument] {
         zip(documents, members).filter { $1.isEmpty || $1.contains(where: isIncluded) }.map(\.0)
     }
@@ -69,7 +70,8 @@ public struct SilenceSummary: Sendable {
     }
 
     private static func subjects(of silence: Silence, among due: DueAlerts, _ compile: LabelFilter.Compiler) -> [Alert.Subject] {
-        // Show this silence even if it covers no alert now, because it would also mute the next occurrence.
+        // If this cluster made the silence and did not limit it to one outage, show it even when it covers no alert now, because it would
+        // also mute the next occurrence.
         if silence.isMade(by: due.sender), !silence.isForOneOutage, let name = silence.alertName {
             return (silence.members ?? [""]).map { Alert.Subject(name: name, member: $0) }
         }
