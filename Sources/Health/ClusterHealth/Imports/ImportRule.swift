@@ -1,9 +1,9 @@
 import RaftCore
 
-/// Decides what a target in one source's list means for the target set.
+/// Decides whether a target that a `TargetSource` lists is added to the target set, updates or replaces a target there, or is left out.
 ///
 /// An imported target cannot take the name of a member or of a target from the files. If several sources list a target, the source with the
-/// lowest slot sets its labels and timing, so that two sources that disagree do not rewrite the target at every poll.
+/// lowest `TargetSource.slot` sets the target's labels and timing. Otherwise two sources that disagree would rewrite it at every poll.
 struct ImportRule {
     private let roster: Roster
     private let memberNames: [String]

@@ -10,7 +10,8 @@ extension Roster {
         let former = source(named: report.source)
         var source = if let former { former } else { try newSource(for: report, wallTime: wallTime) }
         var change = RosterChange()
-        // A stale source keeps its first reason, because the texts of errors differ between nodes and attempts.
+        // Update `failure` only when the source becomes stale or recovers. Error texts differ between nodes and attempts, so each failed
+        // poll would otherwise change the roster.
         if source.isStale != (report.failure != nil) { (source.failure, source.since) = (report.failure, wallTime) }
         if report.failure == nil {
             source.intervalMilliseconds = report.intervalMilliseconds
@@ -29,7 +30,7 @@ extension Roster {
         return change
     }
 
-    /// Removes a source with the targets that no other source lists.
+    /// The change that removes a source, and also removes the targets that only this source lists.
     func change(dropping name: String) throws(RosterRefusal) -> RosterChange {
         guard let source = source(named: name) else { throw .noSuchSource(name) }
         var change = RosterChange()
@@ -67,7 +68,7 @@ extension Roster {
                 change.set(TargetListing(sources: rows[position].listing.current | source.bit), of: rows[position])
             }
         }
-        // New targets come last, because the last ones are left out when the set is full.
+        // Append new targets after the replacements, because the caller drops targets from the end of `added` if the roster is full.
         change.added += new
         return known.sorted()
     }
@@ -76,7 +77,8 @@ extension Roster {
         _ report: SourceReport, except listed: [Int], by source: inout TargetSource, wasStale: Bool, at time: ClusterTime,
         _ change: inout RosterChange
     ) {
-        // Polls in quick succession count only once. They happen when a node restarts, or takes over from another node.
+        // Of several polls in quick succession, only the first increases `missedPolls`. Such polls happen when a node restarts, or takes
+        // over from another node.
         let counts = source.countedAt.map { time.millisecondsSince($0) >= UInt64(source.intervalMilliseconds / 2) } ?? true
         for id in report.missing + report.missingWithJob {
             guard let position = position(of: id), listed.position(of: position) == nil else { continue }
@@ -90,7 +92,8 @@ extension Roster {
             listing.missingSince = since
             var isDue = false
             if report.missing.position(of: id) == nil {
-                // Remove nothing on the first poll after the source was stale, because that list may be incomplete.
+                // The target's whole job is missing. Do not remove the target if this is the first poll after the source was stale, because
+                // the polled list may be incomplete.
                 isDue = !wasStale && time.millisecondsSince(since) >= TargetListing.missingJobMilliseconds
             } else if counts {
                 source.countedAt = time

@@ -1,9 +1,9 @@
 public import RaftCore
 
-/// The leader's record of which nodes reach each source. It decides whose polls count, and detects a source that no node polls.
+/// The leader's record of which nodes can reach each `TargetSource`. It decides whose polls count, and detects a source that no node polls.
 ///
-/// The record is not replicated, so that a poll without changes writes nothing to the log. A new leader assumes that each source's reporter
-/// still reaches that source.
+/// The record is not replicated, so that a poll without changes writes nothing to the log. A new leader assumes that each source can still
+/// be reached by its `TargetSource.reporter`.
 public struct SourcePlanner: Equatable, Sendable {
     private let leadingSince: MonotonicInstant
     /// The last poll of each member, for each source.
@@ -16,16 +16,17 @@ public struct SourcePlanner: Equatable, Sendable {
         let at: MonotonicInstant
     }
 
-    /// The minimum time without a poll before a source is stale. With a short interval, a single request may take longer than three
-    /// intervals.
+    /// The minimum time without a poll before a source becomes stale. The usual limit of three intervals is too little if the interval is
+    /// short, because a single request may take longer.
     private static let shortestSilence = Duration.seconds(30)
 
     public init(leadingSince: MonotonicInstant) { self.leadingSince = leadingSince }
 
     /// Records a poll.
     ///
-    /// - Returns: whether the poll counts. Every poll of a new or stale source counts. For any other source, a successful poll counts
-    ///   unless another node is the reporter and still reaches the source. A failed poll counts only if no node reaches the source.
+    /// - Returns: whether the poll counts. Every poll of a new or stale source counts. For any other source, a successful poll counts if it
+    ///   comes from the `TargetSource.reporter`, or if the reporter no longer reaches the source. A failed poll counts only if no node
+    ///   reaches the source.
     public mutating func admits(_ report: SourceReport, view: ClusterHealthView, at now: MonotonicInstant) -> Bool {
         polls.removeAll {
             ($0.source, $0.node) == (report.source, report.node) || view.roster.source(named: $0.source) == nil

@@ -27,8 +27,8 @@ public struct SourcePoll: Equatable, Sendable {
 
 /// What a node tells the leader about a poll: only the differences from its own copy of the target set.
 ///
-/// Everything in the report is true of the polled list, even if the node's copy of the target set is old. An old copy can only hide
-/// differences, and the next poll reports those.
+/// The node's copy of the target set may be outdated. Even then, all that the report says about the polled list is true. The report may
+/// only lack some differences, and a later poll reports them.
 public struct SourceReport: Equatable, Sendable {
     public var source: String
     public var node: NodeID

@@ -6,11 +6,12 @@ public struct TargetSource: Equatable, Sendable {
     public var name: String
     /// The number of the source's bit in `TargetListing.sources`. It is less than `maximumCount`.
     public var slot: UInt8
-    /// The node whose list counts. Nodes may read different lists, for example while their module files differ.
+    /// The node whose polls of this source are applied. One node is chosen because nodes may derive different lists from the same source,
+    /// for example while their module files differ.
     public var reporter: NodeID
     /// The time between two polls by the reporter.
     public var intervalMilliseconds: UInt32
-    /// Why the source became stale; nil while it is not.
+    /// Why the source became stale (`isStale`). Nil while it is not stale.
     public var failure: String?
     /// When the source was added, became stale or recovered.
     public var since: WallTime
@@ -48,7 +49,8 @@ public struct TargetListing: Equatable, Sendable {
 
     /// After how many missed polls a target is removed.
     static let pollsUntilRemoval: UInt8 = 3
-    /// How long the targets of a missing job stay, because service discovery may be slow after a restart of Prometheus.
+    /// How long targets are kept after their whole job has vanished from the source. Service discovery may be slow after a restart of
+    /// Prometheus.
     static let missingJobMilliseconds: UInt64 = 600_000
 
     public init(sources: UInt8 = 0, missingSince: ClusterTime? = nil, missedPolls: UInt8 = 0) {
@@ -62,7 +64,7 @@ public struct TargetListing: Equatable, Sendable {
 }
 
 extension Roster {
-    /// How many targets a source lists, and how many more wait for their removal.
+    /// How many targets the source lists (`listed`), and how many it has stopped listing but are not yet removed (`missing`).
     ///
     /// - Complexity: O(targets)
     public func count(of source: TargetSource) -> (listed: Int, missing: Int) {

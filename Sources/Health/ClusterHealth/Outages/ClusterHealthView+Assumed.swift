@@ -1,7 +1,7 @@
 import RaftCore
 
-// Reconstructs the details of outages from the rows. This fallback is needed while a member is below `FeatureLevel.outages`, because the
-// history then keeps no details.
+// Reconstructs `Outage.Details` from the rows of targets and members. This fallback is needed while any member is below
+// `FeatureLevel.outages`, because the uptime history then keeps no details.
 //
 // The fallback has one known error. If a target joined another target's incident, and an edit of the list has replaced its row since, the
 // target gets the wrong incident.
@@ -23,7 +23,8 @@ extension ClusterHealthView {
         }
     }
 
-    /// Reconstructs the details of an open outage from its row. If an edit has replaced the row, the start comes from the history.
+    /// Reconstructs the details of an open outage. `ofRow` has the details that follow from the row alone. If an edit of the list has
+    /// replaced the row during the outage, the outage's start is taken from the uptime history instead.
     func assumed(_ id: UInt64, in ledger: UptimeLedger?, isDown: Bool, _ ofRow: Outage.Details) -> Outage.Details? {
         guard let time = clusterTime, let wall = wallTime else { return nil }
         func ago(_ milliseconds: Int64) -> ClusterTime {

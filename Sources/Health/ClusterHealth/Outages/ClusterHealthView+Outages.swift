@@ -1,10 +1,10 @@
 public import RaftCore
 
 extension ClusterHealthView {
-    /// Whether the last round had an `OutageRound`.
+    /// Whether the uptime history keeps `Outage.Details`. It does if the last round had an `OutageRound`.
     public var keepsOutageDetails: Bool { uptime?.keepsDetails ?? false }
 
-    /// The outage of a target that is down, or that was down before its present maintenance or time without data.
+    /// The open outage of a target, or nil. An outage stays open if the down target enters maintenance or has no data.
     public func outage(ofTargetAt position: Int) -> Outage.Details? {
         let row: TargetRow = roster.rows[position]
         guard row.isUp != true else { return nil }
@@ -25,15 +25,16 @@ extension ClusterHealthView {
         uptime?.targets.outages(of: UInt64(roster.rows[position].id.rawValue)) ?? []
     }
 
-    /// Whether an outage of the target has ended after `time`. Without a history this cannot be ruled out, so the result is true.
+    /// Whether an outage of the target has ended after `time`. Also true if the view has no uptime history to rule that out.
     func hasRecovered(targetAt position: Int, after time: WallTime) -> Bool {
         uptime == nil || outages(ofTargetAt: position).contains { $0.end ?? time > time }
     }
 
     // MARK: Applying
 
-    /// Starts or stops keeping outage details before a round is applied. `holds` is nil if the round has no `OutageRound`. All replicas
-    /// switch at the same round, and start from the same rows.
+    /// Call this before applying a round. It starts keeping outage details if the round has an `OutageRound`, and otherwise drops them.
+    /// `holds` comes from the `OutageRound`, and is nil without one. All replicas switch at the same round, so they reconstruct the same
+    /// details from their rows.
     mutating func keepOutageDetails(_ holds: PageHolds?) {
         if holds == nil, keepsOutageDetails { uptime?.dropDetails() }
         guard let holds, !keepsOutageDetails else { return }

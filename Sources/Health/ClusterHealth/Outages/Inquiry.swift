@@ -1,8 +1,8 @@
-/// A request for new probes that a target's page waits for. The page cannot rest on the existing results, because the target's parent may
-/// have failed or recovered since those probes.
+/// A request for new probes. A target's page waits for their results, because the target's parent may have failed or recovered since the
+/// last probes.
 ///
-/// Each prober reads the `WantedProbe`s from its own view, and reports which ones it has completed. The leader's `OutageRound` ends the
-/// inquiry once most probers have completed them.
+/// Each prober reads the `WantedProbe`s from its own view, and reports which ones it has completed. Once most probers have completed them,
+/// the leader ends the inquiry through `OutageRound.answered`.
 struct Inquiry: Equatable, Sendable {
     let subject: Subject
     /// The time of the round that began the inquiry.
@@ -16,8 +16,8 @@ struct Inquiry: Equatable, Sendable {
     }
 }
 
-/// A request for a new probe of a target. The probe must begin after the round at `askedAt`. A prober repeats the request in its report
-/// once the probe has had a clear result.
+/// A request for a new probe of a target. The probe must begin after the round at `askedAt`. Once the probe has a clear result, the prober
+/// lists this request in `TargetReport.answers`.
 public struct WantedProbe: Equatable, Sendable {
     public let target: TargetID
     public let askedAt: ClusterTime
@@ -33,8 +33,9 @@ extension ClusterHealthView {
 
     /// The probes that pages wait for, ascending by target. Each target has only its latest request.
     ///
-    /// A parent is probed repeatedly while targets wait behind it. Without that, an extra probe could find an hourly probed gateway down
-    /// during a short outage. The gateway would then count as down until its next regular probe, and its targets would wait as long.
+    /// While the pages of targets wait for a parent that is down, that parent is probed every 15 s. Suppose that a gateway is probed
+    /// hourly, and an extra probe finds it down during a short outage. Without the repeats, the gateway would count as down for up to an
+    /// hour, and the pages of the targets that depend on it would wait just as long.
     ///
     /// - Complexity: O(open outages), and O(targets) while a page waits for a probe or a parent.
     public var wantedProbes: [WantedProbe] {
@@ -61,7 +62,7 @@ extension ClusterHealthView {
 }
 
 extension Roster {
-    /// The positions of the targets that must be probed for the inquiry of one target.
+    /// The positions of the targets to probe for `inquiry`, which belongs to the outage of the target at `position`.
     func subjects(of inquiry: Inquiry, at position: Int) -> [Int] {
         inquiry.subject == .ancestors ? dependencies.ancestors(of: position) : [position]
     }

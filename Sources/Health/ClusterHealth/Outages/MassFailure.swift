@@ -1,7 +1,7 @@
 /// A period in which the alerts of most targets fire.
 public struct MassFailure: Equatable, Sendable {
-    /// The start of the incident in which most targets went down. If all remaining targets go down in a later incident, this becomes the
-    /// start of that incident.
+    /// The start of the `Incident` in which most targets went down. If all remaining targets go down in a later incident, this changes to
+    /// the start of the later incident.
     public let incident: WallTime
     public let down: Int
     /// The number of all targets, except for those in maintenance.
@@ -10,7 +10,7 @@ public struct MassFailure: Equatable, Sendable {
     /// When the mass failure ended. Nil while it lasts.
     public internal(set) var closedAt: ClusterTime?
 
-    /// How many mass failures the history keeps. An ended one is kept for as long as a `ClosedPage`.
+    /// How many mass failures the history keeps. After a mass failure has ended, it is kept for `ClosedPage.keptMilliseconds`.
     static let maximumKept: Int = 16
 }
 
@@ -33,11 +33,11 @@ extension MassFailure {
             let areAllLost: Bool = !overview.roster.isBlind && overview.count(.up) + overview.count(.flapping) == 0
             incident = areAllLost ? max(former, latest) : former
         } else {
-            // After an edit of the list, all targets may be waiting for a verdict. Count them in the total, so that the few targets that
-            // alert do not become a majority.
+            // Count the targets that an edit of the list has left without a verdict, and include them in the total. They may be nearly all
+            // targets, and without them the few alerting targets would look like a majority.
             let edited: Int = rows.count { $0.isUp == nil && $0.timesUp > 0 }
-            // The mass failure begins only once a target of the latest incident alerts. The mass failure's alert and that target's alert
-            // then share a notification.
+            // Begin a mass failure only once a target of the latest incident has a firing alert. The mass failure's alert then shares a
+            // notification with that target's alert.
             guard overview.count(.down) > 0, overview.isMost(alerting.count, unknownAsDown: max(unknown, edited)), latest <= latestAlert
             else { return nil }
             incident = latest

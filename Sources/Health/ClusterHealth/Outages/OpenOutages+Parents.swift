@@ -7,7 +7,8 @@ public struct AwaitedParent: Equatable, Sendable {
 
 // How the outages of targets depend on each other.
 extension OpenOutages {
-    /// For each item of `targets`, the positions of the direct and indirect dependants whose pages wait behind that item.
+    /// For each item of `targets`, the roster positions of the targets whose pages are held back by that item's outage. These targets
+    /// depend on the item directly or indirectly.
     public func waiting(in roster: Roster) -> [[Int]] {
         var (waiting, roots): ([[Int]], [Int]) = (targets.map { _ in [] }, Array(targets.indices))
         for index in parentsFirst(in: roster) where targets[index].details.isCovered && targets[index].details.wait == .dependency {
@@ -36,7 +37,7 @@ extension OpenOutages {
         return targets.indices.sorted { (depths[$0], $0) < (depths[$1], $1) }
     }
 
-    /// The state of a target's parent, as it affects the target's page. The parent's own page must already be decided.
+    /// The state of a target's parent, as `PageRule` needs it. Call this only after the rule has run for the parent's outage.
     func parent(of item: Item, in roster: Roster, _ rule: PageRule) -> PageRule.Parent {
         guard let position = roster.dependencies.parent(of: item.position), roster.targets[position].isCritical else { return .none }
         guard roster.isDown(at: position) else { return .notDown }

@@ -14,8 +14,8 @@ public struct OpenOutages: Equatable, Sendable {
         public var details: Outage.Details
     }
 
-    /// - Parameter holds: this node's holds. They are used only while the history keeps no details, because it then has no decisions
-    ///   either.
+    /// - Parameter holds: this node's hold times. They are used only if the history keeps no outage details. The history then has no
+    ///   decisions about pages either, so this initializer makes them.
     /// - Complexity: O(open outages × log targets), and O(targets) without details.
     public init(_ view: ClusterHealthView, holds: PageHolds) {
         self.init(undecided: view)
@@ -73,8 +73,9 @@ public struct OpenOutages: Equatable, Sendable {
             var outage: Outage.Details = item.details
             decide(&outage, situation(of: item, in: view, rule), of: view.roster.targets[item.position]) {
                 isMost = isMost ?? RosterOverview(view.roster, at: time).isMostDown(alerting: targets.filter { $0.details.page != nil })
-                // In a mass failure, the label `since` is the incident's start. But a target's second outage in one incident uses its own
-                // start, so that its alert differs from the first.
+                // Choose the value of the alert's label `since`. In a mass failure, it is the incident's start. But if the target has
+                // recovered and failed again within the incident, use the new outage's start, so that the second alert differs from the
+                // first.
                 let sharesStart: Bool = isMost == true && !view.hasRecovered(targetAt: item.position, after: item.details.incident)
                 return sharesStart ? item.details.incident : item.details.since
             }

@@ -1,17 +1,17 @@
 extension Outage {
-    /// What the status and the alerts need to know about an outage. All outputs read these details, and none derives them from the rows.
+    /// What the status and the alerts need to know about an outage. Every output reads these details instead of deriving its own.
     ///
     ///     if let outage = view.outage(ofTargetAt: position), outage.page == nil { show(outage.wait) }
     ///
-    /// The history keeps details while all members have `FeatureLevel.outages`. They are dropped when the outage ends, unless a
+    /// The history keeps details only while all members have `FeatureLevel.outages`. An outage's details are dropped when it ends, unless a
     /// `ClosedPage` keeps them.
     public struct Details: Equatable, Sendable {
-        /// `since` is the outage's start, and `reason` is its first cause. A target whose name returns to the list after a long absence
-        /// gets new details, and so a new start.
+        /// `since` is the outage's start, and `reason` is its first cause. If a target is removed from the list and added again after more
+        /// than `longestAbsenceMilliseconds`, it gets new details with a new start.
         public let since: WallTime
         public let reason: String
         public let incident: WallTime
-        /// The time of the first verdict "down". It is before `since` for a target that failed in maintenance.
+        /// The time of the first "down" verdict. If the target failed during maintenance, this is earlier than `since`.
         public let verdictAt: ClusterTime
         public let verdictWall: WallTime
         /// When the page's hold last started. The hold is the wait before a page, like `for` in a Prometheus rule.
@@ -23,30 +23,33 @@ extension Outage {
         /// The values for the labels of the outage's alert. They are set from when the alert becomes due until the target recovers, enters
         /// maintenance or is removed.
         public internal(set) var page: Page?
-        /// Whether the details were reconstructed from the row, because the outage began before the history kept details. An alert with
-        /// other labels may already be firing.
+        /// Whether the details were reconstructed from the target's or member's row, because the outage began before the history kept
+        /// details. If so, an alert about this outage may already be firing with other labels.
         public internal(set) var isAssumed: Bool = false
-        /// Whether a maintenance has ended since the first verdict.
+        /// Whether a maintenance of the target or member has ended since this outage's first verdict.
         var followsMaintenance: Bool = false
-        /// Whether no probe has failed since the maintenance ended. Until one fails, the time does not count as downtime.
+        /// Whether a maintenance has ended during this outage, and no probe has failed since. Until a probe fails, the time after the
+        /// maintenance does not count as downtime.
         public internal(set) var isUnconfirmed: Bool = false
-        /// Whether the outage needs no alert of its own for now, because the parent alerts or is in maintenance, or because a twin alerts.
-        /// A twin is the same target under another name (see `Succession`). The hold restarts when this turns false.
+        /// Whether the outage needs no alert of its own for now. That is so while the target's parent has a firing alert or is in
+        /// maintenance, or while a twin has a firing alert. A twin is the same target under another name (see `Succession`). The hold
+        /// restarts when this turns false.
         var isCovered: Bool = false
         /// Whether the target's parent is down, and so may be the cause. The hold restarts when the parent is no longer down.
         var isBehind: Bool = false
-        /// Whether the hold has restarted because `isCovered` or `isBehind` has ended.
+        /// Whether the hold has restarted because `isCovered` or `isBehind` has turned false.
         var isReleased: Bool = false
         /// Whether the target has responded while its parent was down. The parent then does not hold back the target's page.
         var isIndependent: Bool = false
         var inquiry: Inquiry?
-        /// Whether the page has waited five minutes for a parent, so that the target's owner gets a warning. The warning lasts until the
-        /// target recovers, enters maintenance or pages.
+        /// Whether the page has waited five minutes because the target's parent is down. If so, a warning goes to whoever receives the
+        /// target's alerts. The warning lasts until the target recovers or enters maintenance, or its page becomes due.
         public internal(set) var hasWaitedLong: Bool = false
         /// When the target counts as having recovered, as a position on the `UptimeTimeline`. If its probes keep succeeding until the
         /// verdict "up", the history records this as the end of the outage. Nil while the target fails.
         var recoveredAt: Int64?
-        /// The ID of the twin from which the target inherited this outage, while both were in the list.
+        /// The ID of the twin (see `Succession`) from which the target inherited this outage. It is set only if both targets were in the
+        /// list at the same time.
         var twin: UInt64?
 
         /// Whether the target responds to most probers again, and they are only confirming its recovery.
@@ -55,7 +58,8 @@ extension Outage {
         /// Whether the page waits for newer probes of the target or of its ancestors.
         public var awaitsProbes: Bool { inquiry != nil }
 
-        /// How long a removed target keeps the details of its outage. A name that returns later may stand for another machine.
+        /// How long the details of an outage are kept after the target is removed from the list. If the target's name is added again later
+        /// than that, it may stand for another machine.
         static let longestAbsenceMilliseconds: Int64 = 300_000
     }
 

@@ -1,9 +1,9 @@
 extension Outage.Details {
-    /// After a member has run for this long, its full `--alert.stopped-for` applies again.
+    /// Once a member has been up for this long, its earlier outages no longer reduce its `--alert.stopped-for`.
     private static let steadyMilliseconds: Int64 = 600_000
 
-    /// How long this outage of a member is tolerated as a reboot. Recent outages use up the same allowance, because otherwise a member that
-    /// keeps rebooting would never page.
+    /// For how many milliseconds this outage of a member is tolerated as a reboot. That is `--alert.stopped-for` minus the length of the
+    /// member's recent outages. Without the subtraction, a member that keeps rebooting would never cause a page.
     ///
     /// - Parameters:
     ///   - whole: the milliseconds of `--alert.stopped-for`.
@@ -18,7 +18,7 @@ extension Outage.Details {
             left -= min(left, UInt64(clamping: earlier.downMilliseconds))
             next = earlier.start
         }
-        // If the list is full, older outages that it omits may have used up the rest of the allowance.
+        // If `outages` has its maximum length, older outages may be missing from it. Assume that they have used up the remaining time.
         return outages?.count == Outage.maximumListed ? 0 : left
     }
 }

@@ -1,8 +1,9 @@
-// Encodes the details of outages. They are stored apart from the tracks, because version 0.5.0 rejects a track with additional fields.
+// Encodes the details of outages. They are stored separately from each `UptimeTrack`, because version 0.5.0 rejects a track with additional
+// fields.
 
 extension Outage.Details {
-    /// The number of flag bits. The bits above them hold the time of the inquiry, because version 0.6.0 ignores all bits after the ninth
-    /// but rejects additional bytes.
+    /// The number of flag bits in the first packed number. The higher bits of that number hold `Inquiry.askedAt`. That time has no field of
+    /// its own, because version 0.6.0 rejects additional bytes, whereas it ignores all bits after the ninth.
     private static let flagCount: Int64 = 14
 
     /// The flags in the order of their bits, lowest first.
@@ -13,7 +14,7 @@ extension Outage.Details {
         ]
     }
 
-    /// - Parameter former: the same preceding details that were passed to `pack`.
+    /// - Parameter former: the details that precede these in the data. They must equal the `former` that was passed to `pack`.
     init(from reader: inout PackedReader, after former: Outage.Details?) {
         let bits: Int64 = reader.number()
         func has(_ flag: Int64) -> Bool { (bits >> flag) & 1 == 1 }
@@ -135,7 +136,7 @@ extension [UInt8] {
 }
 
 extension PackedReader {
-    /// The longest prefix that a text can share with another. It bounds the memory that a few bytes of input can allocate.
+    /// The longest prefix that a packed text can copy from another text. The limit keeps a few bytes of input from allocating much memory.
     fileprivate static let longestSharedText: Int = 127
 
     fileprivate mutating func wall(near other: WallTime?) -> WallTime { WallTime(milliseconds: difference() &+ (other?.milliseconds ?? 0)) }

@@ -17,8 +17,8 @@ extension OutageRound {
             let voting: [TargetReport] = ready.filter { $0.covers(id) }
             return voting.count { agrees($0, $0.exception(for: id)) } >= set.needed(voting: voting.count)
         }
-        /// Whether probes since `askedAt` have confirmed the target's state in the view. If they contradict it, a new verdict is about to
-        /// follow.
+        /// Whether most probers have probed the target since `askedAt`, with results that agree with its state in the view. If the results
+        /// disagree, a new verdict is about to follow.
         func isConfirmed(at position: Int, since askedAt: ClusterTime) -> Bool {
             let row: TargetRow = roster.rows[position]
             return isMost(at: position) { report, exception in

@@ -3,8 +3,9 @@ import RaftCore
 extension HealthRound {
     /// Adds the leader's `OutageRound` to this round. Call this after `roster` is set.
     ///
-    /// After a downgrade, the page rule of version 0.6.0 applies again. A target that has been waiting for its parent may then have to
-    /// page. That rule examines waiting targets only in a round that has a `RosterRound`, so this method adds an empty one if needed.
+    /// If a member is downgraded to version 0.6.0, that version's page rule applies again, and a page that has been waiting for a parent
+    /// may become due. The old rule examines such pages only in a round that has a `RosterRound`, so this method adds an empty
+    /// `RosterRound` if needed.
     public mutating func planOutages(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport]) {
         outages = OutageRound(after: view, holds: holds, reports: reports, at: clusterTime)
         guard roster == nil, outages?.restsOnProbes == false, let ledger = view.uptime?.targets else { return }
@@ -13,11 +14,11 @@ extension HealthRound {
 }
 
 extension OutageRound {
-    /// Reports are about a second old, so smaller differences in the time of a recovery mean nothing.
+    /// A new estimate of a recovery's time is ignored unless it is later by more than this, because reports are about a second old.
     private static let recoveryPrecisionMilliseconds: Int64 = 2_000
 
-    /// Plans the outage part of the leader's next round. Returns nil while any member would ignore that part, because the member's history
-    /// would then differ.
+    /// Plans the `OutageRound` of the leader's next round. Returns nil while any member is too old to apply it, because that member's
+    /// history would then differ from the others'.
     ///
     /// - Parameters:
     ///   - reports: the probers' fresh reports.

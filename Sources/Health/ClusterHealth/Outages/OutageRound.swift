@@ -1,20 +1,21 @@
-/// The part of a round about outages. It carries what only the leader knows: the leader's holds, and what the probers report. Each replica
-/// derives the rest, such as when a page is due.
+/// The part of a round that is about outages. It carries what only the leader knows: the leader's hold times, and what the probers report.
+/// Each replica derives the rest, such as when a page is due.
 ///
-/// Every round has this part while all members have `FeatureLevel.outages`. No digest includes the state that is derived from it.
+/// Every round has this part while all members have `FeatureLevel.outages`. The state that is derived from this part is left out of the
+/// digests that replicas compare.
 ///
-/// A round without this part drops all outage details, and the next round with it reconstructs them from the rows. So all replicas have the
-/// same details, no matter when they were upgraded.
+/// A round without this part drops all outage details. The next round that has this part reconstructs the details from the rows of targets
+/// and members. So all replicas have the same details, no matter when each was upgraded.
 public struct OutageRound: Equatable, Sendable {
     public var holds: PageHolds
     /// One note for each down target about which the probers see something new, sorted by target.
     public var notes: [Note]
-    /// Whether all members have `FeatureLevel.waits`. Otherwise each replica decides as version 0.6.0 does, and `answered` and
-    /// `independent` are empty.
+    /// Whether pages wait for new probes (see `Inquiry`), which they do if all members have `FeatureLevel.waits`. Otherwise each replica
+    /// decides about pages as version 0.6.0 does, and `answered` and `independent` are empty.
     public var restsOnProbes: Bool = true
     /// The targets whose `Inquiry` most probers have answered, ascending.
     public var answered: [TargetID] = []
-    /// The targets that most probers have reached while their parent was down, sorted by ID.
+    /// The targets that have responded to most probers while the target's parent was down, sorted by ID.
     public var independent: [TargetID] = []
 
     /// What most probers see of a target that is down.
@@ -26,7 +27,7 @@ public struct OutageRound: Equatable, Sendable {
     }
 
     public enum Sight: Equatable, Sendable {
-        /// The target's probes fail, including those that began after its last maintenance.
+        /// The target's probes fail. If the target was in maintenance, probes that began after the maintenance have failed too.
         case fails(reason: String)
         /// The target responds again, and the probers are only confirming its recovery. See `TargetException.recoveryTenths` for the value.
         case responds(recoveryTenths: Int32)

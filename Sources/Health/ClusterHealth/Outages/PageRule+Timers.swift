@@ -1,14 +1,14 @@
-// The page rule of version 0.6.0, which uses timers where the current rule waits for a probe. It applies to each round without
-// `restsOnProbes`, because a replica of that version may become leader, and must have the same pages.
+// The page rule of version 0.6.0, which uses timers where the current rule waits for a probe. It applies whenever
+// `OutageRound.restsOnProbes` is false. A replica of version 0.6.0 may then become leader, so all replicas must decide as it does.
 extension PageRule {
     /// A target that fails more than this long after its parent is assumed to have worked without the parent.
     static let dependentMilliseconds: UInt64 = 300_000
-    /// When another target's alert stops covering a target, the hold is the target's interval plus this time for a confirming probe. The
-    /// interval is capped at `longestIntervalMilliseconds`.
+    /// The time allowed for a confirming probe. When the alert of a parent or twin stops holding back a target's page, the minimum hold is
+    /// this time plus the target's interval, with the interval capped at `longestIntervalMilliseconds`.
     private static let confirmationMilliseconds: UInt64 = 5_000
     private static let longestIntervalMilliseconds: UInt64 = 300_000
 
-    /// - Returns: the minimum hold of a target after a parent or twin has stopped covering it.
+    /// - Returns: a target's minimum hold after its parent or twin has stopped holding back its page (`Outage.Details.isCovered`).
     func releaseHold(intervalMilliseconds own: UInt32) -> UInt64 {
         min(UInt64(own > 0 ? own : holds.intervalMilliseconds), Self.longestIntervalMilliseconds) + Self.confirmationMilliseconds
     }

@@ -5,7 +5,7 @@ public struct PageHolds: Equatable, Sendable {
     public let usualMilliseconds: UInt32
     /// The hold for a member that was shut down cleanly. It has an effect only if it is longer than the usual hold.
     public let stoppedMilliseconds: UInt32
-    /// The longest default interval, for targets without an interval of their own. Only the rule of version 0.6.0 reads it.
+    /// The longest default probe interval, for targets without an interval of their own. Only `PageRule+Timers.swift` uses it.
     public let intervalMilliseconds: UInt32
 
     public init(usual: Duration = .seconds(30), stopped: Duration = .zero, interval: Duration = .seconds(5)) {
@@ -28,17 +28,18 @@ public enum PageWait: String, CaseIterable, Sendable {
     case dependency
     /// The member was shut down cleanly, so it has a longer hold.
     case stopped
-    /// The target is also listed under its former name, whose alert fires.
+    /// The same target is also listed under its former name, and the alert for that name is firing.
     case duplicate
 }
 
 /// Decides whether the page of an outage is due, and if not, why.
 ///
-/// A needless page is better than a lost one. So every wait either has a time limit, or comes with an alert that reaches the target's
-/// owner: a twin's page, or the warning of `hasWaitedLong`. A parent's page does not count as such an alert, because it may be silenced.
+/// A needless page is better than a lost one. So a wait may be unlimited only if another alert reaches whoever is responsible for the
+/// target. That alert is either the page of a twin (the same target under another name), or the warning that `Outage.Details.hasWaitedLong`
+/// raises. A parent's page is not enough, because it may be silenced.
 struct PageRule {
     let holds: PageHolds
-    /// Whether pages wait for new probes. If false, the timers of version 0.6.0 apply instead.
+    /// Whether pages wait for new probes (see `Inquiry`). If false, the timers in `PageRule+Timers.swift` apply instead.
     let restsOnProbes: Bool
     let time: ClusterTime
 
@@ -66,7 +67,8 @@ struct PageRule {
         case down
         /// The parent is down, and its page waits for probes or for a parent of its own.
         case waits
-        /// The parent is down and covers the target: its alert fires, it is in maintenance, or it is covered itself.
+        /// The parent is down, and the target needs no page of its own. The parent has a firing alert, is in maintenance, or is itself
+        /// covered (`Outage.Details.isCovered`).
         case covers
 
         var isDown: Bool { self != .none && self != .notDown }
@@ -79,11 +81,12 @@ struct PageRule {
     static let parentMilliseconds: UInt64 = 60_000
     /// The minimum hold after a maintenance or a parent's outage, because the probers need a moment to see that a repaired target is up.
     static let afterMaintenanceMilliseconds: UInt64 = 10_000
-    /// The minimum hold while no probe has failed since the end of a maintenance.
+    /// The minimum hold after a maintenance, for as long as no new probe has failed (`Outage.Details.isUnconfirmed`).
     static let unconfirmedMilliseconds: UInt64 = 60_000
-    /// How long a page waits for new probes after a parent or twin has stopped explaining the outage, unless its hold is longer.
+    /// The timeout for new probes after a parent or twin has stopped holding back a page. If the hold is longer, the hold is the timeout.
     static let releasedMilliseconds: UInt64 = 120_000
-    /// How long after its verdict a target may wait for a parent before its owner is warned.
+    /// If a page still waits for a parent this long after the target's "down" verdict, a warning is raised
+    /// (`Outage.Details.hasWaitedLong`).
     static let warningMilliseconds: UInt64 = 300_000
 
     /// Sets the outage's `wait`, which is nil when its page is due.
@@ -115,10 +118,10 @@ struct PageRule {
             outage.isUnconfirmed ? Self.unconfirmedMilliseconds : 0)
     }
 
-    /// Whether the outage's waits for probes and for a parent have timed out, so that it would page without a new probe of the target.
-    /// Alerts of a parent or twin that cover the outage are ignored here.
+    /// Whether the outage's page could become due without a new probe of the target, because the waits for the parent and for probes of the
+    /// ancestors have timed out. This ignores whether the alert of a parent or twin holds the page back.
     ///
-    /// A wait for probes of the ancestors counts with its full timeout. If that wait ends earlier, a new probe of the target is requested
+    /// A wait for probes of the ancestors is assumed to last until its timeout. If it ends earlier, a new probe of the target is requested
     /// anyway.
     func mayPageWithoutNewProbe(_ outage: Outage.Details, _ situation: Situation) -> Bool {
         let hold: UInt64 = hold(of: outage, situation)
@@ -131,8 +134,8 @@ struct PageRule {
         outage.isReleased ? max(hold, Self.releasedMilliseconds) : hold + Self.parentMilliseconds
     }
 
-    /// Tracks whether a parent or twin explains the outage. When that ends, the hold restarts, and the page needs a newer probe of the
-    /// target.
+    /// Records whether a parent or twin holds back the outage's page. When it stops doing so, the hold restarts, and the page waits for a
+    /// new probe of the target.
     private func followOthers(_ outage: inout Outage.Details, _ situation: Situation, mayWait: Bool) {
         let hasCover: Bool = situation.parent == .covers || situation.doesTwinAlert
         let hasLostCover: Bool = outage.isCovered && !hasCover
@@ -145,7 +148,8 @@ struct PageRule {
         outage.isCovered = mayWait && hasCover
         outage.isBehind = mayWait && situation.parent.isDown
         let isExplained: Bool = outage.isCovered || outage.isBehind
-        // Probing the target now would only fail again. The target is probed once its parent or twin no longer explains the outage.
+        // While a parent or twin holds back the page, drop the request to probe the target, because that probe would only fail again. The
+        // code above requests a new probe when the page is no longer held back.
         if isExplained, outage.inquiry?.subject == .target { outage.inquiry = nil }
     }
 
@@ -154,9 +158,9 @@ struct PageRule {
         guard outage.page == nil else { return nil }
         guard situation.hasData else { return .noData }
         let (elapsed, hold): (UInt64, UInt64) = (time.millisecondsSince(outage.heldSince), hold(of: outage, situation))
-        // These reasons take precedence over `.hold`. The Prometheus rules have their own `for`. They must learn of such a reason before
-        // that `for` ends, or they would page. An outage with reconstructed details skips these reasons, because an earlier version may
-        // already have paged for it.
+        // Report the following reasons even while the hold is still running. The Prometheus rules time the hold with their own `for`, and
+        // would page unless they saw the reason before that `for` ends. Skip these reasons if the details were reconstructed (`isAssumed`),
+        // because an earlier version may already have paged for the outage.
         if !outage.isAssumed {
             let awaitsProbes: Bool = outage.inquiry != nil && elapsed < inquiryTimeout(of: outage, hold: hold)
             let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds

@@ -2,11 +2,12 @@
 public struct ProbeWishes: Equatable, Sendable {
     /// The probes that pages wait for, sorted by target.
     public let awaited: [WantedProbe]
-    /// The targets that are about to page, ascending. Each is probed once more when it enters this list, because it may have been repaired
-    /// since its last probe. No page waits for that.
+    /// The targets whose pages are about to become due, sorted by ID. Each is probed once more when it enters this list, because it may
+    /// have been repaired since its last probe. The page does not wait for this probe.
     public let rechecks: [TargetID]
 
-    /// How long before its page a target is rechecked. This leaves time for the probe's slot, a confirming probe, the report and a round.
+    /// How long before its page is due a target enters `rechecks`. This leaves time to schedule the probe, confirm its result with a second
+    /// probe, report to the leader and commit a round.
     private static let leadMilliseconds: UInt64 = 12_000
 
     public init(awaited: [WantedProbe] = [], rechecks: [TargetID] = []) {

@@ -1,13 +1,13 @@
-// Keeps the details of the tracks' outages, and the pages that they leave behind.
+// Maintains the `Outage.Details` in each `UptimeTrack`, and the `ClosedPage`s that remain when pages end.
 extension UptimeLedger {
-    /// Whether a page or a warning can become due while no target changes its state.
+    /// Whether a page or a warning could become due even in a round in which no target changes its state.
     func hasWaitingPages(restsOnProbes: Bool) -> Bool {
         open.contains { index in
             guard tracks[index].isDown, let details = tracks[index].details, details.page == nil else { return false }
             guard restsOnProbes else { return !details.isCovered }
-            // Skip a target that waits only for its parent and has already raised its warning. Its page can become due only in a round that
-            // changes the parent's page. A target with a twin is not skipped, because a round may decide the twin's page after the
-            // target's.
+            // Skip a target that waits only for its parent and already has the warning about that wait. Its page can become due only in a
+            // round that changes the parent's page. Do not skip a target with a twin: a round may decide the twin's page after this
+            // target's, so this target needs another round to notice.
             let hangsOnParent: Bool = details.isCovered && details.isBehind && details.twin == nil
             return !(hangsOnParent && details.hasWaitedLong)
         }
@@ -54,7 +54,8 @@ extension UptimeLedger {
         tracks[index].details = details
     }
 
-    /// Cancels the recoveries in progress after a gap in the data, because nobody saw whether the successes continued.
+    /// Forgets which down targets are responding again (`recoveredAt`). Call this after a gap in the data, because nobody saw whether their
+    /// probes kept succeeding during the gap.
     mutating func breakRuns() {
         for index in open where tracks[index].details?.respondsAgain == true { tracks[index].details?.recoveredAt = nil }
     }
@@ -70,9 +71,9 @@ extension UptimeLedger {
         if count > 0 { closedPages = Array(closedPages.dropFirst(count)) }
     }
 
-    /// Passes the page of each removed track to one successor. A page without a successor is closed.
+    /// Moves the page of each removed target in `gone` to one target that replaces it. If no target does, the page is closed.
     ///
-    /// - Parameter successors: the former and the new ID of each track that this change continues, sorted by the former ID.
+    /// - Parameter successors: the former and the new ID of each target that was moved or renamed, sorted by the former ID.
     mutating func handOnPages(of gone: inout [UptimeTrack], successors: [(former: UInt64, new: UInt64)], at time: ClusterTime) {
         let twins: [(former: UInt64, new: UInt64)] = tracks.compactMap { track in
             track.details.flatMap { $0.page == nil ? $0.twin : nil }.map { ($0, track.id) }

@@ -1,12 +1,12 @@
 public import RaftCore
 
-/// What `maintenance off` does to a view: it ends what is running, or else cancels what is planned.
+/// What `maintenance off` does to a view. It ends the running maintenance. If none is running, it cancels the plans that have not begun.
 ///
-/// Only the leader's view is sure to have every earlier command, so the leader decides.
+/// The leader makes this decision, because only its view is sure to include every earlier command.
 public struct MaintenanceEnding: Equatable, Sendable {
-    /// The targets that leave their maintenance and all running plans.
+    /// The names of the targets whose maintenance ends. These targets are also exempted from all running plans.
     public private(set) var targets: [String] = []
-    /// The member whose maintenance must be ended directly, because it does not come from one of the cancelled plans.
+    /// The member whose maintenance ends, unless one of the `cancelled` plans assigned that maintenance. Cancelling the plan then ends it.
     public private(set) var member: NodeID?
     public private(set) var cancelled: [MaintenancePlan] = []
     public private(set) var summary: Summary
@@ -17,7 +17,8 @@ public struct MaintenanceEnding: Equatable, Sendable {
         case released(count: UInt32, wasPlanned: Bool, next: WallTime?)
         /// `count` plans that had not begun were cancelled. `first` is the earliest start among them.
         case cancelled(count: UInt32, first: WallTime)
-        /// A running plan was withdrawn, although nothing that currently has its name or labels was in maintenance.
+        /// A running plan was cancelled, but no maintenance ended: no member or target that now matches the plan's subject was in
+        /// maintenance.
         case withdrawn(start: WallTime)
     }
 
@@ -36,7 +37,8 @@ public struct MaintenanceEnding: Equatable, Sendable {
         if isHeld, !onlyPlans {
             targets = chosen.map { roster.targets[$0].name }
             member = running.contains { $0.given == named?.maintenance } ? nil : named?.id
-            // Keep a running plan for a single name, because it may also cover a renamed target that had this name before.
+            // If the command names one target, do not cancel the running plans. They may also cover another target that had this name
+            // before it was renamed.
             if case .target = subject { cancelled = [] } else { cancelled = running }
             let wasPlanned: Bool =
                 !running.isEmpty

@@ -4,17 +4,18 @@ public import RaftCore
 ///
 /// A plan has no time zone. The node that reads a calendar converts it to instants, because the nodes' time zone files may differ.
 ///
-/// A running plan puts its subjects in ordinary maintenance, so alerts, uptime and metrics need not know about plans. A plan remembers its
-/// targets by name, because a target gets a new ID when it moves or returns.
+/// A running plan puts its members or targets in ordinary maintenance, so alerts, uptime and metrics need not know about plans. A plan
+/// remembers its targets by name, because a target gets a new ID when its address changes, or when it is removed and added again.
 public struct MaintenancePlan: Equatable, Sendable {
     public var subject: Subject
     public var start: WallTime
     public var end: WallTime
     public var reason: String
-    /// Whether this is an occurrence of a recurring window. An occurrence follows changes of the labels while it runs, whereas any other
-    /// plan chooses its targets once, at its start.
+    /// Whether this is an occurrence of a recurring window. While an occurrence runs, it covers whichever targets match its subject at that
+    /// moment. Any other plan chooses its targets once, at its start.
     public var isRecurring: Bool
-    /// The maintenance that the plan has assigned to its subjects, by which the planner recognises them later. Nil before the plan starts.
+    /// The maintenance that the plan has assigned to its member or targets. Nil before the plan starts. `MaintenancePlanner` compares with
+    /// this value to tell the plan's maintenance from one that an operator has set directly.
     public var given: Membership.Maintenance?
     /// The sorted `NameKey`s of the targets that the plan has chosen. Empty before the plan starts, for a member's plan, and for an
     /// occurrence of a recurring window.
@@ -34,18 +35,19 @@ public struct MaintenancePlan: Equatable, Sendable {
             }
         }
 
-        /// Whether both subjects are equal, treating a label's written and exported names as the same.
+        /// Whether both subjects are equal. A label's name as the user wrote it counts as equal to its name in the metrics.
         func isSame(as other: Subject) -> Bool {
             guard case (.labels(let own), .labels(let others)) = (self, other) else { return self == other }
             return TargetSelector(own).isSame(as: TargetSelector(others))
         }
     }
 
-    /// How much longer than its plan a maintenance lasts. A plan ends by the wall clock and a maintenance by cluster time, and the two
-    /// clocks drift slightly. The margin lets the leader end the plan before the maintenance expires, so a plan that follows immediately
-    /// leaves no gap.
+    /// How much longer the assigned maintenance (`given`) lasts than the plan. A plan ends by the wall clock and a maintenance by cluster
+    /// time, and the two clocks drift slightly. With the margin, the leader ends the plan before the maintenance expires. So if another
+    /// plan follows immediately, there is no gap between the two maintenances.
     static let marginMilliseconds: UInt64 = 500
-    /// How far the end of an assigned maintenance may drift before it is assigned again. This must be less than the margin.
+    /// How far the end of the assigned maintenance may drift from the intended end before the maintenance is assigned again. This must be
+    /// less than `marginMilliseconds`.
     static let toleranceMilliseconds: UInt64 = 400
 
     public init(subject: Subject, start: WallTime, end: WallTime, reason: String, isRecurring: Bool = false) {
@@ -64,7 +66,8 @@ public struct MaintenancePlan: Equatable, Sendable {
         (subject, start, end, reason, isRecurring) == (other.subject, other.start, other.end, other.reason, other.isRecurring)
     }
 
-    /// This plan with zero length. It stays in the schedule until the leader has ended the maintenance that it assigned.
+    /// A copy of this plan that ends at its start, which marks it as cancelled. The copy stays in the schedule until the leader has ended
+    /// the maintenance that the plan assigned.
     var withdrawn: MaintenancePlan {
         var plan: MaintenancePlan = self
         plan.end = start

@@ -2,9 +2,9 @@ public import RaftCore
 
 /// Runs on the leader, and begins and ends planned maintenance by the leader's wall clock.
 ///
-/// A maintenance that an operator has set directly stays until it ends. Otherwise a member or target gets the maintenance of the running
-/// plan that ends last. Every decision follows from the view, so a new leader simply continues. The planner examines the targets only when
-/// something may be due.
+/// The planner never replaces a maintenance that an operator has set directly. Any other member or target gets its maintenance from the
+/// running plan that covers it and ends last. Every decision follows from the view, so a new leader simply continues. The planner examines
+/// the targets only when something may be due.
 public struct MaintenancePlanner: Equatable, Sendable {
     /// Until when the planner has nothing to do. Nil if something may be due now.
     private var rest: Rest?
@@ -85,12 +85,12 @@ public struct MaintenancePlanner: Equatable, Sendable {
         next.given = plan.maintenance(at: time, wall: wall)
         if case .member(let id) = plan.subject {
             guard let member = view.membership?.member(id) else { return nil }
-            // The previous step has already given the member this maintenance, so record its exact value.
+            // If an earlier step has already given the member this maintenance, record the member's exact value in the plan.
             if let current = member.maintenance, next.given?.isClose(to: current) == true { next.given = current }
         } else if next.given == nil {
             next.chosen = []
         } else if !plan.isRecurring, plan.given == nil {
-            // A plan for one name chooses that name even if the target is not in the list at the start.
+            // If the plan names one target, choose that name even if no such target is in the list when the plan starts.
             let names: [String] =
                 if case .target(let name) = plan.subject { [name] } else { view.roster.targets.filter(plan.covers).map(\.name) }
             next.chosen = NameKey.all(of: names)

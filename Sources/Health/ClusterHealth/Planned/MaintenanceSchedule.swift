@@ -3,7 +3,8 @@ import RaftCore
 /// The maintenance that is planned or running, as a part of the replicated view.
 ///
 /// Replicas only store the schedule. `MaintenancePlanner` on the leader carries it out, as ordinary maintenance of members and targets. The
-/// schedule identifies targets by the `NameKey` of their names, because a target gets a new ID when it moves or returns.
+/// schedule identifies targets by the `NameKey` of their names, because a target gets a new ID when its address changes, or when it is
+/// removed and added again.
 public struct MaintenanceSchedule: Equatable, Sendable {
     /// The waiting and running plans, sorted by start.
     public var plans: [MaintenancePlan]
@@ -26,8 +27,8 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     public static let maximumLabels: Int = 8
     public static let maximumLabelBytes: Int = 256
     public static let maximumWindows: Int = 100
-    /// How many occurrences of each window are replicated. The second one keeps the window working while the node that has the file is
-    /// down.
+    /// How many occurrences of each recurring window are replicated. With two, the next occurrence still takes place if the node that has
+    /// the maintenance file is down.
     public static let occurrencesAhead: Int = 2
 
     public init(plans: [MaintenancePlan] = [], exemptions: [Exemption] = []) { (self.plans, self.exemptions) = (plans, exemptions) }
@@ -45,8 +46,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return with(others + [plan])
     }
 
-    /// The schedule without the given operator plans. A plan is not cancelled if it is still waiting in `cancelled`, but has begun in the
-    /// schedule.
+    /// The schedule without the operator's plans in `cancelled`. If a plan has begun since the caller saw it as waiting, that plan stays.
     func cancelling(_ cancelled: [MaintenancePlan]) throws(RosterRefusal) -> MaintenanceSchedule {
         let left: MaintenanceSchedule = withdrawing { plan in
             !plan.isRecurring && cancelled.contains { $0.isSame(as: plan) && ($0.given != nil || plan.given == nil) }
@@ -69,9 +69,10 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return adding(NameKey.all(of: targets.map(\.name)).map { Exemption(name: $0, start: start) })
     }
 
-    /// The schedule after targets were renamed. A new name joins every plan that has chosen the former name, and inherits its exemption.
+    /// The schedule after targets were renamed. Every plan that has chosen a former name also gets the new name. If the former name has an
+    /// exemption, the new name gets one too.
     ///
-    /// - Parameter listed: all target names after the change. If a plan would get too many names, it keeps only these.
+    /// - Parameter listed: all target names after the change. If a plan would get too many names, it drops those that are not in `listed`.
     func following(_ renames: [(former: String, new: String)], listed: @autoclosure () -> [String]) -> MaintenanceSchedule {
         guard plans.contains(where: { $0.given != nil }) else { return self }
         let keys: [(former: UInt64, new: UInt64)] = renames.filter { $0.former != $0.new }.map { (NameKey.of($0), NameKey.of($1)) }
@@ -92,13 +93,13 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return next
     }
 
-    /// The plans that began at or before the returned time do not cover the target. Nil if the target has no exemption.
+    /// The time of the target's exemption, or nil if it has none. Plans that began at or before this time do not cover the target.
     public func exemption(of target: Target) -> WallTime? {
         exemptions.isEmpty ? nil : exemptions.position(of: NameKey.of(target.name), by: \.name).map { exemptions[$0].start }
     }
 
-    /// - Parameter added: exemptions with distinct names. They replace existing ones with the same names, and push out others if the limit
-    ///   is exceeded.
+    /// - Parameter added: exemptions with distinct names. Each replaces an existing exemption with the same name. If the total exceeds
+    ///   `TargetList.maximumTargets`, existing exemptions are dropped first.
     private func adding(_ added: [Exemption]) -> MaintenanceSchedule {
         let names: [UInt64] = added.map(\.name).sorted()
         let all: ArraySlice<Exemption> = (added + exemptions.filter { names.position(of: $0.name) == nil }).prefix(
@@ -106,7 +107,8 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return MaintenanceSchedule(plans: plans, exemptions: all.sorted { $0.name < $1.name })
     }
 
-    /// A running occurrence keeps its start when its window is edited, because exemptions refer to the start.
+    /// Returns `occurrences`, but each one that is an edited version of a running occurrence gets the running one's start. Exemptions refer
+    /// to that start, so an edit must not change it.
     private func keepingStarts(of occurrences: [MaintenancePlan], at wall: WallTime) -> [MaintenancePlan] {
         let changed: [MaintenancePlan] = plans.filter {
             $0.isRecurring && $0.given != nil && wall < $0.end && !occurrences.contains(where: $0.isSame)
@@ -124,7 +126,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         with(plans.compactMap { isMeant($0) ? ($0.given == nil ? nil : $0.withdrawn) : $0 })
     }
 
-    /// The sort is stable, so that the same plans make an equal schedule.
+    /// The schedule with `plans` instead of its own, sorted by start. The sort is stable, so that the same plans make an equal schedule.
     private func with(_ plans: [MaintenancePlan]) -> MaintenanceSchedule {
         MaintenanceSchedule(plans: plans.sorted { $0.start < $1.start }, exemptions: exemptions)
     }

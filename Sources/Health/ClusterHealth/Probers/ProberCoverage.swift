@@ -7,10 +7,10 @@ public struct ProberCoverage: Equatable, Sendable {
     public let present: [String]
     /// The group's probers that are down.
     public let down: [String]
-    /// The names in the group's label that belong to no voter.
+    /// The names in the targets' label `quorum_probers` that belong to no voter.
     public let absent: [String]
-    /// The probers in `present` that have a `ProberTrouble`. An isolated prober may still vote on these targets, and abstain only on
-    /// others.
+    /// The probers in `present` that have a `ProberTrouble`. Such a prober may still vote on this group's targets, because it may be
+    /// isolated only from other targets.
     public let troubled: [String]
     /// The minimum number of probers that must agree on a verdict.
     public let fewest: Int

@@ -1,4 +1,4 @@
-/// The targets whose label names the same probers, or those without the label.
+/// The targets whose label `quorum_probers` names the same probers. The targets without that label form one group too.
 public struct ProberGroup: Equatable, Sendable {
     /// The names of the probers, sorted. Nil for the group that all voters probe.
     public let names: [String]?
@@ -68,11 +68,11 @@ extension Roster {
     /// The targets, grouped by their probers. Every target is in exactly one group.
     public var proberGroups: [ProberGroup] { groupsByProbers.all }
 
-    /// Whether some target has named probers.
+    /// Whether any target has a label `quorum_probers` that is in effect.
     public var hasNamedProbers: Bool { groupsByProbers.hasNames }
 
-    /// Whether targets have `quorum_probers` as an ordinary label, as a leader of version 0.2.0 accepts it. The label takes effect once all
-    /// members are upgraded.
+    /// Whether some targets have the label `quorum_probers`, but it has no effect yet. This happens if a leader of version 0.2.0 has
+    /// accepted it as an ordinary label. The label takes effect once all members are upgraded.
     public var hasWaitingProbers: Bool { groupsByProbers.hasLabel && !hasNamedProbers }
 
     /// The names of a target's probers, ascending; nil for all voters.

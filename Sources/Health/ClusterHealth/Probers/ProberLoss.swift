@@ -1,6 +1,7 @@
 import RaftCore
 
-/// Targets that are unknown because too few of their named probers are left. Metrics, alerts and the status page all use these texts.
+/// A group of targets that are unknown because too few of the probers in their label `quorum_probers` are left. Metrics, alerts and the
+/// status page all use the texts of this type.
 public struct ProberLoss: Equatable, Sendable {
     /// The probers that the targets' label names, such as `a,b`.
     public let probers: String
@@ -11,7 +12,8 @@ public struct ProberLoss: Equatable, Sendable {
     /// Whether maintenance explains the loss: there would be enough probers if those in maintenance were back.
     public let isPlanned: Bool
 
-    /// The most losses that are reported. A label can have any names, even of non-voters, so each target could have its own set of probers.
+    /// The most losses that are reported. A limit is needed because `quorum_probers` can contain any names, even of non-voters, so each
+    /// target could cause a separate loss.
     fileprivate static let maximumCount: Int = 200
     private static let maximumTitles: Int = 5
     private static let maximumCharacters: Int = 80

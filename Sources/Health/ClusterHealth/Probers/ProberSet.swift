@@ -1,14 +1,16 @@
 public import RaftCore
 
-/// The voters that probe some targets. Every rule about verdicts, warnings and isolation applies within one set.
+/// The voters that probe a certain group of targets. The rules about verdicts, warnings and isolation apply to each set separately.
 ///
-/// One or two targets cannot show that a prober is isolated. In a set with so few targets, a prober's isolation is judged by the targets
-/// that all voters probe, if there are at least three of those. A prober may not have applied the latest edit of the list yet, so its
-/// report says which targets it skips.
+/// A prober counts as isolated if it reaches almost no target, but one or two targets are too few to show that. So if a set has that few
+/// targets, isolation is judged by the targets that all voters probe, provided that there are at least three of them.
+///
+/// A prober may not have applied the latest edit of the list yet, so its report says which targets it skips (`TargetReport.skipped`).
 public struct ProberSet: Equatable, Sendable {
-    /// The IDs of the probers, sorted. A name in the label that belongs to no voter is left out.
+    /// The IDs of the probers, sorted. A name in the label `quorum_probers` that belongs to no voter is left out.
     public let voters: [NodeID]
-    /// The minimum number of probers that must agree. It is one if the set has only one name, and otherwise two.
+    /// The minimum number of probers that must agree. It is 1 if the label names only one prober, or if there is no label and the cluster
+    /// has only one voter. Otherwise it is 2.
     public let fewest: Int
     /// Whether this is the set of all voters, which probes the targets without `quorum_probers`. A label that names every voter gives the
     /// same set.
@@ -38,8 +40,8 @@ public struct ProberSet: Equatable, Sendable {
     /// How many probers must agree on a warning. Unlike for a verdict, probers that do not vote count towards the total.
     var majority: Int { needed(voting: voters.count) }
 
-    /// Whether both are the same set, so that state kept for one applies to the other. The set of all voters stays the same when the
-    /// membership changes.
+    /// Whether both are the same set, so that state kept for one applies to the other. Two sets with `isAll` count as the same even if
+    /// their voters differ after a membership change.
     public func isSame(as other: ProberSet) -> Bool {
         isAll == other.isAll && (isAll || (voters == other.voters && fewest == other.fewest))
     }

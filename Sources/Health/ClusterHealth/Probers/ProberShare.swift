@@ -1,6 +1,7 @@
 public import RaftCore
 
-/// Which of the targets with named probers one voter probes, and which it skips. Empty if no target names its probers.
+/// The share of one voter in the targets that have the label `quorum_probers`: which it probes, and which it skips. Empty if no target has
+/// that label.
 public struct ProberShare: Equatable, Sendable {
     /// The prober sets that the voter belongs to, except for the set of all voters.
     public private(set) var parts: [Part] = []
@@ -30,7 +31,7 @@ public struct ProberShare: Equatable, Sendable {
         skipped.sort()
     }
 
-    /// The targets that the voter probes, sorted by ID. Their check labels are removed while `Roster.hasWaitingChecks` is true.
+    /// The targets that the voter probes, sorted by ID. Their `Target.Check` labels are removed while `Roster.hasWaitingChecks` is true.
     public func targets(of roster: Roster) -> [(TargetID, Target)] {
         zip(roster.rows, roster.targets).compactMap { row, target in
             skipped.position(of: row.id) == nil ? (row.id, roster.hasWaitingChecks ? target.withoutChecks : target) : nil

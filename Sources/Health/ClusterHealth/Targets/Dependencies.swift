@@ -11,7 +11,7 @@ public struct Dependencies: Equatable, Sendable {
     public static let label: String = "quorum_depends_on"
     private static let mostAncestors: Int = 8
 
-    /// A target that names itself has no parent. So the label can be set on a whole group that includes the parent.
+    /// A target whose label names the target itself has no parent. So the label can be set on a whole group that includes the parent.
     ///
     /// - Complexity: O(n log n) if a target has the label, and otherwise O(n).
     public init(_ targets: [Target]) {

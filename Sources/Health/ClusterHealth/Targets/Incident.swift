@@ -2,10 +2,10 @@
 ///
 /// An incident is identified by its start time.
 enum Incident {
-    /// An incident takes no more targets after this time without a new one.
+    /// An incident accepts no more targets once this much time has passed since the last target joined it.
     static let quietMilliseconds: UInt64 = 60_000
-    /// An incident also takes no more targets at this age, so that a steady trickle of failures does not hide a new outage in an old
-    /// notification.
+    /// An incident this old accepts no more targets either. Otherwise a steady trickle of failures could keep it open, and a new outage
+    /// would be hidden in an old notification.
     static let longestMilliseconds: Int64 = 300_000
 
     /// The start of the incident that a target joins if it goes down now. Nil if the target would begin a new incident.
@@ -14,7 +14,7 @@ enum Incident {
     static func open(among rows: [TargetRow], at time: ClusterTime, wallTime: WallTime) -> WallTime? {
         guard let latest = rows.lazy.filter({ $0.isUp == false }).max(by: { $0.since < $1.since }), let start = latest.incident,
             time.millisecondsSince(latest.since) <= quietMilliseconds,
-            // Allow a negative age, because a new leader's wall clock may be behind.
+            // The incident's age may be negative, because a new leader's wall clock may be behind the former leader's.
             (-longestMilliseconds...longestMilliseconds).contains(wallTime.milliseconds &- start.milliseconds)
         else { return nil }
         return start

@@ -2,9 +2,11 @@ import RaftCore
 
 /// Identifies the content of a target list.
 public struct ListDigest: Hashable, Sendable {
-    /// The weak checksum that users see, and the only one that goes into `Roster.chain`. Two small edits can cancel each other out in it.
+    /// A weak checksum of the list: two small edits can cancel each other out. Users see this value, and `Roster.chain` includes it but not
+    /// `sha256`.
     public var checksum: UInt64
-    /// The SHA-256 of the list. Nil if the digest has passed through version 0.2.0, so some replicas may have it while others do not.
+    /// The SHA-256 of the list. Nil if a node of version 0.2.0 has passed the digest on, because that version drops this field. So some
+    /// replicas may have the field while others do not.
     public var sha256: [UInt8]?
 
     public init(checksum: UInt64, sha256: [UInt8]? = nil) { (self.checksum, self.sha256) = (checksum, sha256) }
@@ -13,7 +15,8 @@ public struct ListDigest: Hashable, Sendable {
     init(of targets: [Target]) {
         var (weak, strong): (WordChecksum, WordSHA256) = (WordChecksum(purpose: 6), WordSHA256())
         for target in targets {
-            // Hash which fields the target has, because its words alone do not show where it ends.
+            // First hash whether the target has the optional fields. Without that, the hashed words would not show where one target ends
+            // and the next begins.
             strong.add(target.isOfFirstLevel ? 0 : 1)
             target.forEachWord { word in
                 weak.add(word)

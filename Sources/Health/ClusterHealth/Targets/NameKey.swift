@@ -2,7 +2,8 @@ import RaftCore
 
 /// A 64-bit hash that stands for a target's name where names would take too much space. Keys are stored, so the hash must not change.
 public enum NameKey {
-    /// Hashes the name byte by byte. Hashed word by word, names as ordinary as `db-rack1-n09` and `db-rack9-n02` would collide.
+    /// Hashes the name one byte at a time. With eight bytes at a time, ordinary names such as `db-rack1-n09` and `db-rack9-n02` would
+    /// collide.
     public static func of(_ name: String) -> UInt64 {
         var checksum: WordChecksum = WordChecksum(purpose: 0x6e61_6d65)
         for byte in name.utf8 { checksum.add(UInt64(byte)) }

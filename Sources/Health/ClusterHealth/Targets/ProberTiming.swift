@@ -1,4 +1,5 @@
-/// The settings of one prober that decide how long its probes take. Module files and flags are each node's own.
+/// The settings of one prober that decide how long its probes take. They may differ between probers, because each node has its own module
+/// file and flags.
 public struct ProberTiming: Equatable, Sendable {
     /// The prober's `--watch.interval` and `--watch.timeout`.
     public var interval: Duration

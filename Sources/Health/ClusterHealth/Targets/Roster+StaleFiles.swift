@@ -4,7 +4,7 @@ extension Roster {
     /// The targets of the active list, without the imported ones.
     public var listedTargets: [Target] { zip(rows, targets).filter { !$0.0.isImported }.map(\.1) }
 
-    /// Whether a node's target files may be an outdated copy, so that `--watch.protect` holds them back.
+    /// Whether a node's target files may be an outdated copy. With `--watch.protect`, the node does not send such files to the leader.
     ///
     /// Only `content` that differs from the active list can be stale. It is stale in two cases:
     /// - The roster has no record of the node's files.
@@ -14,10 +14,10 @@ extension Roster {
         return files[node].map { accepted in accepted.differs(from: content) && accepted.differs(from: active) } ?? true
     }
 
-    /// Whether a node's target files look stale only because the node now reads the same files differently. The active list then stays, and
-    /// the files are neither applied nor held back.
+    /// Whether a node's target files look stale (`isStale`) only because the node now derives a different list from the same files. If so,
+    /// the active list stays. The files are not applied, and `--watch.protect` does not report them as held back.
     ///
-    /// - Parameter formerReadings: the digests that the same files had with other modules, or when another version read them.
+    /// - Parameter formerReadings: the digests that the same files had earlier, with other modules or under another program version.
     public func supersedes(_ content: ListDigest, formerReadings: [ListDigest], of node: NodeID) -> Bool {
         guard let accepted = files[node], isStale(content, of: node) else { return false }
         return formerReadings.contains { !$0.differs(from: accepted) }

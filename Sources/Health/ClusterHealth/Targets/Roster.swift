@@ -2,7 +2,7 @@ public import RaftCore
 
 /// The target set with the state of each target, as a part of the replicated view.
 ///
-/// An unused roster has a `requiredLevel` of 0, so nodes of versions that know no roster can still be members.
+/// Until a round changes the roster, its `requiredLevel` is 0. So a cluster without targets can include old versions that have no roster.
 public struct Roster: Equatable, Sendable {
     /// The state of each target, sorted by target ID.
     public private(set) var rows: [TargetRow] = []
@@ -21,7 +21,7 @@ public struct Roster: Equatable, Sendable {
     /// The planned maintenance of both targets and members.
     public private(set) var schedule: MaintenanceSchedule = MaintenanceSchedule()
     public private(set) var notices: Notices = Notices()
-    /// Whether every `ProberSet` has too few voting probers, so that the states of all targets are unknown.
+    /// Whether no target can get a verdict, because in every `ProberSet` too few probers are able to vote. All targets are then unknown.
     public private(set) var isBlind = false
     /// The committed warnings, including those that are hidden because their target is in maintenance.
     public internal(set) var warnings: ClusterWarnings = ClusterWarnings()
@@ -35,7 +35,7 @@ public struct Roster: Equatable, Sendable {
     public private(set) var requiredLevel: UInt32 = 0
     private(set) var groupsByProbers: ProberGroups = ProberGroups()
     public private(set) var dependencies: Dependencies = Dependencies([])
-    /// Whether targets have checks that no prober applies yet, because the required level is below `FeatureLevel.checks`.
+    /// Whether some targets have `Target.Check` labels that probers ignore for now, because `requiredLevel` is below `FeatureLevel.checks`.
     public private(set) var hasWaitingChecks: Bool = false
 
     /// How many events are kept.
@@ -88,13 +88,13 @@ public struct Roster: Equatable, Sendable {
     /// The positions of all targets, ascending by name.
     var positionsByName: [Int] { targets.indices.sorted { targets[$0].name < targets[$1].name } }
 
-    /// The maintenance that a target is in at a time; nil when it is in none.
+    /// The target's maintenance at `time`, or nil if the target is not in maintenance then.
     public func maintenance(of id: TargetID, at time: ClusterTime) -> Membership.Maintenance? {
         guard !maintained.isEmpty else { return nil }
         return maintained.position(of: id, by: \.target).flatMap { maintained[$0].maintenance }.flatMap { $0.holds(at: time) ? $0 : nil }
     }
 
-    /// The targets that are in maintenance at a time, ascending.
+    /// The targets that are in maintenance at `time`, sorted by ID.
     public func targetsInMaintenance(at time: ClusterTime) -> [TargetID] {
         maintained.compactMap { $0.maintenance?.holds(at: time) == true ? $0.target : nil }
     }
@@ -110,11 +110,11 @@ public struct Roster: Equatable, Sendable {
         public init() {}
     }
 
-    /// Applies the roster's part of a round.
+    /// Applies the part of a round that concerns the roster.
     ///
     /// - Parameters:
     ///   - members: the membership before the round.
-    ///   - history: the uptime history, which knows the outages that continue across an edit of the list.
+    ///   - history: the uptime history. It shows whether a target was already down before an edit of the list gave it a new row.
     mutating func apply(_ round: RosterRound, members: Membership?, history: UptimeLedger? = nil, at time: ClusterTime, wallTime: WallTime)
         -> Outcome
     {
@@ -181,13 +181,13 @@ public struct Roster: Equatable, Sendable {
         var outage: Int? = incident == nil ? nil : events.lastIndex { $0.kind == .down }
         for verdict in verdicts {
             guard let position = position(of: verdict.target) else { continue }
-            // An imported target's first success is no event. Service discovery adds targets all the time, and those events would push out
-            // the outages.
+            // Record no event for an imported target's first success. Service discovery adds targets all the time, and events about those
+            // targets would push the outages out of `events`.
             let isRoutine = verdict.isUp && rows[position].isUp == nil && rows[position].isImported
             let isFirstFailure: Bool = !verdict.isUp && rows[position].isUp == nil
             let continued: Outage.Details? = isFirstFailure ? history?.track(of: UInt64(verdict.target.rawValue))?.details : nil
-            // Start a new event if the target has recovered since the incident's "down" event. Otherwise its new outage would be listed
-            // before its recovery.
+            // Targets of one incident normally share one "down" event. But if this target has recovered since that event, start a new one.
+            // Otherwise the target's new outage would be listed before its recovery.
             if let earlier = outage, !verdict.isUp, continued == nil, rows[position].timesDown > 0,
                 rows[position].since >= events[earlier].clusterTime
             {
@@ -222,7 +222,7 @@ public struct Roster: Equatable, Sendable {
         guard let first = positions.first else { return nil }
         var common = targets[first].labels
         for position in positions.dropFirst() where !common.isEmpty { common.removeAll { !targets[position].labels.contains($0) } }
-        // A label that every target has says nothing about the targets of this event.
+        // Drop the labels that every target in the roster has, because they do not distinguish the targets of this event.
         common.removeAll { label in targets.allSatisfy { $0.labels.contains(label) } }
         var event: RosterEvent = RosterEvent(
             kind: kind, count: UInt32(positions.count), names: positions.prefix(RosterEvent.maximumNames).map { targets[$0].name },

@@ -5,24 +5,25 @@ public enum RosterCommand: Equatable, Sendable {
     /// Reports the content of a node's own target file. The content becomes the active list if the node has reported different content
     /// before, or if no list is active.
     case file(TargetList, of: NodeID, name: String)
-    /// Like `file`, but with only the digest. The leader refuses it with `listNeeded` if the list would take effect. It needs a leader at
-    /// `FeatureLevel.decisions`.
+    /// Like `file`, but with only the list's digest. If the list would become active, the leader refuses with `RosterRefusal.listNeeded`.
+    /// The leader must have `FeatureLevel.decisions`.
     case offer(ListDigest, of: NodeID)
-    /// An operator makes a list the active one, through the node with this name.
+    /// An operator makes a list the active list. `at` is the name of the node that received the command.
     case apply(TargetList, at: String)
     /// An operator puts the named targets in maintenance. A nil maintenance ends their maintenance.
     case maintain([String], Membership.Maintenance?)
-    /// A node has polled a source.
+    /// A node reports its poll of a `TargetSource`, a Prometheus server from which targets are imported.
     case poll(SourceReport)
-    /// An operator removes a source, with the targets that only it lists.
+    /// An operator removes the `TargetSource` with this name. The targets that only this source lists are removed too.
     case dropSource(String)
     /// An operator plans maintenance.
     case plan(MaintenancePlan)
     /// An operator ends or cancels maintenance, as `MaintenanceEnding` decides. Needs a leader of `FeatureLevel.decisions`.
     case end(MaintenancePlan.Subject, onlyPlans: Bool)
-    /// An operator cancels plans. This replaces `end` if the leader or the node that was asked is below `FeatureLevel.decisions`.
+    /// An operator cancels plans. It is sent instead of `end` if the leader, or the node that received the operator's command, is below
+    /// `FeatureLevel.decisions`.
     case cancel([MaintenancePlan])
-    /// Reports the running and the next occurrences of a node's recurring maintenance windows. The leader fills in which node sent them.
+    /// Reports the running and upcoming occurrences of a node's recurring maintenance windows. The leader sets `of` to the sender.
     case windows([MaintenancePlan], of: NodeID? = nil)
     /// An operator adds or ends a notice.
     case notice(Notices.Command)
@@ -45,7 +46,7 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     case tooMany
     /// The list does not fit into one entry of the log.
     case tooLarge
-    /// The members could not read the list: a text in it is longer than their format allows, for example.
+    /// The members would be unable to decode the list, for example because a text in it is longer than the wire format allows.
     case unreadable(String)
     /// The program of this member is too old to support targets.
     case memberTooOld(String)
@@ -69,7 +70,7 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     /// The plan to cancel has already begun, or was already cancelled.
     case noSuchPlan
     case noPlanWaiting
-    /// An offered list would take effect, so the leader needs its content and not only its digest.
+    /// The list in a `RosterCommand.offer` would become active, so the leader needs the whole list and not only its digest.
     case listNeeded
     case notice(Notices.Refusal)
 }
@@ -117,8 +118,9 @@ extension Roster {
             let released: RosterChange? = try change(for: .maintain(ending.targets, nil), members: members, at: time, wallTime: wallTime)
             guard !ending.cancelled.isEmpty else { return released }
             var left: MaintenanceSchedule = try (released?.schedule ?? schedule).cancelling(ending.cancelled)
-            // A member's maintenance is in the Raft configuration, which this log entry cannot change as well. So mark that maintenance as
-            // given by the cancelled plan. The planner then ends it, as it does for every withdrawn plan.
+            // A member's maintenance is stored in the Raft configuration, and one log entry cannot change both that and the roster. So
+            // record the maintenance in the cancelled plan's `given`, as if the plan had assigned it. `MaintenancePlanner` then ends it,
+            // because the planner ends whatever a cancelled plan has assigned.
             if let own = ending.member.flatMap({ members?.member($0)?.maintenance }) {
                 for position in left.plans.indices where left.plans[position].subject == subject && left.plans[position].given != nil {
                     left.plans[position].given = own
@@ -139,10 +141,11 @@ extension Roster {
         return active.sha256 != nil || ListDigest(of: positionsByName.filter { !rows[$0].isImported }.map { targets[$0] }) == wanted
     }
 
-    /// Whether a node had different content before `digest`. The caller has checked that `digest` is not the active list.
+    /// Whether the node has earlier reported files with a digest other than `digest`. The caller has checked that `digest` is not that of
+    /// the active list.
     private func isEdit(_ digest: ListDigest, of node: NodeID) -> Bool {
-        // Version 0.2.0 compared only checksums. If an edit kept the active list's checksum, that version missed the edit, so it counts
-        // now.
+        // The second condition catches an edit that version 0.2.0 has missed. That version compared only checksums, so it overlooked an
+        // edit that had the same checksum as the active list.
         files[node].map { $0.differs(from: digest) || list?.digest == ListDigest(checksum: digest.checksum) } ?? false
     }
 

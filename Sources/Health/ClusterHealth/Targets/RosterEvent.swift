@@ -1,6 +1,6 @@
 /// Something that happened to one or more targets at once.
 ///
-/// A rack that dies is one event, so that a thousand deaths do not push everything before them out of the history.
+/// For example, the failure of a whole rack is one event. A thousand separate events would push all earlier ones out of `Roster.events`.
 public struct RosterEvent: Equatable, Sendable {
     public var kind: Kind
     public var count: UInt32
@@ -10,8 +10,8 @@ public struct RosterEvent: Equatable, Sendable {
     public var labels: [Target.Label]
     /// Why the first target is down. Nil unless the event is about targets that went down.
     public var problem: TargetProblem?
-    /// For a `list` event, how many names of the former list are missing from the new one. No digest includes this count, because earlier
-    /// versions drop it.
+    /// For a `list` event, how many names of the former list are missing from the new one. The digests that replicas compare leave this
+    /// count out, because earlier versions drop it.
     public var removed: UInt32 = 0
     /// The reasons why the targets went down, in order of first appearance, if there are several targets. At most `maximumCauses` are kept.
     /// Versions before 0.4.0 recorded none.
@@ -42,10 +42,10 @@ public struct RosterEvent: Equatable, Sendable {
 
     public static let maximumCauses: Int = 8
 
-    /// A recovery joins the previous recovery's event if it follows within this time.
+    /// If targets recover within this time after the last "up" event, they are added to that event.
     static let joiningMilliseconds: UInt64 = 10_000
 
-    /// Merges this event with a later one of the same kind. An outage keeps its start time, and a recovery gets the later time.
+    /// Merges this event with a later one of the same kind. A merged "down" event has the earlier time, and an "up" event the later time.
     func joined(with later: RosterEvent) -> RosterEvent {
         var both = kind == .down ? self : later
         both.count = count &+ later.count

@@ -37,19 +37,20 @@ public struct RosterOverview: Sendable {
 
     public func count(_ state: TargetState) -> Int { counts[Int(state.rawValue)] }
 
-    /// Whether a count of `some` targets is so large that a common cause is likely. That takes at least three targets, and 55 % of those
-    /// that are counted. The recording rule `job:quorum_servers:most_down` uses the same threshold.
+    /// Whether `some` targets are so many that a common cause is likely. `some` must be at least 3, and at least 55 % of the total. The
+    /// total is normally the number of targets that are up, down or flapping. The recording rule `job:quorum_servers:most_down` uses the
+    /// same threshold.
     ///
-    /// - Parameter unknownAsDown: how many targets without data still count as down.
+    /// - Parameter unknownAsDown: how many unknown targets the caller treats as down. They are added to the total.
     public func isMost(_ some: Int, unknownAsDown: Int = 0) -> Bool {
-        // Unknown targets count towards the total when probers are named. A site's targets become unknown together, and that must not turn
-        // the few targets that are down into a majority.
+        // If any target names its probers, include all unknown targets in the total. When a site loses its probers, all its targets become
+        // unknown at once. Leaving them out could make a few down targets elsewhere look like a majority.
         let unknown: Int = roster.hasNamedProbers ? count(.unknown) : unknownAsDown
         return some > 2 && some * 100 >= (count(.down) + count(.up) + count(.flapping) + unknown) * 55
     }
 
-    /// The positions of the matching targets, worst state first. A target that is up with a warning follows the flapping ones. Within each
-    /// of these ranks, the target that has been in it longest comes first.
+    /// The positions of the matching targets, worst state first. Targets that are up with a warning rank just after the flapping ones.
+    /// Within a rank, the target with the oldest `TargetRow.since` comes first.
     public func positions(matching filter: TargetFilter) -> [Int] {
         var found: [(order: UInt64, position: Int)] = []
         for position in states.indices where filter.matches(roster.targets[position], states[position], warnings[position]) {

@@ -1,6 +1,6 @@
 public import RaftCore
 
-/// The part of a health round that is about targets. A round has none while nothing changes.
+/// The part of a `HealthRound` that is about targets. A round omits this part if nothing about the targets changes.
 public struct RosterRound: Equatable, Sendable {
     /// A change of the target set or its settings. A round that has such a change has no verdicts.
     public var change: RosterChange?
@@ -35,7 +35,7 @@ public struct TargetVerdict: Equatable, Sendable {
     /// The probers that agree with the verdict, as a bit mask like `RosterRound.fit`. For "down" these are the probers whose probes fail,
     /// and for "up" those that reach the target.
     public var places: UInt8
-    /// The probers that abstain on this target, as a bit mask. They are still in `RosterRound.fit`, because they vote on the targets of
+    /// The probers that abstain on this target, as a bit mask. They remain in `RosterRound.fit`, because they do vote on the targets of
     /// another `ProberSet`.
     public var abstaining: UInt8
 
@@ -49,7 +49,7 @@ public struct TargetVerdict: Equatable, Sendable {
     }
 }
 
-/// A change of the roster, as the leader derived it from a command and the roster before.
+/// A change of the roster. The leader derives it from a command and the current roster.
 public struct RosterChange: Equatable, Sendable {
     /// The targets to remove, sorted by ID.
     public var removed: [TargetID] = []
@@ -63,12 +63,12 @@ public struct RosterChange: Equatable, Sendable {
     public var file: File?
     /// The targets whose maintenance begins or ends.
     public var maintained: [Maintained] = []
-    /// The targets that keep their state but get other labels, timing or job, sorted by ID. This replaces `relabelled` from
-    /// `FeatureLevel.modules` on.
+    /// The targets that keep their state but get other labels, timing or job, sorted by ID. At `FeatureLevel.modules` and above, this is
+    /// used instead of `relabelled`.
     public var updated: [Updated] = []
     /// The targets whose `TargetListing` changes, sorted by ID.
     public var listings: [Listed] = []
-    /// The new state of the source whose poll makes this change. The added targets belong to this source.
+    /// If a poll of a source causes this change, the new state of that source. The targets in `added` then belong to that source.
     public var source: TargetSource?
     /// The name of a source that an operator drops.
     public var droppedSource: String?

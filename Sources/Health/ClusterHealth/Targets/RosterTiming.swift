@@ -8,7 +8,7 @@ public struct RosterTiming: Equatable, Sendable {
     public var urlInterval: Duration?
     /// How long the built-in probes wait for a response; nil for the default.
     public private(set) var timeout: Duration?
-    /// The length of one second for all fixed waits. Only the simulator shortens it, because its clusters run faster than real ones.
+    /// The duration that counts as one second in all fixed waits. Only the simulator shortens it, so that its clusters run faster.
     public private(set) var second = Duration.seconds(1)
 
     /// The allowed intervals, from 0.2 s to an hour.
@@ -34,17 +34,18 @@ public struct RosterTiming: Equatable, Sendable {
         return other
     }
 
-    /// The timing of a TCP target that has none of its own.
+    /// The timing of a TCP target that sets no interval or timeout of its own.
     public var ofPlainTarget: TargetTiming { TargetTiming(of: Target(name: "", address: ""), defaults: self) }
     /// How long a prober waits for a TCP connection or a ping reply.
     public var connectPatience: Duration { interval / 4 }
-    /// How old a report may be. A prober makes one at least once a second.
+    /// The maximum age at which a prober's report still counts. A prober reports at least once a second.
     public var reportFreshness: Duration { second * 3 }
-    /// How long too few probers may be able to vote before their targets become unknown.
+    /// If too few probers are able to vote for this long, their targets become unknown.
     public var blindAfter: Duration { interval * 3 }
     /// How long a prober may need to probe every target once and report it.
     var warmUp: Duration { interval * 2 + second }
-    /// How long isolated probers wait for a missing prober that used to reach the targets. This is long enough for a reboot.
+    /// The longest wait for a missing prober that used to reach the targets, before the failures that isolated probers report count (see
+    /// `ProberPanel`). It is long enough for the missing prober to reboot.
     var restartGrace: Duration { second * 120 + warmUp }
 }
 

@@ -2,16 +2,17 @@ import RaftCore
 
 /// Decides what a new target inherits from an existing one when the target set changes, as in a rename.
 ///
-/// Two targets are twins if they have the same address, kind of probe, module, hostname, probers and checks. The probers matter because
-/// other probers may see another machine at a private address. A new target starts with its twin's history and maintenance, whether the
-/// twin is removed in the same change or later. A target that reuses the address of a target removed earlier has no twin. A rename within
-/// one change may also edit the checks.
+/// Two targets are twins if they have the same address, kind of probe, module, hostname, probers and checks. The probers must match,
+/// because a private address may lead to different machines from different probers.
+///
+/// A new target starts with its twin's history and maintenance. The twin must still be in the roster when the new target is added, but may
+/// be removed by that same change. If one change replaces a target by one with a new name, their checks may differ.
 struct Succession {
     /// Each new target that has a twin, sorted by the new target's ID.
     private var twins: [(new: TargetID, old: TargetID)] = []
     /// The removed targets that were in maintenance, sorted by ID.
     private var leftInMaintenance: [RosterChange.Maintained] = []
-    /// The removed targets with the `NameKey` of their names, sorted by ID.
+    /// The ID and the `NameKey` of each removed target, sorted by ID.
     private var removed: [(id: TargetID, key: UInt64)] = []
 
     init() {}
@@ -19,7 +20,7 @@ struct Succession {
     /// - Parameter roster: the roster before the change.
     /// - Complexity: O(targets × log added)
     init(_ roster: Roster, _ change: RosterChange, at time: ClusterTime) {
-        // Maintenance from a plan is not remembered. If the target returns while the plan still runs, the plan covers it again.
+        // Leave out maintenance that a plan has assigned. If the target returns while the plan still runs, the plan covers it again.
         leftInMaintenance = roster.maintained.filter { item in
             change.removed.position(of: item.target) != nil && item.maintenance?.holds(at: time) == true
                 && !roster.schedule.plans.contains { $0.given == item.maintenance }
@@ -41,7 +42,7 @@ struct Succession {
 }
 
 extension Roster {
-    /// How many targets `change` renames, which means that it replaces them by a twin with another name.
+    /// How many targets `change` renames. To rename a target is to replace it by a twin (see `Succession`) with another name.
     public func renames(in change: RosterChange) -> Int {
         let names = change.added.map(\.name).sorted()
         let gone = change.removed.compactMap(position(of:)).map { targets[$0] }
@@ -65,7 +66,8 @@ extension Roster {
         change.added.indices.map { TargetID(lastID.rawValue &+ UInt32($0 + 1)) }
     }
 
-    /// The position of a twin for each added target. A twin that is being removed is preferred, and otherwise the oldest one.
+    /// For each added target, the position of its twin (see `Succession`), or nil. If there are several twins, one that is being removed is
+    /// preferred, and otherwise the oldest one.
     fileprivate func twins(ofAdded change: RosterChange) -> [Int?] {
         guard !change.added.isEmpty else { return [] }
         let added = ProbeIndex(change.added)
@@ -77,8 +79,8 @@ extension Roster {
         }
         var twins: [Int?] = change.added.map { added.group(of: $0).flatMap { chosen[$0] } }
         guard requiredLevel >= FeatureLevel.checks || hasWaitingChecks || change.added.contains(where: \.hasChecks) else { return twins }
-        // A rename may also edit the checks. That is recognised only if, for one probe, exactly one old name goes and exactly one new name
-        // comes.
+        // Now find the renamed targets whose checks have changed too. Group the remaining targets as if they had no checks. A group counts
+        // as a rename only if exactly one of its names is removed and exactly one is added.
         let (taken, names): ([Int], [String]) = (twins.compactMap(\.self).sorted(), change.added.map(\.name).sorted())
         let removed: [Int] = change.removed.compactMap(position(of:))
         let formerNames: [String] = removed.map { targets[$0].name }.sorted()
@@ -94,9 +96,9 @@ extension Roster {
 }
 
 extension ClusterHealthView {
-    /// Adds to `change` the maintenance that targets inherit from a twin, or from a removed target of the same name.
+    /// Adds to `change` the maintenance that targets inherit from a twin (see `Succession`), or from a removed target of the same name.
     ///
-    /// The leader writes the inherited maintenance into the entry, so that replicas of earlier versions reach the same view.
+    /// The leader writes the inherited maintenance into the log entry, so that replicas of earlier versions reach the same view.
     public func handOnMaintenance(in change: inout RosterChange, at time: ClusterTime) {
         var renames: [(former: String, new: String)] = []
         let leaving = change.removed.compactMap { id in
@@ -134,7 +136,7 @@ extension ClusterHealthView {
     }
 }
 
-/// Sorts targets into groups of twins.
+/// Sorts targets into groups of twins, which are targets that are probed in the same way (see `Succession`).
 private struct ProbeIndex {
     /// One target from each group, sorted.
     private var keys: [Key] = []
@@ -143,7 +145,8 @@ private struct ProbeIndex {
     private struct Key: Comparable {
         let target: Target
 
-        /// The target's probers and checks. They are computed on demand, because they are compared only for equal probes, which are rare.
+        /// The target's probers and checks. They are computed on demand, because they are compared only if two targets are otherwise probed
+        /// in the same way, which is rare.
         private var settings: [String] {
             [target.proberNames?.joined(separator: ",") ?? ""] + target.checkLabels.flatMap { [$0.name, $0.value] }
         }

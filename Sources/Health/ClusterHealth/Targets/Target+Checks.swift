@@ -1,5 +1,5 @@
 extension Target {
-    /// A label that defines a healthy response. Only probers read its value, and it appears in neither metrics nor alerts.
+    /// A label that defines which responses count as healthy. Only probers read its value, and the label is left out of metrics and alerts.
     public enum Check: String, CaseIterable, Sendable {
         case status = "quorum_status"
         case body = "quorum_body"

@@ -2,7 +2,7 @@
 ///
 ///     Target(name: "db1:5432", address: "db1:5432", probe: .tcp, labels: [Target.Label(name: "rack", value: "r7")])
 ///
-/// A target is no member of the Raft configuration: it holds no log and has no vote.
+/// A target is not a member of the Raft configuration: it holds no log and has no vote.
 public struct Target: Equatable, Sendable {
     /// The value of the metric label `member`. It is unique within the list.
     public var name: String
@@ -14,7 +14,7 @@ public struct Target: Equatable, Sendable {
     /// The name of the module that probes the target, or empty to use `probe`. With a module, `probe` is ignored, and `address` has the
     /// form that the module expects.
     public var module = ""
-    /// Replaces the host in the `Host` header and in the TLS handshake, unless it is empty.
+    /// If not empty, this name replaces the address's host in the `Host` header and in the TLS handshake.
     public var hostname = ""
     /// The target's own probe interval, or 0 for the prober's default.
     public var intervalMilliseconds: UInt32 = 0
@@ -23,8 +23,8 @@ public struct Target: Equatable, Sendable {
     /// The Prometheus job that lists the target. Empty for a target from a file or from `watch apply`.
     public var source = ""
 
-    /// The name prefix of built-in modules. It keeps a built-in module from being confused with a module of the same name in another node's
-    /// file.
+    /// The prefix of the built-in modules' names. Another node's module file may define a module with the same name as a built-in one, and
+    /// the prefix keeps the two apart.
     public static let builtInPrefix = "builtin:"
 
     /// The kind of probe for a target that has no module.
@@ -137,10 +137,11 @@ public struct TargetProblem: Equatable, Sendable {
 
     /// Creates a failure for a response that the probe does not accept.
     ///
-    /// - Parameter reason: a few fixed words, such as `body mismatch`. It is a label value, so it has no text from the target.
+    /// - Parameter reason: a few fixed words, such as `body mismatch`. It becomes the value of a metric label, so it must not quote the
+    ///   target's response.
     public init(reason: String) { self.init(.malformed, reason: reason) }
 
-    /// Creates a failure with a specific reason. `kind` determines whether the target counts as having responded.
+    /// Creates a failure with a specific reason. `kind` determines whether the target counts as having responded (`isAnswer`).
     public init(_ kind: Kind, reason: String) {
         self.init(kind)
         self.reason = reason.printableASCII(limit: TargetProblem.maximumReasonBytes)
@@ -178,7 +179,7 @@ public struct TargetProblem: Equatable, Sendable {
         }
     }
 
-    /// This problem with the same label, but marked as not being a response from the target's machine.
+    /// A copy of this problem that has the same `label`, but does not count as a response from the target's machine (`isAnswer`).
     public var withoutResponse: TargetProblem { isAnswer ? TargetProblem(.unreachable, reason: label) : self }
 
     /// The kind and the status as one number.

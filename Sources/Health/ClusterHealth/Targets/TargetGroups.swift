@@ -3,7 +3,7 @@ public struct TargetGroup: Equatable, Sendable {
     public var label: Target.Label
     /// How many targets of the group are in each state, indexed by the state's raw value.
     public fileprivate(set) var counts: [Int]
-    /// The position of the down target with the median failure time. Its time and reason are shown for the whole group.
+    /// The roster position of the group's down target with the median failure time. That target's time and reason are shown for the group.
     public fileprivate(set) var typical: Int?
 
     fileprivate init(_ label: Target.Label) {
@@ -50,8 +50,8 @@ extension RosterOverview {
     /// The groups that explain why targets are down, such as a rack without power. All groups are by the same label, and the worst comes
     /// first.
     ///
-    /// A group qualifies if at least half of its targets are down. It also qualifies if it has a quarter of all down targets, and its
-    /// targets are down at least twice as often as targets overall.
+    /// A group qualifies if at least half of its targets are down. It also qualifies if it contains at least a quarter of all down targets,
+    /// and its share of down targets is at least twice that of the whole roster.
     ///
     /// - Complexity: O(targets) while any is down, otherwise O(1).
     public var explanation: [TargetGroup] { groups(in: .down, where: explains) }
@@ -61,8 +61,8 @@ extension RosterOverview {
     /// - Complexity: as for `explanation`
     public var putAside: [TargetGroup] { groups(in: .maintenance) { $0.total < states.count && $0.count(.maintenance) == $0.total } }
 
-    /// Finds the label that best summarises the targets in `state`, and returns its groups. The best label saves the most lines when each
-    /// group is shown in place of its targets.
+    /// Finds the label that best summarises the targets in `state`, and returns the groups by that label. A display shows one line for a
+    /// group instead of one for each target, and the best label is the one that saves the most lines.
     private func groups(in state: TargetState, where isWorthIt: (TargetGroup) -> Bool) -> [TargetGroup] {
         guard count(state) >= RosterOverview.fewest else { return [] }
         let affected = states.indices.filter { states[$0] == state }
@@ -75,15 +75,15 @@ extension RosterOverview {
             let suspects = groups(of: affected, by: name, fewest: RosterOverview.fewest)
             guard !suspects.isEmpty else { continue }
             let groups = whole(suspects, madeOf: state).filter(isWorthIt)
-            // The weight is the number of lines that the groups save. Each group counts only by the share of its targets that are in the
-            // state.
+            // The weight is the number of lines that the groups save. Each group's saving is multiplied by the fraction of its targets that
+            // are in `state`.
             let weight = groups.reduce(0) { $0 + Double(($1.count(state) - 1) * $1.count(state)) / Double($1.total) }
             if weight > best.weight { best = (weight, groups) }
         }
         return best.groups
     }
 
-    /// Filters `groups`, keeping those that have a target in `state` at one of `positions`.
+    /// The elements of `groups` that contain a target that is both listed in `positions` and in `state`.
     ///
     /// - Parameter groups: groups that are all by the same label.
     /// - Complexity: O(positions × log groups)
@@ -114,12 +114,12 @@ extension RosterOverview {
 
     private func explains(_ group: TargetGroup) -> Bool {
         let (down, total) = (group.count(.down), group.total)
-        // A label that all targets have says nothing.
+        // A group that contains every target explains nothing.
         guard total < states.count else { return false }
         return 2 * down >= total || (4 * down >= count(.down) && down * states.count >= 2 * total * count(.down))
     }
 
-    /// Completes groups that count only their targets in `state`, by adding their targets in all other states.
+    /// Takes groups in which only the targets in `state` are counted so far, and adds the counts for all other states.
     private func whole(_ groups: [TargetGroup], madeOf state: TargetState) -> [TargetGroup] {
         guard let name = groups.first?.label.name else { return [] }
         var groups = groups.sorted { $0.label.value < $1.label.value }

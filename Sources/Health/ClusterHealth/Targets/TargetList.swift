@@ -13,8 +13,8 @@ public struct TargetList: Equatable, Sendable {
     public static let maximumTargets = 20_000
     /// The limit for `size`.
     public static let maximumBytes = 12 << 20
-    /// The size limits of `FeatureLevel.watchedServers`. Its format repeats each label with six bytes of framing, and an entry has at most
-    /// 4 MiB.
+    /// The size limits for a list at `FeatureLevel.watchedServers`. That level's encoding repeats each label for every target, with six
+    /// bytes of framing, and its log entries have at most 4 MiB.
     private static let firstLevel = (textBytes: 2 << 20, entryBytes: 4 << 20, labelFraming: 6)
 
     /// - Parameter targets: in any order. Of two with the same name, the first one counts.

@@ -8,9 +8,9 @@ public struct TargetReport: Equatable, Sendable {
     /// Whether the prober is ready to vote. It is not ready before it has probed each target once, after it has missed its own deadlines,
     /// or while it reaches almost no target.
     public var isFit: Bool
-    /// Whether `isFit` is false only because the prober has recently reached almost no target, or lacked a resource. Its results are valid,
-    /// and `ProberPanel` decides whether they count. This is a separate flag because a leader of an earlier version trusts every report
-    /// with `isFit`.
+    /// Whether the prober has valid results although `isFit` is false. That is the case if its only problem is that it has recently reached
+    /// almost no target, or lacked a resource. `ProberPanel` decides whether the results count. Such a prober cannot simply set `isFit`,
+    /// because a leader of an earlier version would then always count its results.
     public var isProvisional: Bool
     /// The highest target ID that the prober knows. The prober has no opinion of newer targets.
     public var knownThrough: TargetID
@@ -19,14 +19,15 @@ public struct TargetReport: Equatable, Sendable {
     public var skipped: [TargetID] = []
     /// The targets whose last probe did not succeed, sorted by ID. Empty unless `isReady`.
     public var exceptions: [TargetException]
-    /// The prober's intervals and timeouts. Nil in a report without exceptions, or from an earlier version. The leader then assumes its own
-    /// flags and the default timeouts.
+    /// The prober's intervals and timeouts. Nil if the report has no exceptions, or comes from an earlier version. If it is nil, the leader
+    /// assumes that the prober uses the leader's flags and the default timeouts.
     public var timing: ProberTiming?
-    /// The prober's opinions about warnings. Nil unless `isReady`. A prober of version 0.1.0 never sends them.
+    /// The warnings that the prober sees. Nil unless `isReady`, and always nil from a prober of version 0.1.0.
     public var opinions: WarningOpinions?
     /// Whether probes have had no result for some time, because the prober lacks CPU or file descriptors.
     public var isOverloaded: Bool = false
-    /// For each target of which the view requests a new probe, the latest request that this prober has completed. Sorted by target.
+    /// The requests for extra probes (`ClusterHealthView.wantedProbes`) that this prober has completed, sorted by target. Only the latest
+    /// completed request for each target is listed.
     public var answers: [WantedProbe] = []
 
     /// Whether the report has probe results.
@@ -76,15 +77,17 @@ public struct TargetException: Equatable, Sendable {
     public var stage: Stage
     /// Why the last failed probe failed. Meaningless for `.unprobed`.
     public var problem: TargetProblem
-    /// The tenths of a second since the last success, or since the first probe if none has succeeded. For `.unprobed`, this is how long
-    /// probes have ended without a result.
+    /// The time since the last successful probe, or since the first probe if none has succeeded, in tenths of a second. For `.unprobed`, it
+    /// is the time for which the probes have been ending without a result.
     public var silenceTenths: UInt32
-    /// Whether the failed probe took longer than `TargetTiming.confirmation`. Verdicts about targets that fail quickly do not wait for such
-    /// a target.
+    /// Whether the failed probe took longer than `TargetTiming.confirmation`. The leader briefly delays verdicts so that targets that fail
+    /// together go down together, but it does not delay a quickly failing target for a slow one.
     public var isSlow = false
-    /// How long ago the outage ended, in tenths of a second, provided that the target's probes keep succeeding. It is set only while the
-    /// prober is confirming the recovery of a target that has failed repeatedly. If the prober needed extra failures to declare the target
-    /// lost, the outage's start was recorded late. Its end is then put later too, so this value starts below zero.
+    /// How long ago the outage ended, in tenths of a second, assuming that the target's probes keep succeeding. It is set only while the
+    /// prober is confirming the recovery of a target that has failed repeatedly.
+    ///
+    /// The value can be negative. If the prober needed extra failures to declare the target lost, the outage's start was recorded late. To
+    /// make up for that, the outage's end is also moved later, possibly into the future.
     public var recoveryTenths: Int32?
     /// Whether the target is or was in maintenance, and no probe that began after the maintenance has failed.
     public var isFromMaintenance: Bool = false

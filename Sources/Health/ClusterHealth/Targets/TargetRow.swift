@@ -19,9 +19,9 @@ public struct TargetRow: Equatable, Sendable {
     var changeWeight: UInt32
     var changedAt: ClusterTime
 
-    /// A target is flapping while its score is above that of this many fresh changes.
+    /// A target is flapping while its score (`changeWeight`) is above this limit times 1,000, the score of one up/down change.
     static let flapLimit: UInt32 = 5
-    /// The time in which the score of `flapLimit` changes decays to zero.
+    /// The time in which a score of `flapLimit` × 1,000 decays to zero.
     static let flapWindowMilliseconds: UInt64 = 600_000
 
     /// Creates the row of a target whose state is not known yet.
@@ -61,7 +61,7 @@ public struct TargetRow: Equatable, Sendable {
     /// Whether the target was imported from Prometheus, rather than listed in a file or by `watch apply`.
     public var isImported: Bool { listing.sources != 0 }
 
-    /// Whether no source lists the target any more. Such a target is probed until its removal, but cannot go down.
+    /// Whether the target was imported, and no source lists it any more. Such a target is probed until its removal, but cannot go down.
     public var isMissing: Bool { listing.missingSince != nil }
 
     /// The flapping score and its time, exposed only for the encoder.
@@ -75,7 +75,8 @@ public struct TargetRow: Equatable, Sendable {
         return changeWeight - UInt32(min(UInt64(changeWeight), faded))
     }
 
-    /// Restores the start of an outage that began before an edit of the list. The first verdict after the edit only confirmed that outage.
+    /// Backdates the row to the start of `outage`. An edit of the list has replaced the target's row during that outage, so the new row's
+    /// first "down" verdict only continues the outage.
     mutating func resume(_ outage: Outage.Details) {
         (since, sinceWall, incident) = (outage.verdictAt, outage.verdictWall, outage.incident)
     }

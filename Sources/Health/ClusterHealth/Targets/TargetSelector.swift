@@ -2,7 +2,7 @@
 ///
 ///     TargetSelector([Target.Label(name: "role", value: "db")]).matches(target)
 ///
-/// A label may be named as the user wrote it, or as it is exported. As in the metrics, `member` is a target's name.
+/// A label's name may be given as the user wrote it, or as it appears in the metrics. The label `member` matches the target's name.
 public struct TargetSelector: Sendable {
     private let labels: [Target.Label]
 
@@ -22,14 +22,14 @@ public struct TargetSelector: Sendable {
 }
 
 extension Target {
-    /// The value of a label, by the name that the user wrote or by the exported one; nil when the target lacks it.
+    /// The value of a label, or nil if the target lacks it. `wanted` is the label's name as the user wrote it, or as it is in the metrics.
     public func label(_ wanted: String) -> String? {
         func stored(_ name: String) -> String? { labels.first { $0.name == name }?.value }
         if let value = stored(wanted) { return value }
         var candidate: String = Label.exportedName(wanted)
         guard candidate != wanted else { return nil }
-        // A label whose name was taken got one more `exported_` for each collision. So the wanted label is the stored one with the most
-        // prefixes.
+        // When a label's name collided with another, it was stored with the prefix `exported_`, repeated until the name was free. So look
+        // for the stored name with the most prefixes.
         var found: String?
         while let value = stored(candidate) { (found, candidate) = (value, Label.prefix + candidate) }
         return found ?? (wanted == "member" ? name : nil)

@@ -5,8 +5,8 @@ public struct TargetTiming: Equatable, Sendable {
     public let connectTimeout: Duration
     /// The timeout for the whole probe.
     public let timeout: Duration
-    /// The interval, capped at five seconds. This value replaces the interval for the probes that follow a failure, so that a long interval
-    /// does not delay the verdict.
+    /// `interval`, capped at five seconds. After a failure, the next probes are timed by this value instead of `interval`, so that a long
+    /// interval does not delay the verdict.
     public let pace: Duration
 
     /// The time from the start of a failed probe to the start of the probe that confirms the failure.
@@ -23,7 +23,7 @@ public struct TargetTiming: Equatable, Sendable {
             connectTimeout = own ?? min(defaults.connectPatience, response)
             timeout = target.module.isEmpty && target.probe != .http ? connectTimeout : response
         } else {
-            // The default is that of blackbox_exporter under Prometheus's default scrape timeout.
+            // The default of 9.5 s is what blackbox_exporter uses with Prometheus's default scrape timeout.
             timeout = [own, moduleTimeout].compactMap { $0 }.min() ?? defaults.second * 19 / 2
             connectTimeout = timeout
         }
@@ -33,8 +33,8 @@ public struct TargetTiming: Equatable, Sendable {
 extension Target {
     private static let urlSchemes: [String] = ["http://", "https://", "ws://", "wss://"]
 
-    /// Whether the target is a URL. This ignores the module file, because the leader must know each prober's interval and may have a
-    /// different file.
+    /// Whether the target's address is a URL, so that `RosterTiming.urlInterval` applies. The module's definition is not consulted, because
+    /// the leader must compute the same interval as each prober, and their module files may differ.
     var isURL: Bool {
         module.isEmpty ? probe == .http : Target.urlSchemes.contains { address.utf8.starts(with: $0.utf8) { $0 | 0x20 == $1 } }
     }

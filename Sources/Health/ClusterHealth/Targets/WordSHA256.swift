@@ -1,4 +1,4 @@
-/// SHA-256 of a sequence of big-endian 64-bit words. Pure modules cannot import a library for it.
+/// SHA-256 of a sequence of big-endian 64-bit words. It is implemented here because a pure module cannot import a crypto library.
 ///
 /// Source: FIPS 180-4, §6.2.
 package struct WordSHA256 {
