@@ -10,8 +10,9 @@ import RaftCore
 /// missed deadlines double the timeout, which is the maximum. While deadlines are met, the stretch decays by a factor of e in each decay
 /// window.
 ///
-/// Source: Lifeguard (arXiv 1707.00788), local health. Deviation: the score counts only this process's own late timers. It ignores missing
-/// responses, because one bad link would cause those too. Voting among the observers replaces Lifeguard's other rules.
+/// Source: Lifeguard (arXiv 1707.00788), local health. Unlike Lifeguard's score, `lateness` counts only this process's own late timers. It
+/// ignores missing responses, because a single bad link causes missing responses too. Voting among the observers replaces Lifeguard's other
+/// rules.
 struct AwakeClock: Equatable, Sendable {
     private let interval: Int64
     private let decayWindow: Int64
@@ -30,7 +31,7 @@ struct AwakeClock: Equatable, Sendable {
         lastTick = startedAt
     }
 
-    /// The factor that stretches the timeout, in thousandths: 1000 while deadlines are met, and at most 2000.
+    /// The factor that stretches the observer's timeout, in thousandths: 1000 while deadlines are met, and at most 2000.
     var patienceThousandths: UInt32 { 1_000 + UInt32(lateness * 1_000 / AwakeClock.fullLateness) }
 
     /// When the next tick is due.

@@ -26,12 +26,13 @@ public struct ClusterClock: Equatable, Sendable {
     /// Records that this node has proposed a round with the cluster time `time`.
     public mutating func proposed(_ time: ClusterTime, at now: MonotonicInstant) {
         guard time >= anchor?.time ?? time else { return }
-        // Keep an anchor that already gives this time. Replacing it would lose a fraction of a millisecond in every round.
+        // If the current anchor already yields `time` for `now`, keep the anchor. Replacing it would lose a fraction of a millisecond in
+        // every round.
         guard anchor == nil || time != self.time(at: now, wall: WallTime(milliseconds: 0)) else { return }
         anchor = Anchor(time: time, instant: now)
     }
 
-    /// Records that this node has applied a round or loaded a snapshot, which left the view at `time`. The caller skips the round that this
-    /// node proposed last, because the clock counts from that proposal instead.
+    /// Records that this node has applied a round or loaded a snapshot, which left the view at `time`. Do not call this for the round that
+    /// this node proposed last, because the clock already counts from that round's proposal.
     public mutating func applied(_ time: ClusterTime, at now: MonotonicInstant) { anchor = Anchor(time: time, instant: now) }
 }

@@ -1,6 +1,6 @@
-// Computes the "since" time that is shown with a state. Nobody knows what was up while no view existed, so "up for" restarts after such a
-// gap. "Down since" does not, because alerts identify an incident by that time. The rows themselves stay unchanged, because replicas of all
-// versions must derive the same rows.
+// Computes the "since" time that is shown with a state. After a period without a view, the time shown for "up" restarts, because nobody
+// knows what was up during that period. The time shown for "down" does not restart, because alerts identify an incident by it. Only the
+// shown time is adjusted, not the view's rows, because replicas of all versions must derive the same rows.
 
 extension ClusterHealthView {
     /// Since when a member is known to be in its state.

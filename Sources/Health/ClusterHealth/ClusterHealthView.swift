@@ -18,7 +18,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     public internal(set) var unwatched: [Unwatched]
     /// The total time without a view since the cluster was bootstrapped.
     public internal(set) var unwatchedMilliseconds: UInt64
-    /// How much each member is known to have stored. A floor never decreases.
+    /// Each member's floor, which is how much of the log the member is known to have stored. A floor never decreases.
     public internal(set) var floors: NodeMap<StoreFloor> = NodeMap()
     /// How many terms have begun with a leadership transfer.
     public internal(set) var handovers: UInt64 = 0
@@ -34,7 +34,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     /// How many periods without a view are kept.
     public static let maximumUnwatched = 64
 
-    /// Why the leader of `term` was elected. Nil until that leader's first round is applied, or if the leader is older than 0.5.0.
+    /// Why the leader of `term` was elected. Nil until that leader's first round is applied, or if the leader runs a version before 0.5.0.
     public func electionCause(in term: Term) -> ElectionCause? {
         rows.values.compactMap(\.sample?.raft).filter { $0.term == term.rawValue }.compactMap { ElectionCause(rawValue: $0.leadingCause) }
             .first

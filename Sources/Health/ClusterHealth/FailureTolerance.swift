@@ -6,7 +6,8 @@ public struct FailureTolerance: Equatable, Sendable {
     public var ofQuorum: Int
     /// How many probers may fail before targets become unknown. Nil while all probers have results for all their targets.
     public var ofTargets: TargetTolerance?
-    /// The voters' faults from which `ofQuorum` is computed. Nil if the leader is older than 0.5.0.
+    /// What is wrong with the voters, as the leader sees it. `ofQuorum` is computed from this. Nil if the leader runs a version before
+    /// 0.5.0.
     public var faults: VoterFaults?
 
     public init(ofQuorum: Int, ofTargets: TargetTolerance? = nil, faults: VoterFaults? = nil) {
@@ -14,8 +15,8 @@ public struct FailureTolerance: Equatable, Sendable {
     }
 }
 
-/// The failure tolerance of the targets that have a verdict although some prober has no result for them, for example because that prober
-/// lacks their module.
+/// How many more probers may fail before targets become unknown. This covers only targets that still have a verdict, but for which some
+/// prober already has no result, for example because it lacks their module.
 public struct TargetTolerance: Equatable, Sendable {
     /// How many probers may fail without any of these targets becoming unknown.
     public var probers: Int

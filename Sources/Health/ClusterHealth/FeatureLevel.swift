@@ -17,25 +17,26 @@ public enum FeatureLevel {
     /// From this level on, targets may name their probers. Below it, `quorum_probers` is an ordinary label.
     public static let probers: UInt32 = 4
 
-    /// From this level on, a leader keeps firing the warnings that a former leader posted to Alertmanager. No log entry requires this
-    /// feature.
+    /// From this level on, a leader takes over the warnings that a former leader posted to Alertmanager, and keeps them firing. No log
+    /// entry requires this feature.
     public static let warningAlerts: UInt32 = probers
 
-    /// From this level on, a leader compares target lists by their SHA-256, accepts a list's digest as an offer, and decides what
-    /// `maintenance off` ends.
+    /// From this level on, a leader compares target lists by their SHA-256, lets a node offer a list by sending only that digest, and
+    /// decides which maintenance `maintenance off` ends.
     public static let decisions: UInt32 = warningAlerts
 
     /// From this level on, operators may add notices. The first notice prevents a downgrade.
     public static let notices: UInt32 = warningAlerts
 
-    /// From this level on, a new leader keeps two more kinds of a former leader's alerts firing: alerts about receivers, and alerts about
-    /// members that carry the label `since`. No log entry requires this level.
+    /// From this level on, a new leader takes over two more kinds of alert from a former leader: alerts about Alertmanager's receivers, and
+    /// member alerts that have the label `since`. No log entry requires this level.
     public static let outageIdentity: UInt32 = 5
 
-    /// From this level on, probers apply the labels of `Target.Check`. Below it no prober does, because their results would differ.
+    /// From this level on, probers apply the labels of `Target.Check`. Below this level, all probers ignore those labels, because old and
+    /// new probers would otherwise get different results.
     public static let checks: UInt32 = 6
 
-    /// From this level on, a leader keeps firing a former leader's alerts for all kinds of finding. No log entry requires this level.
+    /// From this level on, a new leader takes over a former leader's alerts about findings of every kind. No log entry requires this level.
     public static let findings: UInt32 = 7
 
     /// From this level on, replicas apply the `OutageRound` of a round. No log entry requires this level, so a downgrade stays possible.
@@ -44,8 +45,8 @@ public enum FeatureLevel {
     /// From this level on, replicas keep the warning `fallback`. No log entry requires this feature.
     public static let fallbacks: UInt32 = outages
 
-    /// From this level on, pages wait for probes of dependencies, and a long wait raises a warning. No log entry requires this level, so a
-    /// downgrade stays possible.
+    /// From this level on, a target's page waits for new probes of the targets that it depends on, and a long wait raises a warning. No log
+    /// entry requires this level, so a downgrade stays possible.
     public static let waits: UInt32 = 9
 
     /// The level of this program. Programs that predate feature levels report 0.
@@ -60,7 +61,8 @@ extension RosterCommand {
         // This command only ends maintenance that the view already has, so every member understands the change.
         case .end: 0
         case .maintain, .offer: FeatureLevel.watchedServers
-        // Imported checks stay inactive in the roster until all members support them, so they do not block the source's other changes.
+        // Imported targets with check labels (`Target.Check`) do not need `FeatureLevel.checks`. The labels stay inactive until all members
+        // support them, so an old member does not block the other changes from the same source.
         case .poll(let report): report.listed.targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.modules
         case .dropSource: FeatureLevel.modules
         case .plan, .cancel, .windows: FeatureLevel.plans
@@ -72,8 +74,8 @@ extension RosterCommand {
 extension ClusterHealthView {
     /// The name of a member whose program is too old for `level`, or nil if there is none.
     ///
-    /// Members that have never reported do not count, because an old one is refused when it connects. The result is also nil for a level
-    /// that is already in use, because all programs below that level are refused.
+    /// Members that have never sent a sample are ignored, because such a member is refused when it connects if its program is too old. The
+    /// result is also nil for a level that is already in use, because all programs below that level are refused.
     public func member(below level: UInt32) -> String? {
         guard level > roster.requiredLevel else { return nil }
         return rows.values.first { ($0.sample?.featureLevel ?? level) < level }?.name
@@ -82,8 +84,8 @@ extension ClusterHealthView {
     /// Whether the member has reported `level` or a higher one.
     public func member(_ id: NodeID, hasLevel level: UInt32) -> Bool { rows[id]?.sample?.featureLevel ?? 0 >= level }
 
-    /// The level to which the leader should raise the roster. Targets may already have check labels or `quorum_probers`, which take effect
-    /// only at that level. Nil if no such label is waiting, or if a member is still too old.
+    /// The level to which the leader should raise `Roster.requiredLevel`, so that labels which targets already have take effect. These are
+    /// the labels of `Target.Check`, and `quorum_probers`. Nil if no such label is inactive, or if a member's program is still too old.
     public var dueLevel: UInt32? {
         [(roster.hasWaitingChecks, FeatureLevel.checks), (roster.hasWaitingProbers, FeatureLevel.probers)]
             .first { $0.0 && member(below: $0.1) == nil }?.1

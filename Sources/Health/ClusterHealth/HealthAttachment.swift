@@ -2,14 +2,14 @@ public import RaftCore
 
 /// What a heartbeat and its reply carry beside the consensus message.
 public struct HealthAttachment: Equatable, Sendable {
-    /// In a reply: the sender's sample, when it is newer than the one last attached.
+    /// In a reply: the sender's sample, if it is newer than the last sample that the sender attached.
     public var sample: HealthSample?
     /// In a reply: the sender's report on the other members. Nil if the sender is not a voter.
     public var report: ObserverReport?
     /// A checksum of the view. A reply carries the checksum of the sender's own view. A heartbeat carries the checksum on which a majority
     /// of the voters agree.
     public var digest: ViewDigest?
-    /// In a reply: the sender's report about targets, if it is newer than the last one attached.
+    /// In a reply: the sender's report about targets, if it is newer than the last such report that the sender attached.
     public var targets: TargetReport?
     public var history: HistoryMessage?
     /// In a heartbeat: the leader's count of how many voters may fail.

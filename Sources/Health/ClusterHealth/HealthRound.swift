@@ -2,8 +2,8 @@ public import RaftCore
 
 /// One log entry that updates the view. It has the evidence that the leader had, and the decisions that the leader drew from it.
 ///
-/// A replica needs no clock, flag or rule to apply a round. A replica with the same rule version also derives the decisions again from the
-/// evidence, and compares them.
+/// To apply a round, a replica needs no clock, no command-line flag and no `VerdictRule`. If its rule has the round's `ruleVersion`, the
+/// replica also derives the decisions again from the evidence, and compares them.
 public struct HealthRound: Equatable, Sendable {
     /// The cluster time of the round; never below the previous round's.
     public var clusterTime: ClusterTime
@@ -19,11 +19,12 @@ public struct HealthRound: Equatable, Sendable {
     public var reports: NodeMap<ObserverReport>
     /// The decisions, sorted by member. Only a member whose state, reason or flapping changes has one.
     public var decisions: NodeMap<Decision>
-    /// The gap before this round, if no view existed for longer than a normal change of leader takes.
+    /// The period without a view that this round ends. Nil unless that period was longer than a normal change of leader.
     public var unwatched: Unwatched?
-    /// How much each member is known to have stored.
+    /// How much of the log each member is known to have stored.
     public var floors: NodeMap<StoreFloor> = NodeMap()
-    /// How many terms have begun with a leadership transfer. Each round repeats the count, because earlier versions drop it.
+    /// How many terms have begun with a leadership transfer. Each round repeats the count, because replicas of earlier versions do not
+    /// store it.
     public var handovers: UInt64 = 0
     /// How many leaders were elected without a leadership transfer, not counting the cluster's first leader. Each round repeats the count.
     public var unplannedElections: UInt64 = 0

@@ -1,15 +1,16 @@
 extension HealthSample {
-    /// The age at which a replicated sample is replaced by a newer one even if nothing has changed. The member's own clock measures it.
+    /// The age at which a replicated sample is replaced by a newer sample even if nothing has changed. The age is measured by the member's
+    /// own clock.
     ///
     /// This bounds how far `quorum_member_report_timestamp_seconds` lags behind for a member whose figures are steady.
     public static let maximumAgeMilliseconds: Int64 = 15_000
 
     /// Whether this sample differs enough from the member's replicated sample to be worth replicating.
     ///
-    /// Host figures count only if they have moved: CPU usage by one percentage point, load by 0.1, and free memory or disk space by 1 % of
-    /// the total. Raft counters count, except for the applied index, which moves with every round. Unknown fields of a later version do not
-    /// count, because they might change all the time. The time of measurement counts once it differs by `maximumAgeMilliseconds` in either
-    /// direction. Any change of the other fields counts.
+    /// Host figures count only if they have changed by a minimum amount: CPU usage by one percentage point, load by 0.1, and free memory or
+    /// disk space by 1 % of the total. A change of a Raft counter is enough, except for the applied index, which changes with every round.
+    /// Unknown fields of a later version do not count, because they might change all the time. The time of measurement counts once it
+    /// differs by `maximumAgeMilliseconds` in either direction. Any change of the other fields counts.
     ///
     /// - Parameter other: the sample that is already replicated. If it is nil, the result is true.
     public func differsMeaningfully(from other: HealthSample?) -> Bool {

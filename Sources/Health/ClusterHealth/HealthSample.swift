@@ -16,7 +16,7 @@ public struct HealthSample: Equatable, Sendable {
     public var featureLevel: UInt32
     /// A checksum of the member's probe modules, without secrets; nil when it has no module file.
     public var modulesDigest: UInt64?
-    /// A checksum of the member's recurring windows; nil when it has no maintenance file.
+    /// A checksum of the member's recurring maintenance windows; nil when it has no maintenance file.
     public var windowsDigest: UInt64?
     /// Whether an Alertmanager accepts the member's posts.
     public var reachesAlertmanager: Bool = false
@@ -71,8 +71,8 @@ public struct HealthSample: Equatable, Sendable {
         public var electionsStarted: UInt64
         public var electionsWon: UInt64
         public var appliedIndex: UInt64
-        /// How many elections the member has won for each cause, in the order of `ElectionCause.allCases`. Versions before 0.5.0 send none,
-        /// and a later version may send more.
+        /// For each cause in `ElectionCause.allCases`, how many elections with that cause the member has won. The array is empty for
+        /// versions before 0.5.0, and may be longer for a later version that knows more causes.
         public var electionCauses: [UInt64] = []
         /// The raw value of the `ElectionCause` that made the member leader of `term`, or 0 if it is not the leader.
         public var leadingCause: UInt32 = 0

@@ -9,11 +9,11 @@ public struct MemberRow: Equatable, Sendable {
     /// The member's maintenance, copied from the Raft configuration. It may already have ended.
     public var maintenance: Membership.Maintenance?
     public var state: MemberState
-    /// Whether the member is really up, also during maintenance. Nil while that is unknown.
+    /// Whether the member is up or down. Unlike `state`, this is tracked during maintenance too. Nil while it is unknown.
     public var isUp: Bool?
     /// Why the member is down. It is set exactly while `isUp` is false.
     public var downReason: DownReason?
-    /// When the state was entered.
+    /// When the member entered its current state.
     public var since: ClusterTime
     public var sinceWall: WallTime
     /// How often the member has entered each state, in the order of `MemberState.allCases`.
@@ -29,8 +29,8 @@ public struct MemberRow: Equatable, Sendable {
     /// The latest sample.
     public var sample: HealthSample?
 
-    /// How many up/down changes are remembered. This many changes exceed the greatest flap limit, and already stretch `up-after` to its
-    /// maximum. So further changes would not affect a decision.
+    /// How many up/down changes are remembered. Remembering more would not affect any decision: even with the greatest flap limit, a member
+    /// with this many changes is flapping and has the longest `up-after` wait.
     public static let maximumRecentChanges = 64
 
     /// Creates the row of a member whose state is not known yet.
@@ -52,7 +52,8 @@ public struct MemberRow: Equatable, Sendable {
         self.init(name: member.name, role: member.role, address: member.address, webURL: member.webURL)
     }
 
-    /// Whether the member responds again, and counts as down only until `up-after` has passed. `downReason` then describes the past.
+    /// Whether the member responds again, but still counts as down because `up-after` has not passed yet. `downReason` then says why it was
+    /// unreachable before.
     public var respondsAgain: Bool { isUp == false && reachableSince != nil }
 
     /// The row's current state in the form of a decision, for comparison with a new decision.
@@ -72,7 +73,8 @@ public struct MemberRow: Equatable, Sendable {
         maintenance = member.maintenance
     }
 
-    /// Records what the round's reports say about contact with the member. Inconclusive reports leave `reachableSince` unchanged.
+    /// Records what the round's reports say about contact with the member. If too few voters have reported (`conclusive` is false),
+    /// `reachableSince` stays unchanged.
     mutating func take(_ evidence: Evidence, conclusive: Bool, at time: ClusterTime) {
         observersReaching = UInt32(evidence.reaching)
         guard conclusive else { return }

@@ -21,7 +21,7 @@ public struct Notice: Equatable, Sendable {
     public func isActive(at wall: WallTime) -> Bool { !isEnded && end.map { wall < $0 } ?? true }
 }
 
-/// The notices, as a part of the replicated view. The leader applies commands, and replicas only store the result.
+/// The notices, as a part of the replicated view. Only the leader runs a `Command`. The replicas just store the resulting notices.
 public struct Notices: Equatable, Sendable {
     /// All stored notices, oldest first.
     public private(set) var all: [Notice]
@@ -29,14 +29,15 @@ public struct Notices: Equatable, Sendable {
     public private(set) var lastID: UInt32
 
     public enum Command: Equatable, Sendable {
-        /// Adds a notice. If an active notice has the same text and target, only its end changes, so the command is safe to repeat.
+        /// Adds a notice. If an active notice has the same text and target, only that notice's end time is updated, so the command is safe
+        /// to repeat.
         case add(text: String, target: String, seconds: UInt32?)
-        /// Ends or deletes a notice. Without an ID, the command applies to the only active notice.
+        /// Ends or deletes a notice. The ID may be omitted if exactly one notice is active.
         case end(id: UInt32?, deletes: Bool)
     }
 
     public enum Refusal: Error, Equatable, Sendable {
-        /// The program of this member is below `FeatureLevel.notices`.
+        /// The named member runs a program that is below `FeatureLevel.notices`.
         case memberTooOld(String)
         case tooMany
         case notActive(id: UInt32?)

@@ -3,21 +3,22 @@ public import RaftCore
 /// This node's failure detector for the other members, as a pure value.
 ///
 /// The caller reports each contact, connection and refusal with the instant at which it happened, and calls `tick` once per interval. The
-/// observer then says which members it has lost. The caller must pass in all received input before the next tick, so that a process that
-/// was stalled does not judge members whose messages it has not read yet.
+/// observer then says which members it has lost. The caller must pass in all received input before the next tick, so that after a stall,
+/// this process does not declare members lost whose messages it has not read yet.
 ///
 /// A member is lost
-/// - by **silence**, when there has been no contact for `downAfter` of awake time. `AwakeClock` stretches this timeout after missed
-///   deadlines.
+/// - by **silence**, when there has been no contact for `downAfter`. Only awake time counts, which is time in which this process was
+///   running. `AwakeClock` measures it, and lengthens the timeout if this process's timers have been late.
 /// - by **refusal**, when its connection broke at least `refusalDelay` of awake time ago, and a redial since then was refused.
 ///
-/// Any contact or new connection cancels both. No member is lost during the first `downAfter` of being watched, because an observer that
-/// has just started may simply not have heard from it yet. A contact during that time is reported at once.
+/// Any contact or new connection ends both kinds of loss. A member is never lost within `downAfter` after the observer began to watch it,
+/// because the observer may simply not have heard from it yet. A contact during that time is reported at once.
 ///
-/// The same grace period applies when an observer that has lost a majority of the voters hears one of them again. The observer's own
-/// network may have been at fault, and its links to the other members then return one by one.
+/// If the observer has lost a majority of the voters and then hears one of them again, all members get the same grace period. The
+/// observer's own network may have been at fault, and its links to the other members then return one by one.
 ///
-/// A member that says that it waits to heal cannot take part. The report treats it as silent, although `contacts` shows that it responds.
+/// A member whose store was rolled back says that it "waits to heal", and cannot take part in Raft until it has healed. `report` treats
+/// such a member as timed out, although `contacts` shows that it responds.
 public struct Observer: Equatable, Sendable {
     public let configuration: ObserverConfiguration
     private var clock: AwakeClock
@@ -87,13 +88,13 @@ public struct Observer: Equatable, Sendable {
     /// The factor that stretches `downAfter`, in thousandths: 1000 while this observer meets its own deadlines, and at most 2000.
     public var patienceThousandths: UInt32 { clock.patienceThousandths }
 
-    /// When to tick next: one interval after the last tick, or earlier when a report changes before that.
+    /// When to tick next: one interval after the last tick, or earlier if the result of `report` may change before then.
     public var nextTick: MonotonicInstant { min(clock.nextTick, nextChange ?? .never) }
 
     /// The earliest instant at which the report may change through the passage of time alone. Nil if it cannot.
     ///
-    /// The result is exact within the current tick interval. Later on, the stretched timeout may shrink and bring the change forward, so
-    /// ask again after each tick.
+    /// The result is exact within the current tick interval. A change after that may come earlier than predicted, because
+    /// `patienceThousandths` may fall and shorten the timeout. So ask again after each tick.
     public var nextChange: MonotonicInstant? {
         var earliest: Int64?
         for (_, entry) in watched {
@@ -112,7 +113,7 @@ public struct Observer: Equatable, Sendable {
         return report
     }
 
-    /// This observer's contact with each member's process. Unlike in `report`, a member that waits to heal counts as reached if it
+    /// Whether each member's process responds to this observer. Unlike in `report`, a member that waits to heal counts as reached if it
     /// responds.
     public var contacts: NodeMap<Observation> {
         var contacts: NodeMap<Observation> = NodeMap()

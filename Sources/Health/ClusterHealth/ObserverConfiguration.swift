@@ -2,11 +2,13 @@ import RaftCore
 
 /// The timeouts of an `Observer`. The initialiser validates them.
 public struct ObserverConfiguration: Equatable, Sendable {
-    /// How long a member may be silent before it is lost. This is awake time, and missed deadlines can stretch it.
+    /// How long a member may be silent before it is lost. `AwakeClock` measures this time, and lengthens it if the observer's own timers
+    /// have been late.
     public let downAfter: Duration
-    /// How often the observer is ticked. A longer gap between ticks counts as only one interval of awake time, and as missed deadlines.
+    /// How often the observer is ticked. If two ticks are further apart, `AwakeClock` counts only one interval of that time, and treats a
+    /// long delay as missed deadlines.
     public let tickInterval: Duration
-    /// How long after its connection broke a member counts as lost, if a redial was refused.
+    /// If a member's connection breaks and a redial is refused, the member counts as lost this long after the break.
     public let refusalDelay: Duration
     /// `downAfter` in nanoseconds, precomputed because every input needs it.
     let downAfterNanoseconds: Int64

@@ -2,13 +2,13 @@ public import RaftCore
 
 /// One observer's opinion of one member.
 public enum Observation: UInt8, Equatable, Sendable, CaseIterable {
-    /// The observer counts neither for nor against the member. For example, it has not heard from the member yet, or the member has only
-    /// just begun to wait to heal.
+    /// The observation counts neither for nor against the member. For example, the observer has not heard from the member yet. Or the
+    /// member has only just said that it waits to heal, because its store was rolled back.
     case noOpinion = 0
     /// The observer is in contact with the member.
     case reaching = 1
     /// The member has timed out, because there was no contact for `down-after` of the observer's awake time. `AwakeClock` stretches the
-    /// timeout after missed deadlines. A contact does not count while the member waits to heal.
+    /// timeout after missed deadlines. While the member waits to heal its rolled-back store, its messages do not count as contact.
     case lostBySilence = 2
     /// The member's connection broke at least `refusalDelay` ago, and a redial since then was refused.
     case lostByRefusal = 3

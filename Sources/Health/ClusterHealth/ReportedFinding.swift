@@ -6,12 +6,12 @@ public struct ReportedFinding: Equatable, Sendable {
     public var count: UInt32
     /// Where in a file the problem is, as `file:line:column`. Empty if there is no such position.
     public var position: String
-    /// The names that the finding is about. They are limited to names that the view already has.
+    /// The names that the finding is about, such as those of targets. Only names that already occur in the view are allowed.
     public var names: [String]
     /// The encoded fields that a later version has added. They are passed on unchanged.
     public var extra: [UInt8] = []
 
-    /// The kind that says that the reporter cannot use the subject's stored address.
+    /// The value of `kind` if the reporting member cannot use the address that the cluster has stored for the member `subject`.
     public static let staleAddress: String = "address_stale"
 
     public init(kind: String, subject: String, count: UInt32, position: String, names: [String]) {

@@ -1,6 +1,6 @@
 /// Time during which no view existed: the quorum was lost, or all nodes were down.
 public struct Unwatched: Equatable, Sendable {
-    /// The time of the last round before the gap, by the clock of the former or the present leader.
+    /// The time of the last round before the gap, by the wall clock of either the former or the present leader.
     public let from: WallTime
     /// The time of the first round after the gap.
     public let to: WallTime

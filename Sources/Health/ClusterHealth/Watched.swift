@@ -7,16 +7,18 @@ struct Watched: Equatable, Sendable {
     private var lastContact: Int64?
     private var brokenAt: Int64?
     private var refusedSinceBreak = false
-    /// Whether the member has refused a dial before any contact, as a dead one does after this node's restart.
+    /// Whether the member has refused a dial before any contact. That happens if the member's process was already dead when this node
+    /// started.
     private var refusedAtFirst: Bool = false
     /// The member does not count as lost before this instant, because this node's own links are only just returning.
     private var reprievedUntil: Int64?
     private var reprievesSinceContact: Int = 0
-    /// The last contact before the member said that it waits to heal. Nil while the member does not wait. The value is kept when the member
-    /// restarts.
+    /// If the member waits to heal its rolled-back store, the time of the last contact before it said so. Nil while the member does not
+    /// wait. The value is kept when the member restarts.
     private var tookPartUntil: Int64?
 
-    /// Limits the grace periods between two contacts, so that a flapping link cannot hide a dead member.
+    /// How often `reprieve` may grant a grace period without a contact in between. The limit ensures that a flapping link cannot hide a
+    /// dead member.
     private static let maximumReprieves: Int = 3
 
     init(since: Int64) { self.since = since }
@@ -45,7 +47,7 @@ struct Watched: Equatable, Sendable {
 
     mutating func said(waitsToHeal: Bool) { tookPartUntil = waitsToHeal ? tookPartUntil ?? lastContact ?? since : nil }
 
-    /// Gives the member `down-after` to reconnect.
+    /// Grants the member a grace period of `down-after` to reconnect, during which it does not count as lost.
     mutating func reprieve(_ configuration: ObserverConfiguration, now: Int64) {
         guard !isReprieved(now: now), reprievesSinceContact < Watched.maximumReprieves else { return }
         reprievedUntil = now + configuration.downAfterNanoseconds
@@ -60,12 +62,13 @@ struct Watched: Equatable, Sendable {
         return now >= due ? .lostBySilence : .noOpinion
     }
 
-    /// The observer's contact with the member's process, regardless of whether the member waits to heal.
+    /// Whether the member's process responds to the observer, regardless of whether the member waits to heal.
     func observation(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
         let heard: Observation = heard(configuration, patience: patience, now: now)
         guard heard.isLost else { return heard }
         if isReprieved(now: now) { return .noOpinion }
-        // A refusal before the first contact only sets the reason. It does not shorten the wait, because the member may be starting too.
+        // If a dial was refused before the first contact, report the refusal as the reason. Such a refusal does not make the member lost
+        // any sooner, because the member may still be starting.
         return refusedAtFirst && lastContact == nil ? .lostByRefusal : heard
     }
 

@@ -1,5 +1,6 @@
 extension ClusterHealthView {
-    /// For each target that the last entry has added, the twin whose history the target inherits.
+    /// Pairs each target that the last log entry has added with its twin, if it has one. A twin is an older target with the same address
+    /// and probe settings, whose history the new target inherits (see `Succession`).
     ///
     /// - Parameter old: the view before that entry.
     /// - Returns: each new target's position in this view's roster, and its twin's position in the old roster.
@@ -18,7 +19,8 @@ extension ClusterHealthView {
 }
 
 extension UptimeLedger {
-    /// The outages that the last entry has opened or closed, sorted by ID. An outage that a new ID has inherited is not included.
+    /// The outages that the last log entry has opened or closed, sorted by the ID of their target or node. An outage that a newly added
+    /// target or node has inherited is not included.
     ///
     /// - Parameter old: the ledger before that entry.
     /// - Complexity: O(1) if no track has changed, because the arrays then share their storage.

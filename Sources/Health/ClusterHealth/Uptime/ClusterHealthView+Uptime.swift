@@ -1,7 +1,7 @@
 import RaftCore
 
 extension ClusterHealthView {
-    /// Adopts another replica's history, which must be as of the last round, if it covers more than this view's own history.
+    /// Adopts another replica's history if it has more `coverage` than this view's own. Both histories must end at the same round.
     ///
     /// - Returns: whether the history was adopted.
     @discardableResult
@@ -17,7 +17,7 @@ extension ClusterHealthView {
     /// - Returns: whether the earlier history was adopted.
     @discardableResult
     public mutating func keepOlderHistory(of earlier: ClusterHealthView) -> Bool {
-        // Keep the earlier counts, because a leader of an earlier version leaves them out of its snapshots.
+        // Do not let these two counters fall. This view may come from the snapshot of a leader whose older version leaves them out.
         handovers = max(handovers, earlier.handovers)
         unplannedElections = max(unplannedElections, earlier.unplannedElections)
         guard var history = earlier.uptime, history.nodes.timeline.now > uptime?.nodes.timeline.now ?? -1, let clusterTime, let wallTime
@@ -50,7 +50,7 @@ extension ClusterHealthView {
     mutating func recordUptime(after round: HealthRound, _ succession: Succession, isNew: Bool, previous: ClusterTime?) {
         guard let time = clusterTime else { return }
         uptime?.record(rows, at: time, wall: round.wallTime)
-        // A maintenance expires without any entry in the round, so check for that here.
+        // A round does not say that a target's maintenance has expired, so compare the times here.
         let hasExpiry = roster.maintained.contains { $0.maintenance?.holds(at: previous ?? time) != $0.maintenance?.holds(at: time) }
         let haveTargetsChanged: Bool = round.roster != nil || isNew || hasExpiry
         if haveTargetsChanged { uptime?.record(roster, succession, at: time, wall: round.wallTime) }

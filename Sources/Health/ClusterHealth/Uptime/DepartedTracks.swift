@@ -1,6 +1,6 @@
 import RaftCore
 
-/// The histories of removed targets or nodes. A name that returns continues its own history.
+/// The histories of removed targets or nodes. If a target or node with the same name is added later, it continues that history.
 struct DepartedTracks: Equatable, Sendable {
     /// The entries, sorted by the checksum of the name. Each checksum occurs once.
     private(set) var entries: [Entry] = []
@@ -15,8 +15,8 @@ struct DepartedTracks: Equatable, Sendable {
         fileprivate func isKept(at now: Int64) -> Bool { now - track.spans.end <= UptimeWindow.month.milliseconds }
     }
 
-    /// The most entries that are kept. Beyond this limit, the shortest-lived are dropped first, so that the churn of service discovery does
-    /// not push out a server's history.
+    /// The maximum number of entries. Beyond it, the entries with the shortest history are dropped first, so that short-lived targets from
+    /// service discovery do not push out the history of a long-lived server.
     static let maximumCount = 20_000
     private static let maximumReasonBytes = 4_096
 
@@ -56,7 +56,8 @@ struct DepartedTracks: Equatable, Sendable {
 
     mutating func updateTracks(_ change: (inout UptimeTrack) -> Void) { for index in entries.indices { change(&entries[index].track) } }
 
-    /// Adds the tracks in `leaving`. Drops the entries that have expired, and those whose names are in `arrived`.
+    /// Adds the tracks in `leaving`. Drops the entries that have expired, and the entries whose name checksum is in `arrived`, because
+    /// those names are in use again.
     ///
     /// - Complexity: O(n log n)
     mutating func update(adding leaving: [Entry], arrived: [UInt64], now: Int64) {

@@ -1,12 +1,13 @@
 public import RaftCore
 
-/// What a leader and a follower tell each other, so that the one with less history gets the other's.
+/// A message between a leader and a follower about their `UptimeHistory`. The node whose history is less complete uses these messages to
+/// fetch the other node's history.
 public struct HistoryMessage: Equatable, Sendable {
     public var mark: Mark
     public var request: Request?
     public var part: Part?
 
-    /// How much history the sender had when it had applied an index.
+    /// How complete the sender's history was after it had applied the log entry at `index`.
     public struct Mark: Equatable, Sendable {
         public var index: LogIndex
         /// The sender's `UptimeHistory.coverage` at that index.
@@ -18,7 +19,8 @@ public struct HistoryMessage: Equatable, Sendable {
         }
     }
 
-    /// Requests the bytes from `offset` on of a history as of the index `earliest` or later.
+    /// Requests the receiver's `UptimeHistory.archive`, starting at byte `offset`. The archive must have been made at the log index
+    /// `earliest` or later.
     public struct Request: Equatable, Sendable {
         public var earliest: LogIndex
         public var offset: Int
@@ -29,7 +31,7 @@ public struct HistoryMessage: Equatable, Sendable {
         }
     }
 
-    /// Bytes of `UptimeHistory.archive` as of an index.
+    /// A chunk of the `UptimeHistory.archive` that the sender made at the log index `index`.
     public struct Part: Equatable, Sendable {
         public var index: LogIndex
         public var offset: Int

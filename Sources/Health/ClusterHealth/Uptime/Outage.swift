@@ -1,4 +1,4 @@
-/// One outage of a target or member. It begins when the subject is down outside maintenance, and ends when it is up again.
+/// One outage of a target or member. It begins when the target or member is down outside maintenance, and ends when it is up again.
 public struct Outage: Equatable, Sendable {
     public let start: WallTime
     /// When the outage ended. Nil while it lasts.

@@ -1,6 +1,7 @@
-/// Reads what `pack` has appended. Any input is safe: past the end of the bytes, the reader returns zeros and sets `isDamaged`.
+/// Reads the values that the `pack` methods of `[UInt8]` have written. Any input is safe: past the end of the bytes, the reader returns
+/// zeros and sets `isDamaged`.
 ///
-/// The history is packed in memory as well, so that a snapshot copies a target's past without parsing it.
+/// The uptime history uses this format in memory as well as on disk, so that a snapshot can copy a target's history without parsing it.
 struct PackedReader {
     private let bytes: [UInt8]
     private(set) var position = 0

@@ -5,11 +5,11 @@ import RaftCore
 ///     view.uptime?.targets.totals(of: UInt64(row.id.rawValue), last: UptimeWindow.month.milliseconds).ratio
 ///
 /// Every round extends the history, whichever version proposed the round. Earlier versions drop all or part of the history, so replicas may
-/// differ. The replica with less `coverage` then fetches another's copy. No verdict and no digest depends on the history.
+/// differ. A replica with less `coverage` then fetches the history from another replica. No verdict and no digest depends on the history.
 ///
 /// A wall clock that jumps by more than 5 s changes dates, but not durations. A suspension of all machines counts as no data, if the kernel
-/// reports it. A machine that boots with its clock in the past does not record how long all nodes were down. Beyond 512 separate gaps in
-/// the data, the closest gaps are merged, and their sum stays exact.
+/// reports it. If all nodes were down and the new leader boots with its clock in the past, the length of that gap is not recorded. If the
+/// data has more than 512 gaps, the gaps that are closest together are merged, and their total length stays exact.
 public struct UptimeHistory: Equatable, Sendable {
     public internal(set) var targets = UptimeLedger()
     public internal(set) var nodes = UptimeLedger()
@@ -18,15 +18,17 @@ public struct UptimeHistory: Equatable, Sendable {
     private var restart: Restart?
     /// Whether open outages have their `Outage.Details`.
     var keepsDetails: Bool = false
-    /// How many rounds with an `OutageRound` the history has applied. A node that was downgraded for a while has missed some. A round with
-    /// `restsOnProbes` counts twice. A replica of version 0.6.0 decides such a round differently, and counts it only once. So that
-    /// replica's `coverage` falls behind, which makes it fetch another replica's history.
+    /// How many rounds with an `OutageRound` the history has applied. The count is part of `coverage`. So a node that has missed such
+    /// rounds while it was downgraded falls behind, and fetches another replica's history.
+    ///
+    /// A round with `OutageRound.restsOnProbes` counts twice. Version 0.6.0 applies such a round differently, and counts it only once. So a
+    /// replica of that version falls behind too.
     private var detailedRounds: Int64 = 0
     /// The recent mass failures, oldest first. Only the last one can still be ongoing.
     public private(set) var massFailures: [MassFailure] = []
 
-    /// The last gap that was measured only by wall clocks, as after a restart of all nodes. A clock is often wrong after a boot, so for an
-    /// hour any step of the clock corrects the gap's length.
+    /// The last gap in the data whose length only the wall clock could measure, as after a restart of all nodes. The wall clock is often
+    /// wrong after a boot. So if it jumps within the next hour, the gap's length is corrected by the same amount.
     private struct Restart: Equatable, Sendable {
         let nodesPosition: Int64
         let targetsPosition: Int64
@@ -81,7 +83,7 @@ public struct UptimeHistory: Equatable, Sendable {
         self.init(encoded: Array(present), departed: Array(archive[reader.position...]), details: Array(details))
     }
 
-    /// The encoded history in the form that version 0.1.0 can read, without departed targets and nodes, and without outage details.
+    /// The encoded history in the form that version 0.1.0 can read, without removed targets and nodes, and without outage details.
     public var encoded: [UInt8] {
         var bytes: [UInt8] = []
         bytes.pack(UptimeHistory.format)
@@ -92,7 +94,7 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// The encoded histories of departed targets and nodes. Empty if there are none.
+    /// The encoded histories of removed targets and nodes. Empty if there are none.
     public var encodedDeparted: [UInt8] {
         var bytes: [UInt8] = []
         guard !nodes.departed.isEmpty || !targets.departed.isEmpty else { return bytes }
@@ -113,8 +115,8 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// The whole history as one byte array. An empty first block signals that details follow, which happens only while every member can
-    /// read them.
+    /// The whole history as one byte array. If the first block is empty, `encodedDetails` follows it. The details are included only while
+    /// every member's version can read them.
     public var archive: [UInt8] {
         var bytes: [UInt8] = []
         if keepsDetails { for block in [[], encodedDetails] { bytes.pack(block: block) } }
@@ -125,7 +127,8 @@ public struct UptimeHistory: Equatable, Sendable {
     /// A measure of how complete the history is. Of two copies at the same log index, the one with more coverage is the more complete.
     ///
     /// The value is how many milliseconds the history reaches back, summed over all targets and nodes. `detailedRounds` is added only while
-    /// the history keeps details, because a member of an earlier version could never catch up with that count.
+    /// `keepsDetails` is true. At other times a member may run an earlier version, which does not count those rounds and so could never
+    /// catch up.
     ///
     /// - Complexity: O(targets)
     public var coverage: UInt64 { nodes.coverage &+ targets.coverage &+ (keepsDetails ? UInt64(detailedRounds) : 0) }
@@ -145,8 +148,8 @@ public struct UptimeHistory: Equatable, Sendable {
         let wall = round.wallTime.milliseconds.packable
         let byWall = wall - lastWall.milliseconds.packable
         let byCluster = Int64(clamping: round.clusterTime.millisecondsSince(time)).packable
-        // Use the wall clock unless it has jumped. Cluster time loses a fraction of a millisecond in each round, and often the whole
-        // duration of a leader change.
+        // Measure the elapsed time by the wall clock, unless that clock has jumped. Cluster time is less exact: it loses a fraction of a
+        // millisecond in each round, and often the whole duration of a leader change.
         let drift = 2 + byCluster / 100
         let lag = round.unwatched == nil ? UptimeHistory.longestLeaderChange : 0
         let elapsed = (max(0, byCluster - drift)...(byCluster + drift + lag)).contains(byWall) ? byWall : byCluster
@@ -191,8 +194,8 @@ public struct UptimeHistory: Equatable, Sendable {
             })
     }
 
-    /// Records the current mass failure, or its end if `mass` is nil. A change of the incident or the severity changes the alert's labels,
-    /// so it closes the former mass failure.
+    /// Records the current mass failure, or its end if `mass` is nil. If the incident or the severity has changed, the former mass failure
+    /// is closed and a new one begins, because the alert gets other labels.
     mutating func record(_ mass: MassFailure?, at time: ClusterTime) {
         if var former = massFailure {
             massFailures.removeLast()

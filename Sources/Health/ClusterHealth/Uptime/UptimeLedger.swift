@@ -60,7 +60,7 @@ public struct UptimeLedger: Equatable, Sendable {
 
     var coverage: UInt64 { tracks.reduce(departed.coverage) { $0 &+ UInt64(timeline.now - $1.spans.start) } }
 
-    /// The maintenance that a departed target was in when it left.
+    /// The maintenance that the target with this name was in when it was removed.
     func maintenance(ofDeparted name: String) -> Membership.Maintenance? {
         departed.entry(named: UptimeLedger.keys(of: name), now: timeline.now)?.maintenance
     }
@@ -107,9 +107,10 @@ public struct UptimeLedger: Equatable, Sendable {
         open = tracks.indices.filter { tracks[$0].hasOutage }
     }
 
-    /// Assigns a track to each reading: the existing track with its ID, the track of a predecessor, or a new track.
+    /// Rebuilds `tracks` with one track for each of `readings`. A known ID keeps its track. A new ID continues the track of a predecessor,
+    /// such as a removed target with the same name, or else gets an empty track.
     ///
-    /// - Returns: the tracks whose IDs are gone, and the keys of the names with new IDs.
+    /// - Returns: the tracks whose IDs are not in `readings`, and the result of `keys(of:)` for the name of each new ID.
     private mutating func match(
         _ readings: [Reading], _ succession: Succession, at time: ClusterTime, name: (Int) -> String
     ) -> (gone: [UptimeTrack], arrived: [UInt64]) {
@@ -136,27 +137,29 @@ public struct UptimeLedger: Equatable, Sendable {
             (track.id, track.nameChecksum) = (reading.id, checksum)
             return track
         }
-        // The sort is stable, so a successor with the same name takes precedence over a twin.
+        // The sort is stable, so `moves` stay ahead of `renames`. If a removed target has both kinds of successor, its page therefore goes
+        // to the new target with the same name, not to its twin (see `Succession`).
         handOnPages(of: &gone, successors: (moves + renames).sorted { $0.former < $1.former }, at: time)
         return (gone, arrived)
     }
 
-    /// Chooses the history that a new target continues: either that of a removed target with the same name, or that of its twin.
+    /// Chooses whose history a new target continues: a removed target with the same name, or the new target's twin. A twin is a target with
+    /// the same address and probe settings (see `Succession`).
     ///
-    /// The twin's history wins if it reaches back at least as far, because it also covers the time in which the name was absent. That
-    /// happens when a target is renamed, and later renamed back.
+    /// The twin's history wins if it reaches back at least as far, because it also covers the time in which no target had this name. Both
+    /// candidates exist when a target is renamed, and later renamed back.
     private func predecessor(named keys: [UInt64], or twin: UptimeTrack?) -> UptimeTrack? {
         guard let namesake = departed.entry(named: keys, now: timeline.now)?.track else { return twin }
         guard let twin, twin.spans.start <= max(namesake.spans.start, timeline.now - UptimeTimeline.retention) else { return namesake }
         return twin
     }
 
-    /// The two keys under which a departed track may be stored. A track gets its `NameKey` when it departs, but keeps its checksum if the
-    /// name is not available then, as for a node.
+    /// The two keys under which `departed` may store the track of `name`. A removed target's track is stored under the name's `NameKey`. If
+    /// the name is not available at the removal, as for a node, the track stays under `checksum(of:)`.
     private static func keys(of name: String) -> [UInt64] { [NameKey.of(name), checksum(of: name)] }
 
-    /// The checksum of a name, as the tracks of present targets and nodes store it. Similar names can collide in it, unlike in a `NameKey`,
-    /// but it is kept because version 0.1.0 relies on it.
+    /// The value of `UptimeTrack.nameChecksum` for a target or node that has not been removed. Similar names can have the same checksum,
+    /// which `NameKey` avoids. This checksum is still used because version 0.1.0 relies on it.
     private static func checksum(of name: String) -> UInt64 {
         var checksum = WordChecksum(purpose: 0x7570_7469_6d65)
         checksum.add(Array(name.utf8))

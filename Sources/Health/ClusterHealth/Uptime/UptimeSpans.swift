@@ -6,8 +6,8 @@ struct UptimeSpans: Equatable, Sendable {
     /// The packed spans. Each is a bit mask that says which of its totals are not 0, followed by those totals.
     private var bytes: [UInt8] = []
 
-    /// The number of spans that `merge` reduces the list to. Merging can always get this far. There are 115 boundaries, so at most 116
-    /// merged spans lie between boundaries, and at most 115 spans cross one.
+    /// The number of spans that `merge` reduces the list to. That is always possible, although no merge may cross any of the 115
+    /// `UptimeTimeline.boundaries`. At most 116 merged spans lie between boundaries, and at most 115 unmerged spans cross a boundary.
     static let mergedCount = 240
     static let maximumCount = 336
     private static let maximumSpanBytes = 36
@@ -57,7 +57,8 @@ struct UptimeSpans: Equatable, Sendable {
         if expiredBytes > 0 { bytes = Array(bytes[expiredBytes...]) }
     }
 
-    /// Merges neighbouring spans that no boundary separates, oldest first. The totals between any two boundaries stay exact.
+    /// Merges neighbouring spans, oldest first, but never across a position in `boundaries`. The totals between any two boundaries stay
+    /// exact.
     mutating func merge(within boundaries: [Int64]) {
         var reader = PackedReader(bytes)
         var merged = UptimeSpans(at: start)

@@ -1,4 +1,5 @@
-/// A clock that runs only while there is data, with the gaps in which it stood still. Positions are milliseconds on this clock.
+/// A clock that runs only while the cluster has data, and a list of the gaps in which the clock stood still. A "position" is a reading of
+/// this clock, in milliseconds.
 ///
 /// A gap is stored once for all targets. Nothing expires during a gap, so a wrong wall clock cannot erase the history.
 struct UptimeTimeline: Equatable, Sendable {
@@ -53,7 +54,8 @@ struct UptimeTimeline: Equatable, Sendable {
         gaps[index].length = (gaps[index].length + milliseconds).packable
     }
 
-    /// The clock's position `ago` real milliseconds ago. It is negative for a time before the clock started.
+    /// The clock's position at a past time. `ago` is in real milliseconds, which include the gaps. The result is negative for a time before
+    /// the clock started.
     func position(ago: Int64) -> Int64 {
         var (position, left) = (now, ago)
         for gap in gaps.reversed() {

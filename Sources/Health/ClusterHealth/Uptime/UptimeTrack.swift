@@ -2,7 +2,7 @@
 struct UptimeTrack: Equatable, Sendable {
     /// The `TargetID` or `NodeID`.
     var id: UInt64
-    /// A checksum of the name, by which a successor with the same name finds this track.
+    /// A checksum of the name. A new target or node with the same name uses it to find and continue this track.
     var nameChecksum: UInt64
     var spans: UptimeSpans
     /// The state since the end of `spans`.
@@ -65,11 +65,12 @@ struct UptimeTrack: Equatable, Sendable {
         set { outage?.details = newValue }
     }
 
-    /// - Parameter isUp: the real state. If it is true, an open outage ends even during maintenance.
+    /// - Parameter isUp: whether the target or node is up, regardless of maintenance. If it is true, an open outage ends even during
+    ///   maintenance.
     func isChanged(by newState: State, isUp: Bool?) -> Bool { newState != state || (isUp == true && hasOutage) }
 
     mutating func enter(_ newState: State, isUp: Bool?, reason: String, on timeline: UptimeTimeline, wall: Int64) {
-        // The time in which the probers were only confirming a recovery counts as up.
+        // If the target has recovered, backdate the new state, so that the time spent confirming the recovery counts as uptime.
         let recoveredAt: Int64? = newState != .up ? nil : isUnconfirmed ? spans.end : details?.recoveredAt
         let position: Int64 = min(max(spans.end, recoveredAt ?? .max), timeline.now)
         let span = currentSpan(at: position)
@@ -103,8 +104,8 @@ struct UptimeTrack: Equatable, Sendable {
         return all.suffix(Outage.maximumListed).reversed()
     }
 
-    /// The open outage, with its downtime so far. An outage that began at the end of a maintenance counts only once a probe has failed
-    /// since then.
+    /// The open outage, with its downtime so far. If the outage began at the end of a maintenance, the result is nil until a probe has
+    /// failed after that maintenance.
     func openOutage(now: Int64) -> Outage? {
         guard var outage, !(isUnconfirmed && beganOutage) else { return nil }
         outage.downMilliseconds += currentSpan(at: now).down

@@ -3,13 +3,14 @@ import RaftCore
 /// What the voters' reports of one round say of one member.
 ///
 /// Only voters' reports count, and a member's report about itself never does. A majority is always a majority of all voters, so a voter
-/// without a report counts as having lost nobody. Every replica counts this way when it applies a round, whichever version of the verdict
-/// rule made the round. So a change to the counting would make replicas of different versions diverge, unless the rounds themselves say
-/// which counting applies.
+/// without a report counts as having lost nobody.
+///
+/// Do not change how reports are counted, unless each round says which way of counting applies. A replica counts the reports of every round
+/// that it applies, whatever the round's `ruleVersion` is. After a change, replicas of different versions would diverge.
 struct Evidence: Equatable, Sendable {
     /// How many observers other than the member itself are in contact with it.
     private(set) var reaching = 0
-    /// How many observers have lost the member for each reason, in the order of `Evidence.reasons`.
+    /// For each reason in `Evidence.reasons`, how many observers have lost the member for that reason.
     private var losses = [0, 0, 0]
     /// Whether the member is the only voter and has a report in the round. Nobody else can observe it, but its report shows that it is
     /// alive.
@@ -47,7 +48,8 @@ struct Evidence: Equatable, Sendable {
     /// Whether the member counts as reachable: not lost, and another observer is in contact.
     func isReachable(stopping: Bool) -> Bool { !hasLost(stopping: stopping) && someoneVouches }
 
-    /// The reason that most observers give. In a tie, the reason `given` so far wins, and then refused, closed and silent in that order.
+    /// The reason that most observers give. In a tie, the member's current reason (`given`) wins. Otherwise the order of preference is
+    /// `refused`, `closed`, `silent`.
     func reason(given: DownReason?) -> DownReason {
         var best = DownReason.silent
         var most = 0

@@ -4,9 +4,10 @@
 public struct ProberReach: Equatable, Sendable {
     private(set) var reached = 0
     private(set) var missed = 0
-    /// The shortest silence among the missed targets. If the prober has lost its uplink, this is how long ago that happened.
+    /// How long ago any of the missed targets last responded, in tenths of a second. If the prober has lost its uplink, this is how long
+    /// ago the uplink failed.
     private(set) var silenceTenths = UInt32.max
-    /// Whether the prober skips some of the set's targets, because it has not learnt yet that they name it.
+    /// Whether the prober skips some of the set's targets, because it has not learnt yet that it is one of their probers.
     private(set) var skipsSome: Bool = false
 
     /// How many targets a prober must miss to count as isolated. One or two targets say nothing about its network.
@@ -39,7 +40,7 @@ public struct ProberReach: Equatable, Sendable {
 
     public static func isIsolated(reached: Int, missed: Int) -> Bool { missed >= fewestTargets && reached * 10 < reached + missed }
 
-    /// Whether this prober reaches clearly more targets than `other`. The margin keeps probers just above and just below a tenth from
-    /// overruling each other.
+    /// Whether this prober reaches clearly more targets than `other`. Without the margin, a prober just above the threshold of `isIsolated`
+    /// would overrule a prober just below it.
     func isClearlyMore(than other: ProberReach) -> Bool { !isIsolated && reached >= 2 * other.reached + 2 }
 }

@@ -9,16 +9,16 @@ public struct RosterPlanner: Equatable, Sendable {
     private let leadingSince: MonotonicInstant
     private var reports = NodeMap<ProberPanel.Arrival>()
     private var benches: [Bench] = []
-    /// When this leader or the one before it last judged the targets.
+    /// When the targets were last judged, by this leader or by the previous leader.
     private var lastView: MonotonicInstant?
     private var warner: WarningPlanner
-    /// When this planner last returned a round without a "down" verdict, such as one with only recoveries. Such rounds are spaced out, so
-    /// that a thousand targets that recover within seconds do not get a round each.
+    /// When this planner last returned a round that declares no target down, for example a round with only recoveries. Such rounds are at
+    /// least a second apart, so that a thousand targets that recover within seconds do not get a round each.
     private var lastRecovery: MonotonicInstant?
     /// The earliest instant at which `plan` must examine the targets again.
     private var lookAgain: MonotonicInstant
 
-    /// The targets' failure tolerance, according to the latest reports.
+    /// How many probers may fail before targets become unknown, according to the latest reports.
     public private(set) var tolerance: TargetTolerance?
 
     /// The state that the planner keeps for one `ProberSet` between rounds.
@@ -41,7 +41,8 @@ public struct RosterPlanner: Equatable, Sendable {
     /// Stores a prober's report in place of its previous one. The leader passes its own reports here too.
     ///
     /// While thousands of targets fail, reports arrive faster than a busy leader can judge them, and would leave it no time for heartbeats.
-    /// So judging is delayed by 50 ms for each 2,000 exceptions, and one pass handles all reports that have arrived meanwhile.
+    /// So judging is delayed by 50 ms for each 2,000 failing targets in the report (`TargetReport.exceptions`), and one pass handles all
+    /// reports that have arrived meanwhile.
     public mutating func received(_ report: TargetReport, at instant: MonotonicInstant) {
         reports[report.observer] = ProberPanel.Arrival(report: report, at: instant)
         lookAgain = min(lookAgain, instant + timing.second / 20 * (report.exceptions.count / 2_000))
@@ -58,7 +59,7 @@ public struct RosterPlanner: Equatable, Sendable {
         reports.filter { now < $0.value.at + timing.reportFreshness }.map(\.value.report)
     }
 
-    /// The fresh reports, with each `recoveryTenths` advanced by the time since its report arrived.
+    /// The fresh reports. Each `TargetException.recoveryTenths` in them is increased by the time since the report arrived.
     public func agedReports(at now: MonotonicInstant) -> [TargetReport] {
         reports.values.filter { now < $0.at + timing.reportFreshness }.map { arrival in
             var report: TargetReport = arrival.report
@@ -127,7 +128,7 @@ public struct RosterPlanner: Equatable, Sendable {
         for (number, jury) in juries.enumerated() {
             let deadline: MonotonicInstant
             if now < allHeard, jury.set.voters.count(where: heard.contains) < Quorum.majority(of: jury.set.voters.count) {
-                // A new leader has not received the reports of all probers yet.
+                // This leader is new, and too few of the set's probers have reported to it so far. Wait for the other reports.
                 deadline = allHeard
             } else if jury.places.count < jury.needed {
                 let since: MonotonicInstant = benches[number].blindSince ?? now

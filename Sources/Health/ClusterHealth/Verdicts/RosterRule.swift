@@ -2,27 +2,28 @@ import RaftCore
 
 /// Decides which targets are up, from the reports of their probers.
 ///
-/// A `ProberSet` is the voters that probe a target. The set's `Jury` is those of them that have a fresh report and that `ProberPanel` lets
-/// vote. A `Place` is one prober in a jury, and `fit` is the bit mask of these probers. A `Cohort` is a group of targets whose verdicts
-/// wait for each other.
+/// A `ProberSet` is the voters that probe a target. The set's `Jury` consists of the probers that have a fresh report and that
+/// `ProberPanel` lets vote. A `Place` is one prober in a jury, and `fit` is the bit mask of a jury's probers. A `Cohort` is a group of
+/// targets whose verdicts wait for each other.
 ///
-/// - Nothing is decided before a majority of the voters has reported, because a new leader has not heard enough until then.
-/// - A target is down once a strict majority of the jury, and at least two probers, have lost it. If the cluster or the target's label has
-///   only one prober, that prober decides alone.
+/// - Nothing is decided before a majority of the voters has reported, because a new leader has too little evidence until then.
+/// - A target is down once a strict majority of the jury, and at least two probers, have lost it. If the cluster has only one voter, or the
+///   target's label `quorum_probers` names only one, that prober decides alone.
 /// - A target is up, at first and after an outage, once the same number of probers reach it.
-/// - While one prober reaches a target, others that get no response may have lost their own uplink. Their votes count only once the target
-///   has been silent for so long that they have probed their other targets too, and only if they are not isolated.
-/// - A target has no data when so many probers have had no result for `RosterTiming.blindAfter` that the others are too few.
-/// - Targets that die together go down together. Newly lost targets wait while another target has failed its last probe at enough probers
-///   to be lost next. The wait ends at the latest when one of the lost targets has been silent for `TimingClasses.Limits.together` at
-///   enough probers. No target waits for one that fails intermittently, or for one with another interval. Targets whose probes fail quickly
-///   never wait for those whose probes hang.
-/// - If the interval is longer than `TargetTiming.pace`, the other targets may not have been probed yet. Waiting for them would double the
-///   detection time, so their verdicts come later, and `Incident` groups them with the first.
+/// - While one prober reaches a target, others that get no response may have lost their own uplink. Such a prober's vote counts only if the
+///   prober is not isolated, and only once the target has been silent for long enough that an isolation would have shown.
+/// - A target has no data when too few probers are left for a verdict, because the others have had no result for as long as
+///   `RosterTiming.blindAfter`.
+/// - Targets that die together go down together. So the verdicts of newly lost targets wait while another target is about to be lost, which
+///   means that enough probers saw its last probe fail. The wait ends at the latest when enough probers have found one of the lost targets
+///   silent for `TimingClasses.Limits.together`. No verdict waits for a target that fails intermittently or has another interval. A target
+///   whose probes fail quickly never waits for a target whose probes hang.
+/// - If the interval is longer than `TargetTiming.pace`, other targets that have died may not have been probed yet. Waiting for them would
+///   double the detection time. So they go down later, and join the `Incident` of the first targets.
 ///
 /// A change of leader does not extend the wait, because the reports say how long each target has been silent.
 enum RosterRule {
-    /// Whether enough of the target's own voting probers support a verdict, and no other prober is counted for it.
+    /// Whether `verdict` lists enough probers in its support, and all of them belong to the target's `set` and are allowed to vote.
     static func isJustified(_ verdict: TargetVerdict, fit: UInt8, set: ProberSet) -> Bool {
         let voting: UInt8 = fit & set.bits & ~verdict.abstaining
         let hasOnlyVotingProbers: Bool = verdict.places & ~voting == 0
@@ -30,7 +31,7 @@ enum RosterRule {
         return hasOnlyVotingProbers && hasEnoughProbers
     }
 
-    /// One `ProberSet` with its targets, and with those of its probers that vote right now.
+    /// One `ProberSet`, its targets, and the probers in it that vote right now.
     struct Jury {
         let set: ProberSet
         /// The positions of the set's targets in the roster, ascending.
@@ -48,14 +49,14 @@ enum RosterRule {
         var verdicts: [TargetVerdict] = []
         /// The probers that vote in any jury, as a bit mask like `RosterRound.fit`.
         var fit: UInt8 = 0
-        /// The targets for which too few probers get a result from now on, in no particular order.
+        /// The targets that change to "no data", because too few probers get a result for them. They are in no particular order.
         var dataLost: [TargetID] = []
         var dataRegained: [TargetID] = []
         /// How much longer lost targets may wait for other failing targets, in tenths of a second. Nil if no target waits.
         var waitTenths: UInt32?
         var tolerance: TargetTolerance?
 
-        /// Updates `tolerance` for one target, for which the probers in the mask `withoutResult` have long had no result.
+        /// Includes one target in `tolerance`. `withoutResult` is the bit mask of the probers that have long had no result for the target.
         fileprivate mutating func count(withoutResult: UInt8, in jury: Jury) {
             let (voting, lacking): (Int, Int) = (jury.places.count, withoutResult.nonzeroBitCount)
             let survived: Int = (0...voting).count { failed in voting - failed - lacking >= jury.set.needed(voting: voting - failed) }
@@ -149,7 +150,7 @@ enum RosterRule {
         }
     }
 
-    /// A prober that votes, with its report and what `ProberPanel` knows about it.
+    /// A prober that votes, with its report and what `ProberPanel` knows about the prober.
     struct Place {
         let bit: UInt8
         let report: TargetReport
@@ -157,11 +158,13 @@ enum RosterRule {
         /// The targets' timing for this prober. Nil if the prober reaches all targets.
         let classes: TimingClasses?
         let witnessCycle: UInt32
-        /// How long ago the prober last reached almost nothing, or almost none of its quickest targets.
+        /// How long ago the prober last reached almost nothing, or almost none of its most frequently probed targets.
         let sinceIsolationTenths: UInt32
-        /// For how long the prober has skipped targets that name it, because its target list is out of date.
+        /// For how long the prober has been skipping targets that it should probe. It skips them while its copy of the target list is out
+        /// of date, and does not name it as their prober yet.
         let skippingTenths: UInt32
-        /// Whether the panel is waiting for an absent prober that reached more targets than this one.
+        /// Whether `ProberPanel` is waiting for another prober, which reports no results now but last reached more targets than this
+        /// prober.
         let awaitsAnother: Bool
     }
 }
@@ -177,10 +180,10 @@ private struct TargetEvidence {
     private var silences: [UInt32] = []
     private(set) var problem = TargetProblem.silent
     private(set) var isSlow = false
-    /// The greatest `TimingClasses.Limits` values among the probers that have an exception for the target.
+    /// The greatest `TimingClasses.Limits` values among the probers whose last probe of the target did not succeed.
     private(set) var (interval, together, togetherWhenSlow): (UInt32, UInt32, UInt32) = (0, 0, 0)
 
-    /// - Parameter cursors: for each report, the position up to which its targets have been judged.
+    /// - Parameter cursors: for each of `places`, the position in its report at which the search for `target` continues.
     init(
         of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [TargetReport.Cursor], noResult: UInt32
     ) {
@@ -206,10 +209,10 @@ private struct TargetEvidence {
             case .unprobed, .wavering: break
             case .failing: failing |= bit
             case .lost where isDisputed && exception.silenceTenths < limits.disputed(witnessCycle: places[number].witnessCycle):
-                // This prober may have lost its own uplink, so its vote does not count yet. The target still counts as failing, so that the
-                // verdicts of other targets wait for it. But a silence shorter than `missed` means that the target has responded since it
-                // was lost, and then no verdict waits. `missed` is capped at 1.25 intervals, because a probe can fail with "no route" long
-                // before its module's timeout.
+                // This prober may have lost its own uplink, so its vote does not count yet. Count the target as failing instead, so that
+                // the verdicts of other targets wait for it. Do not do so if the silence is shorter than `missed`, because the target has
+                // then responded since it was lost. `missed` is the silence after one failed probe. It is capped at 1.25 intervals, because
+                // a probe can fail with "no route" long before its module's timeout.
                 let missed: UInt32 = min(limits.cycle, limits.interval + limits.interval / 4)
                 let isWorthWaitingFor: Bool = exception.silenceTenths >= missed && exception.silenceTenths < limits.together
                 if isWorthWaitingFor { failing |= bit }
@@ -224,8 +227,9 @@ private struct TargetEvidence {
         }
     }
 
-    /// How long the target has been silent for at least `places` probers. This time shortens the cohort's wait. With the longest silence
-    /// instead, a single prober that has had no route to the target for an hour would end that wait.
+    /// The longest silence of the target that at least `places` probers confirm. The caller subtracts it from the time that the verdict may
+    /// wait for other targets. If one prober's silence were enough, a prober that has had no route to the target for an hour would end that
+    /// wait at once.
     ///
     /// - Precondition: at least `places` probers have lost the target.
     func silence(sharedBy places: Int) -> UInt32 { silences.sorted(by: >)[places - 1] }

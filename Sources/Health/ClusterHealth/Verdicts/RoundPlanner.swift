@@ -2,8 +2,8 @@ public import RaftCore
 
 /// Runs on the leader. It keeps each member's latest sample and report, and decides when a round is due and what it contains.
 ///
-/// Each new leader creates its own planner, and drops it when it steps down. Only reports that arrive in between count, so a new leader
-/// changes no state before a majority has reported to it.
+/// Each new leader creates its own planner, and drops it when it steps down. Only reports that arrive during this leadership count, so a
+/// new leader changes no state before a majority has reported to it.
 ///
 /// **Duty of the caller**: plan only when the leader's view has applied every entry of its log. The leader and every replica must derive
 /// the decisions from the same view, the one just before the round. So only one round is in flight at a time.
@@ -14,7 +14,7 @@ public struct RoundPlanner: Equatable, Sendable {
     private var samples = NodeMap<HealthSample>()
     private var reports = NodeMap<Arrival>()
     private var lastProposal: MonotonicInstant?
-    /// The member whose sample was the last to go into a round.
+    /// The member whose sample was most recently added to a round. The next round takes samples starting with the member after it.
     private var lastSampled: NodeID?
 
     /// The limit for the samples in one round, measured by `HealthSample.size`. Further samples wait for the next round, because a round
@@ -103,7 +103,7 @@ public struct RoundPlanner: Equatable, Sendable {
     ///   - view: the view, with every entry of the log applied.
     ///   - clusterTime: the time by this node's `ClusterClock`.
     ///   - wall: the wall-clock time, which becomes the round's `wallTime`.
-    ///   - isPressed: whether the caller has something urgent for the round that is not about members.
+    ///   - isPressed: whether the caller needs a round at once for a reason of its own, such as verdicts about targets.
     public func plan(
         view: ClusterHealthView, clusterTime: ClusterTime, at now: MonotonicInstant, wall: WallTime, isPressed: Bool = false
     ) -> HealthRound? {

@@ -1,22 +1,23 @@
 import RaftCore
 
-/// Groups a roster's targets into classes with the same timing at one prober. Each class has its own limits for the leader's waits.
+/// Groups a roster's targets into classes by the intervals and timeouts that one prober uses for them. For each class, `Limits` says how
+/// long the leader may delay a verdict.
 struct TimingClasses {
     /// The limits of each class, sorted by `Limits.cycle`.
     let limits: [Limits]
-    /// The class of each target, at the position of its row.
+    /// For each row of the roster, the index of its target's class in `limits`.
     let ofRow: [Int]
 
-    /// The waits for one class, in tenths of a second. A silence counts from the target's last response, which is one interval before its
-    /// first failure.
+    /// The waits for one class, in tenths of a second. A target's "silence" is the time since its last response. That response came one
+    /// interval before the first failed probe.
     struct Limits: Comparable {
-        /// The time within which a prober that has lost its uplink misses every target of the class.
+        /// If a prober loses its uplink, a probe of every target in the class fails within this time.
         let cycle: UInt32
         let interval: UInt32
         /// The timing in nanoseconds, because rounding errors would add up over many intervals.
         private let exact: (interval: Int64, connectTimeout: Int64, timeout: Int64)
-        /// The silence after which a lost target no longer waits for other targets. `together` applies if its probes fail quickly, and
-        /// `togetherWhenSlow` if they take long.
+        /// A lost target's verdict waits for other failing targets, so that they go down together. The wait ends when the lost target has
+        /// been silent for this long. `together` applies if its probes fail quickly, and `togetherWhenSlow` if they are slow to fail.
         let together: UInt32
         let togetherWhenSlow: UInt32
         /// How long a prober may need to reach the target again after its uplink has returned.
@@ -35,17 +36,18 @@ struct TimingClasses {
             recovery = (timing.interval + max(timing.interval, timing.connectTimeout) + max(second, timing.timeout)).tenths
         }
 
-        /// The longest silence that a lost uplink can cause without the prober noticing its isolation.
+        /// The longest that a target can seem silent because the prober's own uplink has failed, too briefly for the prober to count as
+        /// isolated.
         ///
-        /// Such an outage of the uplink lasts up to one cycle. In the worst case, it begins by breaking a slow probe that had almost
-        /// finished. Then a probe that starts just before the uplink returns times out, and the next probe waits for its slot.
+        /// Such an uplink failure lasts up to one `cycle`. In the worst case, it first breaks a slow probe that had almost finished. Then a
+        /// probe that starts just before the uplink returns times out, and the next probe starts only at its scheduled time.
         ///
-        /// - Parameter witnessCycle: the prober's result of `witnessCycle(of:_:at:)`. It replaces this class's cycle if it is longer.
+        /// - Parameter witnessCycle: the prober's result of `witnessCycle(of:_:at:)`. The longer of this value and `cycle` is used.
         func disputed(witnessCycle: UInt32) -> UInt32 {
             let outage: Int64 = witnessCycle > cycle ? (Int64(witnessCycle) + 1) * 100_000_000 : exact.interval + exact.connectTimeout
             let slots: Int64 = (exact.timeout + outage + exact.connectTimeout) / exact.interval + 1
-            // The silence is measured from the last response, which came one interval before the first failure, so add that interval. Add
-            // the timeout instead if it is longer, because the next response can take that long.
+            // The silence is measured from the last response, which came one interval before the first failure, so add that interval. If
+            // the timeout is longer than the interval, add the timeout instead, because the next response can take that long.
             return (Duration.nanoseconds(slots * exact.interval + max(exact.interval, exact.timeout)) + Limits.margin).tenths
         }
 
@@ -77,10 +79,11 @@ struct TimingClasses {
 
     /// How long a prober would need to notice the loss of its uplink, in tenths of a second.
     ///
-    /// Only targets that the prober reaches can reveal the loss. So the classes are added up from the shortest cycle on, until the prober
-    /// reaches a tenth of the targets counted so far. The result is the cycle of the last class added.
+    /// Only targets that the prober reaches now can reveal that loss. So this function counts the targets class by class, starting with the
+    /// shortest `Limits.cycle`. It stops once the prober reaches a tenth of the targets counted so far, and returns the cycle of that
+    /// class.
     ///
-    /// - Returns: 0 if the first class with probed targets is enough, or if the prober is isolated.
+    /// - Returns: 0 if the count already stops at the first class that has probed targets, or if the prober is isolated.
     /// - Complexity: O(targets)
     func witnessCycle(of report: TargetReport, _ rows: [TargetRow], at positions: [Int]) -> UInt32 {
         guard limits.count > 1, !report.exceptions.isEmpty else { return 0 }

@@ -5,13 +5,13 @@ public import RaftCore
 /// The rule is pure, and the same on every node. The leader commits its decisions with their evidence, and replicas of the same version
 /// derive them again and compare. A majority always means a majority of the voters in `view.membership`.
 ///
-/// - Nothing changes until a majority has reported, because a new leader has not heard enough until then.
+/// - Nothing changes until a majority has reported, because a new leader has too little evidence until then.
 /// - A member is `down` if a majority has lost it. If its latest sample says that it is stopping, one observer is enough.
-/// - The reason is `stopped` if the latest sample says so, and otherwise the one that most observers give (see `Evidence.reason`).
+/// - The reason is `stopped` if the latest sample says so, and otherwise the reason that most observers give (see `Evidence.reason`).
 /// - A member leaves `down` once it has not counted as lost for `up-after`, while at least one other observer was in contact.
 /// - A member is `unknown` if it is not down and has not sent a sample yet.
-/// - A member is `suspect` if a minority has lost it, or if nobody is in contact for the second round in a row. The latter happens after
-///   all nodes have started, before the observers have waited long enough to call the member lost.
+/// - A member is `suspect` if a minority has lost it, or if no observer is in contact with it for the second round in a row. The latter
+///   happens after all nodes have started, before the observers have waited long enough to call the member lost.
 /// - Any other member is `degraded` if it reports itself so, and otherwise `up`.
 /// - A member is in `maintenance` while an operator's maintenance runs. Whether it is really up is still decided as usual.
 /// - A member is `flapping` after more than `flapLimit` changes between up and down within the window. Each further change doubles

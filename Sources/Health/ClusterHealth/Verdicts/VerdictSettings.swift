@@ -6,10 +6,11 @@ public struct VerdictSettings: Equatable, Sendable {
     public var flapLimit: UInt32
     public var flapWindowMilliseconds: UInt32
 
-    /// The greatest allowed flap limit. It leaves room in `MemberRow.maximumRecentChanges` for the further changes that stretch `up-after`.
+    /// The greatest allowed flap limit. It is below `MemberRow.maximumRecentChanges`, because up/down changes beyond the limit must be
+    /// counted too: each one doubles `up-after`.
     public static let maximumFlapLimit: UInt32 = 50
 
-    /// How many times longer than `up-after` a flapping member may have to wait.
+    /// The greatest factor by which flapping can lengthen a member's `up-after` wait.
     public static let maximumStretch: UInt64 = 32
 
     public init(upAfterMilliseconds: UInt32 = 2_000, flapLimit: UInt32 = 5, flapWindowMilliseconds: UInt32 = 600_000) {
@@ -20,7 +21,8 @@ public struct VerdictSettings: Equatable, Sendable {
 
     var effectiveFlapLimit: Int { Int(min(flapLimit, VerdictSettings.maximumFlapLimit)) }
 
-    /// The `up-after` wait in milliseconds for a member with `changes` in the flap window. Each change beyond the limit doubles the wait.
+    /// The `up-after` wait in milliseconds for a member with `changes` up/down changes in the flap window. Each change beyond the flap
+    /// limit doubles the wait.
     func upAfter(changes: Int) -> UInt64 {
         var stretch: UInt64 = 1
         var beyond = changes - effectiveFlapLimit

@@ -3,7 +3,7 @@ public import RaftCore
 /// All committed warnings.
 ///
 /// A round that changes any warning carries all warnings. Sending only the changes would not work, because version 0.1.0 stores no
-/// warnings. A node that was just upgraded from it has none to which it could apply the changes.
+/// warnings. A node that was just upgraded from that version would lack the warnings that have not changed.
 public struct ClusterWarnings: Equatable, Sendable {
     /// The targets that have warnings, sorted by ID.
     public var targets: [Item] = []
@@ -37,8 +37,8 @@ public struct ClusterWarnings: Equatable, Sendable {
 }
 
 extension ClusterHealthView {
-    /// The kinds of warning that every member knows. No other kind is raised. Downgrading a member ends the warnings that it does not know,
-    /// because it would drop them.
+    /// The kinds of warning that every member's version supports. No other kind is raised. If a member is downgraded, all replicas end the
+    /// warnings of the kinds that it no longer supports, because that member would drop them from its view.
     public var knownWarnings: TargetWarnings {
         member(below: FeatureLevel.fallbacks) == nil ? .all : TargetWarnings.all.subtracting(.fallback)
     }

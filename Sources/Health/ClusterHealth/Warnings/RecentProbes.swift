@@ -1,9 +1,9 @@
 import RaftCore
 
-/// The results of one prober's latest regular probes of a target. They are kept in that prober's memory.
+/// The results of the latest regular probes that one prober has sent to one target. The prober keeps them in memory.
 public struct RecentProbes: Equatable, Sendable {
-    /// One code per probe, oldest first. A success is its duration in microseconds, a failure is its negated duration, and a probe without
-    /// a result is 0.
+    /// One code per probe, oldest first. The code is the probe's duration in microseconds: positive for a success, and negative for a
+    /// failure. It is 0 for a probe without a result.
     public private(set) var codes: [Int32]
 
     public static let maximumCount: Int = 60

@@ -4,8 +4,9 @@
 public final class ShownCertificates: Sendable {
     /// The certificate that expires first.
     public let earliest: One
-    /// The certificate whose warning is due first, when the time of each warning depends on the certificate's lifetime. A CA with ten days
-    /// left is more urgent than a fresh certificate that is valid for six days.
+    /// The certificate whose warning is due first if `WarningThresholds.followsLifetime` is set. It can differ from `earliest`, because a
+    /// short-lived certificate warns closer to its expiry. For example, a CA with ten days left is more urgent than a fresh certificate
+    /// that is valid for six days.
     private let mostUrgent: One
     private let warningTime: Int64
 

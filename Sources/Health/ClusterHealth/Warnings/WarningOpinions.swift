@@ -1,4 +1,5 @@
-/// One prober's vote on one target's warnings. For a kind that it neither raises nor clears, the prober votes for no change.
+/// One prober's vote on one target's warnings. If a kind of warning is in neither `raises` nor `clears`, the prober votes to leave it
+/// unchanged.
 ///
 /// So a warning stays as it was committed until enough probers vote for a change. A restarted prober, which has no evidence yet, neither
 /// raises nor clears anything.

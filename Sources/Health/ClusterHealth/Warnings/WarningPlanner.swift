@@ -4,21 +4,23 @@ import RaftCore
 ///
 /// - A majority of a target's `ProberSet` raises a warning, and a majority clears it. Absent probers count towards the total, so that a
 ///   restart cannot flip the vote.
-/// - One prober is enough to raise `partial`, if another reaches the target. Clearing it takes all probers.
-/// - A warning lasts at least a minute. While its target is down or in maintenance, only `certificate` changes.
-/// - While its target is unknown, `partial` changes too: probers that disagree may be why there is no verdict.
-/// - After ten minutes down, only `certificate` stays.
+/// - One prober that has lost the target is enough to raise `partial`, if another prober reaches the target. Clearing `partial` takes all
+///   probers.
+/// - A warning lasts at least a minute. While a target is down or in maintenance, only its warning `certificate` is raised or cleared.
+/// - While a target is unknown, only `certificate` and `partial` are raised or cleared. `partial` matters then, because the target may lack
+///   a verdict just because its probers disagree.
+/// - Once a target has been down for ten minutes, all its warnings except `certificate` are cleared.
 /// - A `ProberTrouble` is committed only after it has lasted some time, and the same holds for its end.
 struct WarningPlanner: Equatable, Sendable {
     private let timing: RosterTiming
     private var nextLook: MonotonicInstant?
     /// When the targets' warnings may change next. Changes are batched, because each round with a change carries all warnings.
     private var nextChange: MonotonicInstant?
-    /// Each voter's trouble at the last check, and when that trouble began or ended.
+    /// Each voter's `ProberTrouble` at the last check, or that it had none, and since when that has been so.
     private var seen: NodeMap<Finding> = NodeMap()
-    /// The sets in which some voter does not vote.
+    /// The prober sets in which at least one prober is absent or abstains.
     private var incomplete: [Gap] = []
-    /// The probers whose version drops warnings. When one of them is upgraded, the leader sends all warnings again.
+    /// The probers whose version is too old to store warnings. When such a prober is upgraded, the leader sends all warnings again.
     private var outdated: NodeMap<Bool> = NodeMap()
 
     private struct Finding: Equatable, Sendable {
@@ -79,8 +81,8 @@ struct WarningPlanner: Equatable, Sendable {
     {
         let finding: Finding = seen[voter].flatMap { $0.trouble == found ? $0 : nil } ?? Finding(trouble: found, since: now)
         seen[voter] = finding
-        // Wait, because a node needs some seconds to start, and the probers need some seconds to notice the same change. An overload needs
-        // no wait, because a prober reports it only after it has lasted.
+        // Commit a change only after a wait: a node needs some seconds to start, and the probers notice the same failure some seconds
+        // apart. An overload needs no wait, because a prober reports only an overload that has already lasted a while.
         let wait: Duration = found == .overloaded ? .zero : timing.second * (found == .notReady ? 20 : 8)
         return now >= finding.since + wait ? found : committed
     }
@@ -101,7 +103,7 @@ struct WarningPlanner: Equatable, Sendable {
             }
             let former: ClusterWarnings.Item? = roster.warnings.item(of: row.id)
             if former == nil, raisedByAny.isEmpty { continue }
-            // A target that its source has dropped was probably switched off on purpose.
+            // If no source lists the target any more (`isMissing`), judge only its certificate. It was probably switched off on purpose.
             let isJudged: Bool = row.isUp != false && !roster.isBlind && !row.isMissing && roster.maintenance(of: row.id, at: time) == nil
             let judged: TargetWarnings = !isJudged ? .certificate : row.isUp == nil || row.hasNoData ? [.certificate, .partial] : known
             let age: UInt64 = time.millisecondsSince(row.since)
@@ -118,8 +120,8 @@ struct WarningPlanner: Equatable, Sendable {
                     if isClear, mayClear { kinds.remove(kind) }
                     continue
                 }
-                // Do not raise `partial` right after an outage, when the probers find the target again one by one. Nor for an unreliable
-                // target, which different probers lose at different times.
+                // Do not raise `partial` right after an outage, when the probers find the target again one by one. Do not raise it for an
+                // unreliable target either, because different probers lose such a target at different times.
                 let isPartial: Bool = raising > 0 && clearing > 0 && age >= minute && !kinds.contains(.unreliable)
                 guard kind == .partial ? isPartial : raising >= majority else { continue }
                 kinds.insert(kind)

@@ -5,7 +5,8 @@ public struct WarningThresholds: Equatable, Sendable {
     public var slowAbove: Duration? = .seconds(2)
     public var partialAfter: Duration? = .seconds(300)
     public var certificateWithin: Duration? = .seconds(14 * 86_400)
-    /// Whether short-lived certificates warn later than `certificateWithin`. A threshold that the user has set applies to all certificates.
+    /// Whether a short-lived certificate warns closer to its expiry than `certificateWithin` says. This is false if the user has set
+    /// `certificateWithin`, so that the user's value applies to all certificates.
     public var followsLifetime: Bool = true
     public var warnsOfFallback: Bool = true
 
