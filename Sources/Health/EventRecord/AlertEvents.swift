@@ -2,18 +2,19 @@ package import Alerting
 import ClusterHealth
 import StatusDocuments
 
-/// Records one event when Alertmanager accepts an alert, and one when it accepts its resolution. Renewals and further Alertmanagers add no
-/// events.
+/// Records one event when an Alertmanager accepts an alert, and one when an Alertmanager accepts that alert's resolution. Posting the same
+/// alert again, or to another Alertmanager, adds no event.
 package struct AlertEvents: Sendable {
     /// The alerts that were accepted recently, keyed by the hash of their labels.
     private var known: [Int: Posted] = [:]
-    /// Accepted alerts whose event waits for the next read, which names their receivers.
+    /// The accepted alerts whose event is not recorded yet. The event waits until an Alertmanager next lists its alerts, because that list
+    /// names each alert's receivers.
     private var unread: [Int: (alert: Alert, at: Int64)] = [:]
-    /// The last recorded state of each firing alert. Only one Alertmanager is followed per alert, because its peers learn of a silence at
-    /// different times.
+    /// The last recorded state of each firing alert, and the Alertmanager that reported it. Reports from the other Alertmanagers are
+    /// ignored, because they learn of a silence at different times.
     private var states: [Int: (state: State, alertmanager: Int)] = [:]
-    /// The routes of the last Alertmanager that could be read. One is enough, because Alertmanagers with different configurations raise a
-    /// finding.
+    /// The routes from the Alertmanager configuration that was read last. All Alertmanagers are assumed to have these routes, because a
+    /// finding reports it if their configurations differ.
     private var routing: Routing?
     private var waits: GroupWaits = GroupWaits()
     private var prunedAt: Int64 = 0
@@ -31,8 +32,8 @@ package struct AlertEvents: Sendable {
     }
 
     private static let readWaitMilliseconds: Int64 = 15_000
-    /// How long an accepted alert is remembered. This is longer than the time between two renewals, and longer than a resolved alert is
-    /// repeated.
+    /// How long an alert is remembered after it was last accepted. This is longer than the time between two posts of a firing alert, and
+    /// longer than the period in which a resolved alert is posted again.
     private static let memoryMilliseconds: Int64 = 900_000
 
     package init() {}
@@ -56,7 +57,7 @@ package struct AlertEvents: Sendable {
         return events + release(acceptedBefore: now - Self.readWaitMilliseconds)
     }
 
-    /// Returns the waiting events of the alerts that were accepted before `time`, without their receivers.
+    /// Stops waiting to learn the receivers of the alerts that were accepted before `time`, and returns their events without receivers.
     package mutating func release(acceptedBefore time: Int64) -> [RecordedEvent] {
         unread.filter { $0.value.at < time }.flatMap { told($0.key, listed: nil) }
     }

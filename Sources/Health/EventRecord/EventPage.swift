@@ -5,13 +5,13 @@ import Zlib
 public struct EventPage: Codable, Equatable, Sendable {
     /// The events, newest first.
     public var events: [RecordedEvent] = []
-    /// The page is complete from this time on, and older events may exist. Nil if the page has all matching events.
+    /// If the page was cut off, the time from which it is complete. Older events may then exist. Nil if the page has all matching events.
     public var older: Int64?
     /// Why events may be missing.
     public var absence: Absence?
     /// The time at which the record begins, if the query reaches further back.
     public var begins: Int64?
-    /// The time of the newest event that was deleted for lack of room, if the query reaches back to it.
+    /// The time of the newest event that was deleted for lack of space. Nil if that time is before the start of the query's period.
     public var thinned: Int64?
 
     public enum Absence: String, Codable, Sendable {
@@ -31,7 +31,8 @@ public struct EventPage: Codable, Equatable, Sendable {
     }
 
     static let maximumEvents: Int = 200
-    /// The size limit of a reply, because a Raft heartbeat may have to wait behind it. Sending this much takes 0.13 s at 1 Mbit/s.
+    /// The size limit of a page that is sent to a peer. It is small because a Raft heartbeat may be queued behind the page. Sending this
+    /// much takes 0.13 s at 1 Mbit/s.
     public static let maximumPackedBytes: Int = 16 << 10
     private static let maximumUnpackedBytes: Int = 1 << 20
 
@@ -66,8 +67,8 @@ public struct EventPage: Codable, Equatable, Sendable {
         cut(to: Self.maximumEvents)
     }
 
-    /// Truncates the page to at most `count` events. Pages are split by time, so the events of one millisecond stay together, unless they
-    /// alone exceed a page.
+    /// Truncates the page to at most `count` events. The next page is requested by time, so the cut never separates the events of one
+    /// millisecond, unless those alone are more than `count`.
     mutating func cut(to count: Int) {
         guard events.count > count else { return }
         let edge: Int64 = events[count].at

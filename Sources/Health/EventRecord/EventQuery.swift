@@ -2,7 +2,7 @@ public import ClusterHealth
 
 /// Which events a reader wants. A node sends it to its peers as JSON.
 public struct EventQuery: Codable, Equatable, Sendable {
-    /// The name of a target or member, which may have been removed.
+    /// The name of the target or member whose events are wanted. It need not exist any more.
     public var subject: String?
     /// Pairs of a label's name and value. They select among the targets that are currently listed.
     public var labels: [[String]] = []

@@ -15,13 +15,14 @@ extension EventTable {
     func expire(before time: Int64) throws {
         let sql: String = "SELECT rowid, at, bytes FROM events WHERE at < ? ORDER BY at LIMIT \(Self.rowsPerDeletion)"
         while case var rows = try database.rows(sql, [.integer(time)]).map(Self.doomed(_:))[...], !rows.isEmpty {
-            // Treat a deletion without effect as damage. An index that lists a missing row would otherwise keep this loop going for ever.
+            // If none of the selected rows could be deleted, the file is damaged. Without this check, an index that lists a missing row
+            // would keep this loop going for ever.
             guard try deleteSome(&rows, raising: .expired, to: time) else { throw Damage() }
         }
     }
 
-    /// Deletes rows until the file is within `limit`. Rows that an `Eviction` has chosen but that need not go yet are kept for the next
-    /// call.
+    /// Deletes rows until the file is within `limit`. If an `Eviction` has chosen more rows than that takes, the rest stay in `evicted`,
+    /// and the next call deletes them first.
     func shrink(toBytes limit: Int64, now: Int64) throws {
         while case let size = try fileBytes(), size > limit {
             let isFresh: Bool = evicted.isEmpty
@@ -33,7 +34,8 @@ extension EventTable {
     }
 
     private func evict(excess: Double, now: Int64) throws -> [Doomed] {
-        // JSON escapes the quotes inside a text, so these patterns match only a whole value.
+        // Each pattern includes its quotes, so it matches only a whole JSON string, such as the event's kind. Quotes inside a text are
+        // escaped.
         let sql: String = """
             SELECT rowid, at, bytes, owner, instr(event, '"probe_failed"') OR instr(event, '"probe_succeeded"') OR instr(event, '"flapping"')
                 OR instr(event, '"address_failed"') OR instr(event, '"address_succeeded"'),
@@ -58,7 +60,8 @@ extension EventTable {
         return rows
     }
 
-    /// Deletes the first few of `rows`. Raises `mark` to `time`, or to the time of the newest deleted row if `time` is nil.
+    /// Deletes the first few of `rows`. Then advances the stored time `mark` to `time`, or to the time of the newest deleted row if `time`
+    /// is nil.
     ///
     /// - Returns: whether any of these rows existed.
     private func deleteSome(_ rows: inout ArraySlice<Doomed>, raising mark: Mark, to time: Int64?) throws -> Bool {

@@ -14,13 +14,14 @@ final class EventTable {
     var evicted: ArraySlice<Doomed> = []
     private let logPath: String
 
-    /// The names of the values that the record stores about itself. The raw values are stored.
+    /// The keys of the table `marks`, in which the record stores values about itself. Do not rename a case, because its raw value is in the
+    /// file.
     enum Mark: String {
         /// The last log index whose events are recorded. See `ViewStory.toldThrough`.
         case told
         /// The wall-clock time of the last write, and the time just after the clock last jumped.
         case written, jumped
-        /// The times up to which events were deleted because of their age, and for lack of space.
+        /// The time up to which events were deleted because of their age (`expired`), or for lack of space (`thinned`).
         case expired, thinned
     }
 
@@ -29,14 +30,15 @@ final class EventTable {
         let description: String = "a row is damaged"
     }
 
-    /// Unlike the store, the record may lose its last seconds. So it uses a write-ahead log, whose commits cause no sync on the disk that
-    /// Raft uses. The exclusive lock keeps SQLite from memory-mapping the log's index, because an I/O error in a mapped file would kill the
-    /// process.
+    /// Unlike the store, the record can afford to lose its last seconds in a crash. So it uses a write-ahead log, whose commits do not sync
+    /// the disk that Raft also uses. The exclusive lock keeps SQLite from memory-mapping the index of the write-ahead log. An I/O error in
+    /// a mapped file would kill the process.
     private static let settings: [String] = [
         "locking_mode=EXCLUSIVE", "auto_vacuum=FULL", "journal_mode=WAL", "synchronous=NORMAL", "wal_autocheckpoint=0",
         "cache_size=-256", "cell_size_check=ON",
     ]
-    /// The triggers keep the other tables consistent even under version 0.5.0, which knows only the table `events`.
+    /// The triggers keep `marks` and `renames` consistent even if version 0.5.0 writes to the file. That version knows only the table
+    /// `events`.
     private static let schema: String = """
         CREATE TABLE IF NOT EXISTS events (
             at INTEGER NOT NULL, owner TEXT NOT NULL, bytes INTEGER NOT NULL, event TEXT NOT NULL, response TEXT, subjects TEXT NOT NULL);
@@ -60,8 +62,8 @@ final class EventTable {
         let foundBytes: Int64 = Self.size(of: logPath)
         database = try SQLiteConnection(path: path, settings: Self.settings)
         pageBytes = try database.value("PRAGMA page_size")?.integer ?? 0
-        // Each checkpoint empties the write-ahead log, so the whole file should consist of valid frames. The file has a header of 32 bytes,
-        // and each frame has one of 24.
+        // `checkpoint()` truncates the write-ahead log, so the file should hold nothing but valid frames. If it is larger than those
+        // frames, SQLite has dropped a damaged end. The file has a header of 32 bytes, and each frame has a header of 24.
         let frames: Int64 = try database.rows("PRAGMA wal_checkpoint(PASSIVE)").first?[1].integer ?? 0
         hasLostWrites = foundBytes > 32 + max(0, frames) * (24 + pageBytes)
         isNew = try database.value("SELECT 1 FROM sqlite_master") == nil
@@ -158,7 +160,7 @@ final class EventTable {
         }
         let places: [String] = (0..<names.count).map { "?\($0 + 4)" }
         let searches: [String] = places.map { "instr(CAST(subjects AS BLOB), CAST(char(10) || \($0) || char(9) AS BLOB))" }
-        // Select large shared rows without searching them here, because they are searched anyway when they are read.
+        // Select every large shared row without searching its subjects for the names. `event(_:owner:of:_:)` searches them anyway.
         let sql: String = """
             \(rows(by: "events_by_owner")) AND owner IN (?3, \(places.joined(separator: ", "))) UNION
             \(rows(by: "events_by_owner")) AND owner > char(9) AND owner < char(10)
@@ -174,7 +176,7 @@ final class EventTable {
         if let names = lineage?.ends {
             if names[owner] != nil { matches = [(owner, "")] }
             if owner.hasPrefix(EventRow.sharedPrefix) {
-                // SQLite finds one name among thousands much faster than splitting them all would.
+                // For a few names, let SQLite search for each one. That is much faster than splitting a list of thousands of subjects.
                 let searches: [String?] = names.count <= Self.fewNames ? names.keys.map { $0 } : [nil]
                 matches = try searches.flatMap { try subjects(of: id, only: $0, among: names) }
             }

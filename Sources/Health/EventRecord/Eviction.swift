@@ -5,21 +5,22 @@
 ///     eviction.decide(excess: 0.01)
 ///     let doomed = rows.filter { eviction.takes($0) }
 ///
-/// Rows are deleted from the least valuable tier that exceeds its reserve. Within that tier, the owners with the most rows lose their
-/// oldest ones. Owners are compared by rows and not by bytes, because a mass outage's large row is still only one event for each of its
-/// targets.
+/// Each row belongs to a `Tier`. Rows are deleted from the least valuable tier that takes more space than its `Tier.reserve`. Within that
+/// tier, the owners (`EventRow.owner`) with the most rows lose their oldest rows. Owners are compared by rows and not by bytes, because the
+/// large row of a mass outage is still only one event for each of its targets.
 struct Eviction {
     private var shares: [Tier: [String: Share]] = [:]
     private var chosen: Tier = .loneProbes
-    /// How many rows each owner may keep in the chosen tier.
+    /// How many rows of the chosen tier each owner may keep. An owner is usually the target or member that the event is about
+    /// (`EventRow.owner`).
     private var level: Int64 = 0
     private var bytesToFree: Int64 = 0
 
     /// The classes of rows, from the least to the most valuable.
     enum Tier: CaseIterable {
         case loneProbes, crowdProbes, oldDecisions, recentDecisions
-        /// Recent commands and mass outages. They need their own tier, because their few owners have many rows each, and would otherwise
-        /// lose rows before thousands of noisy targets do.
+        /// Recent commands and mass outages. These rows have only a few owners, so each owner has many rows. In a tier with other rows,
+        /// they would therefore be deleted before the rows of thousands of noisy targets.
         case landmarks
 
         /// How many eighths of the record this tier may keep, even if more valuable tiers need room. Without a reserve, the verdicts of
@@ -64,7 +65,7 @@ struct Eviction {
     mutating func decide(excess: Double) {
         let sizes: [Tier: Int64] = shares.mapValues { $0.values.reduce(0) { $0 + $1.bytes } }
         let total: Int64 = sizes.values.reduce(0, +)
-        // Free at least a twentieth of the record at a time, so that all rows rarely need to be read.
+        // Free at least a twentieth of the record at a time. Each eviction reads all rows, so evictions should be rare.
         let goal: Int64 = Int64(Double(total) * max(0.05, excess / 2)) + 1
         func surplus(_ tier: Tier) -> Int64 { sizes[tier, default: 0] - (total - goal) / 8 * tier.reserve }
         chosen = Tier.allCases.first { surplus($0) > goal / 2 } ?? Tier.allCases.max { surplus($0) < surplus($1) } ?? chosen

@@ -2,8 +2,9 @@ import StatusDocuments
 
 /// Summarises the events of a subject that changes all the time.
 ///
-/// After a burst, a subject gets two events every five minutes: one that counts the omitted events, and the latest event. Probes, states,
-/// warnings and alerts are limited separately, so that a lossy link does not hide a verdict.
+/// Once a subject has had a burst of events, only two are recorded every five minutes: one that counts the omitted events, and the latest
+/// event. Events about probes, states, warnings and alerts have separate limits, so that the many probe events of a lossy link do not hide
+/// a verdict.
 public struct FlapDamper: Sendable {
     private var limits: [Key: RateLimit] = [:]
     private var held: [Key: Held] = [:]
@@ -41,7 +42,8 @@ public struct FlapDamper: Sendable {
 
     public init() {}
 
-    /// The events that `release` will return later. Readers get them at once, so that a timeline always ends with the current state.
+    /// The events that are held back, and that `release` will return later. Queries include them already, so that a timeline always ends
+    /// with the current state.
     public var pending: [RecordedEvent] { held.values.flatMap(\.events) }
 
     /// - Parameter now: the time in milliseconds, by a clock that never goes back.

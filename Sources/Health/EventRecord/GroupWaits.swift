@@ -16,13 +16,13 @@ struct GroupWaits: Sendable {
         var changedAt: Int64
     }
 
-    /// The shortest `group_wait` that a group with several alerts is sure to wait in full. Alertmanager notifies at once when it gets an
-    /// alert that is older than `group_wait`, and resolved alerts are dated back by up to six seconds. So with a shorter `group_wait`,
-    /// resolving one alert may make the whole group notify early.
+    /// If `group_wait` is at least this long, a group with several alerts is sure to wait for all of it. Alertmanager notifies at once when
+    /// it gets an alert that is older than `group_wait`, and the cluster dates a resolved alert back by up to six seconds. So with a
+    /// shorter `group_wait`, resolving one alert may make the whole group notify early.
     private static let shortestSteadyWait: Duration = .seconds(7)
 
     mutating func join(_ own: [Routing.Group], with alert: Alert, at now: Int64) {
-        // Count from when the alert became due, because a former leader may already have posted it.
+        // Count the group's wait from when the alert became due, because a former leader may have posted the alert at that time.
         let start: Int64 = min(now, alert.dueSince.map { $0.milliseconds + 1_000 } ?? now)
         for group in own {
             var state: State = groups[group.key] ?? State(start: start, changedAt: now)

@@ -2,14 +2,16 @@ import ClusterHealth
 
 /// The names that a reader has asked for, together with the former names of the same targets.
 struct Lineage {
-    /// For each name, the time up to which its events belong to the requested targets.
+    /// For each name, the latest time at which an event under that name is about a requested target. For a former name, this is the time of
+    /// the rename.
     private(set) var ends: [String: Int64]
-    /// The former names that no target has now. Later alerts under such a name count too, because an alert keeps its name through a rename.
+    /// The former names that no target has now. Alert events under such a name are included even after the rename, because a firing alert
+    /// keeps the target's old name.
     private var vacant: Set<String> = []
 
     private static let maximumRenames: Int = 32
 
-    /// - Parameter renames: returns the former names whose history a name has inherited, each with the time of the rename.
+    /// - Parameter renames: given a target's name, returns the former names of that target, each with the time of the rename.
     init(_ names: Set<String>, listed: [Target], renames: (String) throws -> [(former: String, at: Int64)]) rethrows {
         var (ends, open): ([String: Int64], Set<String>) = (Dictionary(uniqueKeysWithValues: names.map { ($0, .max) }), names)
         for _ in 0..<Self.maximumRenames {

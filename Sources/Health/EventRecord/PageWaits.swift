@@ -1,6 +1,6 @@
 import ClusterHealth
 
-/// Why the down targets in one view do not page yet. It leaves out the reasons that are obvious from a target's state or the usual hold.
+/// For the down targets in one view, why their pages are not due yet. Obvious reasons, such as maintenance or the usual hold, are left out.
 struct PageWaits: Sendable {
     private var waits: [TargetID: Wait] = [:]
 
@@ -19,7 +19,8 @@ struct PageWaits: Sendable {
             switch reason {
             case .flapping, .duplicate: waits[id] = Wait(reason: reason)
             case .dependency:
-                // Skip a wait that is only for a probe, either of the parent or after the parent's recovery. It ends in a moment.
+                // Skip the target if its page waits only for a probe, because that wait ends in a moment. The probe is either of the
+                // parent, or of the target itself after the parent has recovered.
                 guard let parent = open.awaitedParent(of: item.position, in: view) else { continue }
                 waits[id] = Wait(
                     reason: reason, parent: view.roster.rows[parent.position].id, isParentInMaintenance: parent.isInMaintenance)
@@ -28,7 +29,7 @@ struct PageWaits: Sendable {
         }
     }
 
-    /// An event for each wait that has begun.
+    /// An event for each wait that is new or has changed since `former`.
     ///
     /// - Parameter view: the view from which these waits were made.
     func events(since former: PageWaits, in view: ClusterHealthView, at time: Int64) -> [RecordedEvent] {

@@ -1,9 +1,10 @@
 public import ClusterHealth
 
-/// Marks the events of targets on which other targets depend, so that a timeline shows them first and on their own lines.
+/// Marks the events of parents, which are targets that other targets depend on. A timeline then shows these events first, and does not
+/// merge them with those of the dependent targets.
 public struct Parents: Sendable {
     private var targets: [Target] = []
-    /// How many ancestors each parent has, by its name in the record.
+    /// How many ancestors each parent has. The key is the parent's name, as `RecordedEvent.key` encodes it.
     private var depths: [String: Int] = [:]
 
     static let field: String = "parent_depth"
@@ -15,7 +16,7 @@ public struct Parents: Sendable {
     ///
     /// - Complexity: O(events), unless the list has changed.
     public mutating func marking(_ events: [RecordedEvent], in roster: Roster) -> [RecordedEvent] {
-        // Arrays that share their storage compare in constant time.
+        // This comparison takes constant time while the list is unchanged, because both arrays then share their storage.
         if targets != roster.targets {
             let parents: Set<Int> = Set(roster.targets.indices.compactMap(roster.dependencies.parent(of:)))
             let named: [(String, Int)] = parents.map { (RecordedEvent.key(roster.targets[$0].name), roster.dependencies.depth(of: $0)) }

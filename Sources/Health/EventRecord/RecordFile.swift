@@ -12,7 +12,8 @@ import SQLite
 public struct RecordFile {
     /// Why nothing is recorded at present.
     public private(set) var problem: String?
-    /// The stored `ViewStory.toldThrough` when the file was opened. Nil if another version or `recover` wrote the last event.
+    /// The value of `ViewStory.toldThrough` that the file had when it was opened. Nil if the last event was written without that value, as
+    /// by version 0.5.0 or the command `recover`.
     public private(set) var toldThrough: LogIndex?
     private let node: String
     private var isExpected: Bool
@@ -33,15 +34,15 @@ public struct RecordFile {
     /// Below this much free space, no events are written. The rest is left to the store, because a node that cannot write its store exits.
     private static let reservedBytes: UInt64 = 32 << 20
     private static let rowsPerTransaction: Int = 100
-    /// A clock that moves by more than this between two writes may be wrong. Events then do not expire for a day, so that the clock can be
-    /// corrected.
+    /// If the wall clock moves by more than this between two writes, it may be wrong. No events expire for a day after such a jump, which
+    /// leaves time to correct the clock.
     private static let jumpMilliseconds: Int64 = 3_600_000
     private static let distrustMilliseconds: Int64 = 86_400_000
-    /// The time between checkpoints. After one flipped bit, SQLite drops the rest of the write-ahead log. With a write every 10 s,
-    /// checkpoints this often limit such a loss to under a minute of events.
+    /// The time between checkpoints. If one bit of the write-ahead log flips, SQLite drops everything after it. With a write every 10 s,
+    /// this interval limits such a loss to under a minute of events.
     private static let checkpointMilliseconds: Int64 = 45_000
 
-    /// - Parameter isExpected: whether a missing file means that a record was lost.
+    /// - Parameter isExpected: whether the file should already exist. If it is missing then, a `gap` event records the loss.
     public init(directory: String, retentionMilliseconds: Int64, maximumBytes: Int64, node: String = "", isExpected: Bool = false) {
         (self.node, self.isExpected) = (node, isExpected)
         (self.directory, self.retentionMilliseconds, self.maximumBytes) = (directory, retentionMilliseconds, maximumBytes)
@@ -102,8 +103,8 @@ public struct RecordFile {
     public mutating func close() { table = nil }
 
     private mutating func open(now: Int64) throws {
-        // Create the file for its owner only, because recorded error responses are meant only for users of the admin socket. If this fails,
-        // SQLite reports why.
+        // Create the file with access for its owner only, because the targets' error responses in it are meant only for users of the admin
+        // socket. An error is ignored here, because SQLite reports it when it opens the file.
         let descriptor: Int32 = unsafe Glibc.open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor >= 0 { Glibc.close(descriptor) }
         let opened: EventTable = try EventTable(path: path)
@@ -115,8 +116,8 @@ public struct RecordFile {
         try opened.checkpoint()
     }
 
-    /// Whether the clock can be trusted to expire events. A jump is stored in the file, because the node may restart while its clock is
-    /// wrong.
+    /// Whether the wall clock can be trusted to decide which events have expired. The time of the clock's last jump is stored in the file,
+    /// because the node may restart while its clock is still wrong.
     private mutating func trustsClock(_ now: Int64, _ table: EventTable) throws -> Bool {
         let before: Int64? = try lastTime ?? [table.value(of: .written), table.newestTime()].compactMap(\.self).min()
         if let before, abs(now - before) > Self.jumpMilliseconds { try table.set(.jumped, to: now) }

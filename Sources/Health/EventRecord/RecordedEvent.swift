@@ -17,9 +17,10 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     public var detail: String
     /// Machine-readable values, which `docs/api.md` lists.
     public var fields: [String: String]
-    /// The lines of an error response. They have no coding key, so that no encoded event can carry them off the node.
+    /// The lines of a target's error response. This property is left out of `CodingKeys`, so that it is never sent to another node.
     public var response: [String]?
-    /// The former name whose earlier events the subject inherits. The record stores it separately, and does not truncate it.
+    /// If the event is about a rename, the subject's former name, whose earlier events the subject inherits. The record stores this name in
+    /// the table `renames`, and does not truncate it.
     var formerName: String?
 
     private enum CodingKeys: String, CodingKey { case at, kind, subjects, count, summary, detail, fields }
@@ -30,7 +31,7 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
 
         public static let probeFailed: Kind = Kind(rawValue: "probe_failed")
         public static let probeSucceeded: Kind = Kind(rawValue: "probe_succeeded")
-        /// One address of a target that is up has failed, or its requests for gzip have.
+        /// The target is up, but one of its IP addresses has failed, or its requests for a gzipped response have failed.
         public static let addressFailed: Kind = Kind(rawValue: "address_failed")
         public static let addressSucceeded: Kind = Kind(rawValue: "address_succeeded")
         public static let down: Kind = Kind(rawValue: "down")
@@ -85,13 +86,14 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     /// A key that is equal for events that can be merged into one.
     var likeness: String { "\(kind.rawValue) \(summary)" }
 
-    /// A key that is equal for events that can share a line. A parent never shares a line with the targets behind it, because its name
-    /// would be lost among them.
+    /// Like `likeness`, but it also differs between a parent and the targets that depend on it. They must not share a line of the timeline,
+    /// because the parent's name would be lost among the others.
     var crowdLikeness: String { fields[Parents.field].map { "\($0) \(likeness)" } ?? likeness }
 
     /// Merges this event with similar later ones, keeping what they have in common.
     ///
-    /// The result keeps the names that sort first, so that probers keep the same names even if they saw the targets in a different order.
+    /// The result keeps the subjects that sort first. So all probers keep the same subjects, even if they saw the targets in a different
+    /// order.
     func joined(with others: some Sequence<RecordedEvent>) -> RecordedEvent {
         var all: RecordedEvent = self
         all.subjects = Array(subjects.sorted().prefix(Self.maximumNames))

@@ -4,8 +4,8 @@ public import StatusDocuments
 /// targets at once.
 public struct Timeline {
     private let pages: [(node: String, page: EventPage)]
-    /// The time from which all nodes' pages are complete, or nil if no page was cut off. The timeline starts here. An earlier line would
-    /// lack the node whose page was cut off, and so wrongly suggest that this node did not record the event.
+    /// The time from which all nodes' pages are complete, or nil if no page was cut off. The timeline starts at this time. A line for an
+    /// earlier event would not list a node whose page was cut off, and so would wrongly suggest that this node did not record the event.
     private let older: Int64?
 
     private struct Line {
@@ -13,8 +13,8 @@ public struct Timeline {
         var nodes: [String]
     }
 
-    /// At least this many subjects with the same event within `crowdMilliseconds` share a line. Fewer subjects keep their own lines and
-    /// times.
+    /// If at least this many subjects have the same event within `crowdMilliseconds`, they share one line. Fewer subjects keep their own
+    /// lines and times.
     private static let crowd: Int = 4
     private static let crowdMilliseconds: Int64 = 10_000
     /// How far apart two nodes' records of the same event may be. Probers take turns, so they see the same change at different times.
@@ -55,12 +55,13 @@ public struct Timeline {
             Self.folded(page.events.reversed().filter { $0.at >= older ?? .min }).map { (node, $0) }
         }
         var lines: [Line] = []
-        // `byContent` has the latest line with each content. `observed` has each node's latest observation of each subject.
+        // Both dictionaries hold indices into `lines`. `byContent` finds the latest line with a given content. `observed` finds the line of
+        // a node's latest observation of a subject.
         var (byContent, observed): ([[String]: Int], [[String]: Int]) = ([:], [:])
         for (node, event) in all.sorted(by: { $0.event.at < $1.event.at }) {
             // Ignore the detail of an "up" event, because version 0.5.0 words it differently.
             let detail: String = event.kind == .up ? "" : event.detail
-            // Ignore the subjects of a mass event, because each prober sees its targets in a different order.
+            // Ignore the subjects of an event about many targets, because each prober sees those targets in a different order.
             let content: [String] = event.count >= Self.crowd ? [event.crowdLikeness] : [event.likeness, detail] + event.subjects
             let track: [String] = [node] + event.subjects
             let known: Int? = byContent[content].flatMap { position in
@@ -85,7 +86,8 @@ public struct Timeline {
     private static func agreement(about event: RecordedEvent) -> Int64 {
         switch event.kind {
         case .node: event.summary == RecordedEvent.noLeader ? 1_000 : 0
-        // Verdicts get their time from the log, so all nodes agree on it. But nodes may split a mass event differently.
+        // All nodes record the same time for a verdict, because it comes from the log. An event about many targets gets more slack, because
+        // the nodes may split it into rows differently.
         case .down, .up: event.count >= crowd ? crowdMilliseconds : 1_000
         default: agreementMilliseconds
         }

@@ -4,15 +4,16 @@ extension TimelineDocument {
     /// A leader that hands over has a successor within this time.
     private static let handoverMilliseconds: Int64 = 3_000
 
-    /// Marks the events that tell a reader nothing new. That depends on the other events, so call this again after joining pages.
+    /// Sets `routine` on the events that tell a reader nothing new. Whether an event is routine depends on the other events, so call this
+    /// again after joining several pages of a timeline.
     public mutating func markRoutine() {
         for position in repeatedPosts + briefFindings + handoverMoments { events[position].routine = true }
     }
 
     /// The positions of alert events that repeat an earlier one. Each new leader posts the firing and the recently resolved alerts again.
     private var repeatedPosts: [Int] {
-        // `told` has the posts that are shown, by alert name and subject. `totals` counts their targets, by alert name and whether they are
-        // resolved.
+        // `told` has the alert events so far that are not repeats, by alert name and subject. `totals` counts the targets of those events,
+        // by alert name and by whether the alert was resolved.
         var (told, totals): ([[String]: [Event]], [String: Int]) = ([:], [:])
         var repeated: [Int] = []
         for (position, event) in events.enumerated() where event.has(.alert) {
@@ -24,7 +25,8 @@ extension TimelineDocument {
                 guard let former = told[key]?.last(where: { $0.agrees(with: event, in: "alert_id") }) else { return false }
                 return former.isResolve == event.isResolve && (event["state"] == nil || event["state"] == former["state"] ?? "active")
             }
-            // A mass event names only its first targets, so one with more targets than were shown so far is not a repeat.
+            // An event about many targets names only the first few, so known names do not prove a repeat. It must also be about no more
+            // targets than were shown so far.
             if isKnown, event.count <= totals[sum, default: 0] {
                 repeated.append(position)
             } else {
@@ -35,8 +37,9 @@ extension TimelineDocument {
         return repeated
     }
 
-    /// The positions of all lines about a finding that ended before any node could alert. One finding can have several start and end lines,
-    /// because each node words it by what it knows, and a node that restarts sees it begin again.
+    /// The positions of the routine events about findings. If a finding ended before any node could alert, these are all its events.
+    /// Otherwise they are only the events that say that it became due. One finding can have several start and end events, because each node
+    /// words it by what it knows, and a node that restarts sees it begin again.
     private var briefFindings: [Int] {
         var episodes: [String: [[Int]]] = [:]
         for (position, event) in events.enumerated() where event.has(.finding) {
@@ -58,7 +61,7 @@ extension TimelineDocument {
         return events.indices.filter { position in
             guard events[position].has(.node), events[position].text == RecordedEvent.noLeader else { return false }
             let time: Int64 = events[position].at.milliseconds
-            // The election is dated by the new leader's clock, which may be a little behind.
+            // Allow the election to be dated 250 ms too early, because the new leader's clock may be a little behind.
             guard let next = elections.first(where: { $0.at.milliseconds >= time - 250 }) else { return false }
             return next["cause"] == "handover" && next.at.milliseconds - time <= Self.handoverMilliseconds
         }

@@ -5,7 +5,8 @@ import StatusDocuments
 /// The events of one log entry, from the views before and after it.
 struct ViewChanges {
     private(set) var events: [RecordedEvent] = []
-    /// The targets that have no verdict yet, and that replace a target that was down. During maintenance, no outage records this.
+    /// The targets that have no verdict yet, and that an edit of the list has put in the place of a down target. They are tracked here
+    /// because a target that is down during maintenance has no outage that would record this.
     private(set) var movedWhileDown: Set<TargetID>
     private let old: ClusterHealthView
     private let new: ClusterHealthView
@@ -24,7 +25,7 @@ struct ViewChanges {
         compareMembers()
         compareMemberStates()
         let isRevised: Bool = old.roster.revision != new.roster.revision
-        // Arrays that share their storage compare in constant time.
+        // Comparing the lists takes constant time if the list is unchanged, because both arrays then share their storage.
         if isRevised, old.roster.targets != new.roster.targets { compareLists() }
         compareMaintenance()
         var told: Set<TargetID> = []

@@ -12,21 +12,23 @@ public struct ViewStory: Sendable {
     /// The index and view of the last call of `events`.
     public private(set) var last: (index: LogIndex, view: ClusterHealthView)?
     private let node: String
-    /// The events of membership changes. They wait for the next round, because only rounds have a time.
+    /// The events of membership changes that are held back until the next round. They get that round's time, because a membership entry has
+    /// no time of its own.
     private var undated: [RecordedEvent] = []
     /// The `ViewChanges.movedWhileDown` of the last entry, for use with the next one.
     private var movedWhileDown: Set<TargetID> = []
-    /// The page waits after the last entry. Nil if that entry was not examined for events.
+    /// Why the pages of down targets were waiting after the last entry. Nil if that entry was not examined for events.
     private var waits: PageWaits?
 
     /// - Parameter toldThrough: the index that the node's previous process had reached, if it is known.
     public init(node: String, toldThrough: LogIndex?) { (self.node, self.toldThrough) = (node, toldThrough) }
 
-    /// - Parameter isReplay: whether the node has not caught up since its start, so that a previous process may have applied the entry.
+    /// - Parameter isReplay: whether the node is still catching up after its start. Its previous process may then have recorded the entry's
+    ///   events already.
     public func isNews(_ index: LogIndex, isReplay: Bool) -> Bool { !isReplay || toldThrough.map { index > $0 } == true }
 
-    /// Returns the events of one entry, given the view after it. The first view gives no events. A view that skips entries comes from a
-    /// snapshot, and gives a gap.
+    /// Returns the events of the log entry at `index`, given the view after that entry. The first call returns no events, because there is
+    /// no earlier view to compare. If `index` skips entries, the view came from a snapshot, and the result is a `gap` event.
     public mutating func events(at index: LogIndex, _ view: ClusterHealthView, isReplay: Bool) -> [RecordedEvent] {
         defer { self.last = (index, view) }
         let formerWaits: PageWaits? = waits.take()

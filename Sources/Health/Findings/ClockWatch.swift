@@ -3,7 +3,8 @@ public import RaftCore
 
 /// Compares the members' wall clocks by the times in their samples.
 ///
-/// An old sample looks like a clock that is behind. So a sample counts only if this node sees it replace the member's previous sample.
+/// An old sample would make its member's clock seem to be behind. So a sample counts only if it is known to be new, because this node has
+/// seen it replace the member's previous sample.
 public struct ClockWatch: Sendable {
     private let limit: Duration
     private let lifetime: Duration
@@ -13,15 +14,16 @@ public struct ClockWatch: Sendable {
     private struct Readings {
         var measuredAt: WallTime
         var seenAt: MonotonicInstant
-        /// How far the last two samples were ahead of this node's monotonic clock when they appeared.
+        /// For each of the member's last two samples, its time minus this node's monotonic time at which the sample first appeared.
         var offsets: [Duration] = []
 
-        /// The clock's offset, once two samples are known. A delay can only lower an offset, so taking the maximum ignores one late sample.
+        /// The offset of the member's clock, or nil until two samples are known. A sample that arrives late gives too low an offset, so the
+        /// larger of the two is used.
         var offset: Duration? { offsets.count == 2 ? offsets.max() : nil }
     }
 
-    /// - Parameter interval: `--health.interval`. A sample can wait that long for a round, and the round can wait as long for the next call
-    ///   of `findings`.
+    /// - Parameter interval: `--health.interval`. The tolerated clock difference grows by two intervals, because a sample can be delayed
+    ///   twice: until the next round, and then until the next call of `findings`.
     public init(interval: Duration) {
         limit = .seconds(60) + interval * 2
         lifetime = .milliseconds(2 * HealthSample.maximumAgeMilliseconds) + interval * 3
@@ -29,8 +31,8 @@ public struct ClockWatch: Sendable {
 
     /// Reports each member whose clock is over a minute away from those of most other members.
     ///
-    /// A member without recent samples counts as agreeing with every clock, so that missing samples raise no finding. For a clock that is
-    /// already reported, such a member is left out of the count instead, so that missing samples end no finding either.
+    /// Missing samples must neither raise nor end a finding. So while a clock is not reported, the members without recent samples count as
+    /// agreeing with it. Once it is reported, those members are left out of the count.
     public mutating func findings(in view: ClusterHealthView, at now: MonotonicInstant) -> [Finding] {
         clocks.keep { id, _ in view.rows[id] != nil }
         for (id, row) in view.rows {

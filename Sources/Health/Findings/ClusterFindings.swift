@@ -2,13 +2,13 @@ public import ClusterHealth
 import RaftCore
 import Remarks
 
-// Joins the findings of all members, and decides which of them another alert explains.
+// Merges the findings of all members, and decides which findings need no alert because another alert covers their cause.
 
 extension ClusterHealthView {
-    /// How long a silent member's findings about the cluster still count. The time is long enough for the member to restart. It is limited
-    /// because a member that stays down would keep a finding alive after the other members have seen the problem fixed.
+    /// For how long after a member falls silent its last findings about the cluster still count. The time is long enough for a restart.
+    /// Without a limit, a member that stays down would keep a finding alive after the problem was fixed.
     private static let lastWordMilliseconds: UInt64 = 300_000
-    /// The most findings that are read from one member. The limit is needed because merging and explaining compare each finding with every
+    /// The most findings that are read from one member. The limit is needed because `findings(own:)` compares each finding with every
     /// other.
     private static let maximumReported: Int = 100
 
@@ -18,7 +18,7 @@ extension ClusterHealthView {
     func findings(own: (id: NodeID, findings: [Finding])?) -> [Finding] {
         var all: [Finding] = (own?.findings ?? []).filter { $0.row.level != .advice }
         for position in all.indices { all[position].isOwn = true }
-        // Ignore what the view says about this node's held list, because the node itself knows better than its last sample.
+        // Ignore a `listHeld` finding that the view has about this node. It comes from this node's last sample, and `own` is newer.
         let ownName: String? = own.flatMap { rows[$0.id]?.name }
         all += evidentFindings.filter { $0.kind != .listHeld || $0.subject != ownName }
         for (id, row) in rows.sorted(by: { $0.value.name < $1.value.name }) where id != own?.id { all += reported(by: id, row) }
@@ -40,7 +40,7 @@ extension ClusterHealthView {
         }
     }
 
-    /// Whether a finding may be missing only because a member has just started, and has yet to detect it again.
+    /// Whether `finding` may be absent from this view only because a member has just started, and has not detected the problem again yet.
     func mayLack(_ finding: Finding) -> Bool {
         rows.values.contains { row in
             guard row.isUp != false, let sample = row.sample, ["", row.name].contains(finding.member) else { return false }
@@ -48,7 +48,7 @@ extension ClusterHealthView {
         }
     }
 
-    /// How many targets are unknown because a prober cannot get a token. These targets page on their own if that lasts.
+    /// How many targets are unknown because a prober cannot get an OAuth2 token. If that lasts, each of these targets gets its own page.
     var targetsWithoutToken: Int {
         rows.flatMap { reported(by: $0, $1) }
             .filter { $0.kind == .targetsUnknown && $0.subject == UnknownCause.token.rawValue && !$0.isOutdated }.map(\.count).max() ?? 0
@@ -84,13 +84,14 @@ extension ClusterHealthView {
         case .noTolerance: !lacksAVoter
         case .entryIgnored: !all.contains { $0.kind == .listSuperseded && $0.subject == finding.subject }
         case .memberBehind: row(named: finding.subject)?.isExcused == false
-        // If no prober that is up reaches the targets, the targets are down and the probers are not at fault.
+        // Report an unready prober only if some other voter is up and ready. If no prober reaches the targets, the targets are down and the
+        // probers are not at fault.
         case .proberNotReady:
             rows.values.contains { row in
                 row.role == .voter && row.isUp == true && !all.contains { $0.kind == .proberNotReady && $0.subject == row.name }
             }
-        // A prober that has results reports the cause `votes`, because it cannot tell why the other probers have none. So `votes` counts
-        // only if there are more unknown targets than the other causes explain.
+        // A prober reports the cause `votes` if it has results for a target that stays unknown. It cannot see that the other probers may
+        // have no results for a cause of their own. So `votes` counts only if there are more unknown targets than the other causes explain.
         case .targetsUnknown where finding.subject == UnknownCause.votes.rawValue:
             (clusterTime.map { RosterOverview(roster, at: $0).count(.unknown) } ?? 0)
                 > all.filter { $0.kind == finding.kind && $0.subject != finding.subject }.reduce(0) { $0 + $1.count }
@@ -98,17 +99,17 @@ extension ClusterHealthView {
         }
     }
 
-    /// Whether another alert already reports the problem: one about a member, missing probers or missing data, or soon the targets' own
-    /// alerts.
+    /// Whether another alert covers the finding's problem. That can be an alert about a member, about missing probers or about missing
+    /// data. It can also be the alerts that the affected targets will soon get themselves.
     private func isExplainedByOutage(_ finding: Finding) -> Bool {
         let machine: MemberRow? = row(named: member(behind: finding))
         let comesWithMaintenance: Bool =
             finding.row.scope == .alertmanager || finding.kind == .nodeNotReady || finding.kind == .proberNotReady
         if machine?.isUp == false || machine?.state == .maintenance && comesWithMaintenance { return true }
         return switch finding.kind {
-        // If no member reaches an Alertmanager, this alert would arrive only after the problem is over.
+        // If no member reaches any Alertmanager, do not alert, because the alert could be delivered only after the problem is over.
         case .alertmanagerFailing: !rows.values.contains { $0.isUp == true && $0.sample?.reachesAlertmanager == true }
-        // The Alertmanager of a machine in maintenance is expected to be gone.
+        // While a voter is down or in maintenance, the Alertmanager on its machine is expected to be missing from the peers.
         case .alertmanagerPeers: lacksAVoter
         case .targetsUnknown:
             isUnwatched || finding.subject == UnknownCause.token.rawValue
@@ -123,8 +124,9 @@ extension ClusterHealthView {
     /// Whether `QuorumNodeDown` is due for a voter. A voter in maintenance has no alert.
     private var alertsAboutAVoter: Bool { rows.values.contains { $0.role == .voter && $0.state == .down } }
 
-    /// Whether `QuorumServersUnwatched` is due, whichever voter leads. This assumes that the leader has probed every target without named
-    /// probers. That is true within one interval, so a finding is not held back for longer than that.
+    /// Whether `QuorumServersUnwatched` is due, judged from the view alone so that all nodes agree. This assumes that the leader has
+    /// already probed every target that has no label `quorum_probers`. The assumption becomes true within one probe interval, so it wrongly
+    /// holds back a finding for at most that long.
     var isUnwatched: Bool {
         guard let time = clusterTime else { return false }
         return lacksMostData(
@@ -132,7 +134,8 @@ extension ClusterHealthView {
             isProbed: { roster.proberNames(at: $0) == nil })
     }
 
-    /// The member on whose machine the finding's subject is. Empty if there is none.
+    /// The name of the member that the finding is about, or of the member on the same machine as the Alertmanager that it is about. Empty
+    /// if there is no such member.
     private func member(behind finding: Finding) -> String {
         finding.row.scope == .alertmanager ? machine(at: finding.subject) ?? "" : finding.member
     }
@@ -157,7 +160,8 @@ extension Finding {
     fileprivate mutating func add(_ other: Finding) {
         remarks += other.remarks.filter { !remarks.contains($0) }
         if position.isEmpty { position = other.position }
-        // Do not merge the names of these kinds. Each member lists those that differ from itself, so only one member's list makes sense.
+        // For these two kinds, keep the first member's `names`. Each member lists the members whose files differ from its own, so a merged
+        // list would make no sense.
         guard kind != .modulesDiffer, kind != .maintenanceFilesDiffer else { return }
         names += other.names.filter { !names.contains($0) }
         count = max(count, other.count)

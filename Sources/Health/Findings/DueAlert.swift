@@ -3,13 +3,13 @@ import RaftCore
 import Redaction
 public import StatusDocuments
 
-/// The content of an alert, whether the cluster posts it or Prometheus reads it from a metric. Each of these paths adds its own further
-/// labels.
+/// The content of an alert. It is the same whether the cluster posts the alert or Prometheus reads it from the metric `quorum_alert_due`,
+/// except that each of the two adds some labels.
 public struct DueAlert: Sendable {
     public let name: String
     public let severity: String
     public var member: String = ""
-    /// The alert's further labels. A target's labels never replace them.
+    /// The labels that the alert itself defines, such as `reason`. A target's label of the same name never replaces one of these.
     public var own: [Target.Label] = []
     /// The labels of the alert's target.
     public var listed: [Target.Label] = []
@@ -26,7 +26,8 @@ public struct DueAlert: Sendable {
     public struct Posting: Sendable {
         /// Whether the alert is posted only with `--alert.warnings`.
         var isOptional: Bool = false
-        /// The `FeatureLevel` from which a new leader keeps the alert firing, and later resolves it.
+        /// The lowest `FeatureLevel` at which a new leader can take over this alert, keep it firing and resolve it. The alert is posted
+        /// only if all members have that level.
         var level: UInt32 = 0
 
         public func applies(in view: ClusterHealthView, sendsWarnings: Bool) -> Bool {
@@ -36,13 +37,14 @@ public struct DueAlert: Sendable {
 
     public static let nodeDown: String = "QuorumNodeDown"
     public static let serverDown: String = "QuorumServerDown"
-    /// A label on a warning that stands in for a page. Its value is the severity that the page would have, and it is left out if that
-    /// severity is critical. Routes use the label to keep the warning as quiet as the page would be.
+    /// The name of a label on a warning that is sent instead of a page (`WarningRow.standsInForPage`). The value is the severity that the
+    /// page would have, so that Alertmanager's routes can keep the warning as quiet as that page. The label is left out if the severity is
+    /// critical.
     public static let outageSeverityLabel: String = "quorum_outage_severity"
     static let unwatched: DueAlert = DueAlert(name: "QuorumServersUnwatched", severity: "critical", summary: "no data about its targets")
 
-    /// - Parameter written: the target's current address. The label `address` keeps the address that the target had when the page became
-    ///   due.
+    /// - Parameter written: the target's current address. It can differ from the alert's label `address`, which is fixed when the page
+    ///   becomes due.
     public static func summary(_ title: String, at written: String, cause: String) -> String {
         let address: String = Redaction.text(written)
         let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
@@ -66,7 +68,7 @@ extension DueAlert {
             summary: "member \(member) is down\(cause.isEmpty ? "" : ": ")\(cause)")
     }
 
-    /// - Parameter target: the target as it is now, which is used for the texts.
+    /// - Parameter target: the target as it is now. Only the summary uses it. The labels come from `page` and `outage`.
     public init(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page) {
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: nil)
         let cause: String = present?.text(first: outage.reason) ?? CauseRow.ofTarget(outage.reason).clause
@@ -86,8 +88,8 @@ extension DueAlert {
             summary: "no data on \(loss.titles { titles[$0] }): \(loss.missing)")
     }
 
-    /// Creates the alert of a warning. The target's `quorum_` labels are left out, because editing one would otherwise restart the alert.
-    /// The view does not keep the values that they had when the warning began.
+    /// Creates the alert of a warning. The target's `quorum_` labels are left out, because editing one would change the alert's labels, and
+    /// so begin a new alert. Their values from the start of the warning cannot be used either, because the view does not keep them.
     public init(_ warning: DueList.Warning) {
         let severity: String = warning.target.severity
         self.init(
@@ -99,7 +101,7 @@ extension DueAlert {
         }
     }
 
-    /// Creates the alert of a finding, under the name that all kinds share. Returns nil for a finding that is only shown and never alerts.
+    /// Creates the alert of a finding, always with the name `QuorumFinding`. Returns nil for a finding that is only shown and never alerts.
     public init?(_ finding: Finding) {
         let row: FindingRow = finding.row
         guard row.alert != nil else { return nil }

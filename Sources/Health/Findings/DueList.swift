@@ -8,12 +8,13 @@ public import StatusDocuments
 ///     let due = DueList(view, overview, outages, titles: titles, isProbed: { _ in true })
 ///     for alert in due.alerts(in: view) { print(alert.name, alert.summary) }
 ///
-/// An outage is listed once its hold has passed. All other items are listed from their start, and the consumer applies its own wait. An
-/// item builds its labels and texts only on demand, because the leader may list thousands of outages each second.
+/// An outage is listed once its hold has passed. Any other problem is listed as soon as it begins, so the user of the list must decide how
+/// long to wait before alerting. An item builds its labels and texts only on demand, because the leader may list thousands of outages each
+/// second.
 public struct DueList: Sendable {
     /// The members that are down, sorted by name.
     public private(set) var members: [MemberDown] = []
-    /// The targets that are down. They are sorted by position, as are `warnings`.
+    /// The targets that are down. This array and `warnings` are in the order of the roster.
     public private(set) var targets: [TargetDown] = []
     public private(set) var losses: [DueAlert] = []
     /// The alert `QuorumServersUnwatched`, if it is due.
@@ -23,8 +24,8 @@ public struct DueList: Sendable {
     public struct MemberDown: Sendable {
         public let member: Target
         public let outage: Outage.Details
-        /// Whether the member is flapping and responds again, which its alert then says. A member that is not flapping is up a moment after
-        /// it responds, so its alert need not change.
+        /// Whether the member is flapping and responds again. Its alert then says so. This is false for a member that is not flapping,
+        /// because such a member counts as up a moment after it responds, so its alert need not change.
         public let isBack: Bool
     }
 
@@ -45,7 +46,7 @@ public struct DueList: Sendable {
         public let parent: String?
     }
 
-    /// A test of an outage, given the name of its alert and that alert's label `member`.
+    /// A predicate on an outage. It also gets the name of the outage's alert, and the value of that alert's label `member`.
     public typealias OutageTest = (_ alert: String, _ member: String, Outage.Details) -> Bool
 
     /// - Parameters:
@@ -113,7 +114,8 @@ public struct DueList: Sendable {
         return found
     }
 
-    /// Describes the parent that a target waits for. A parent that has just recovered, or is being probed, is named without its state.
+    /// Describes the parent that holds back a target's page. If the parent has just recovered or is being probed, the text is only its
+    /// title.
     private static func parent(of position: Int, _ view: ClusterHealthView, _ open: OpenOutages, _ titles: [String]) -> String {
         guard let awaited = open.awaitedParent(of: position, in: view) else {
             return view.roster.dependencies.parent(of: position).map { titles[$0] } ?? "its former parent"

@@ -2,7 +2,8 @@ import Remarks
 public import StatusDocuments
 
 extension StatusDocument {
-    /// Adds the findings to the status, and builds the headline, through which `status` and the status page show them.
+    /// Adds the findings to the status, and builds its headline. The command `status` and the status page show the findings through that
+    /// headline.
     public mutating func conclude(_ tracker: FindingTracker, view: ViewDocument, isStarting: Bool) {
         let shown: [Finding] = view.isStale == true ? tracker.shownWithoutView : tracker.shown
         findings = shown.isEmpty ? nil : shown.map(\.document)
@@ -18,8 +19,8 @@ extension StatusDocument {
 }
 
 extension Finding {
-    /// The headline topic that reports the same problem. Nil for a kind that the headline cannot see in the members' states and
-    /// connections.
+    /// The topic under which the headline may already report the same problem. Nil if the headline cannot derive this kind of problem from
+    /// the members' states and connections.
     fileprivate var topic: HeadlineTopic? {
         switch kind {
         case .memberUnknown: .unknown(subject)
@@ -44,8 +45,8 @@ extension Finding {
 }
 
 extension [Finding] {
-    /// The findings as rows of the headline. Members with the same problem share a row, but this node gets its own row if it knows the
-    /// cause.
+    /// The findings as rows of the headline. Members with the same problem share a row. If this node is one of them and knows the cause, it
+    /// gets a separate row.
     fileprivate var headlineRows: [FindingDocument] {
         func isAlike(_ one: Finding, _ other: Finding) -> Bool {
             let hasOwnCause: Bool = [one, other].contains { $0.isOwn && !$0.lines.isEmpty && $0.kind != .certificateExpiring }

@@ -3,7 +3,7 @@ import Redaction
 public import Remarks
 import StatusDocuments
 
-/// A lasting problem of the monitoring itself. Its `row` in the table of findings decides how people are told about it.
+/// A lasting problem of the monitoring itself. Its `row`, which `FindingTable.swift` defines, decides how people are told about it.
 ///
 ///     board.report([Finding(.listRefused, of: member, remarks: errors)], from: "target list")
 public struct Finding: Equatable, Sendable {
@@ -15,19 +15,20 @@ public struct Finding: Equatable, Sendable {
     public var count: Int
     /// Where the first error is, as `file:line:column`. Empty if there is no such position.
     public var position: String = ""
-    /// The names of the targets or members concerned. They are replicated, so they must be names that the view already has. They are
-    /// redacted here, because a secret can no longer be recognised once a name has been shortened.
+    /// The names of the targets or members concerned. They are sent to all nodes, so use only names that are already in the view.
+    /// Credentials in them are masked as soon as they are set, because a credential could not be recognised later in a shortened name.
     public var names: [String] { didSet { names = names.map(Redaction.text) } }
-    /// Phrases that give the cause. They can quote secrets, so a detector's remarks never leave its node.
+    /// Phrases that give the cause. They can quote secrets, so they never leave the node that detected the finding.
     public internal(set) var remarks: [Remark] = []
     /// Whether another alert already tells people about the problem.
     var isExplained: Bool = false
-    /// Whether the finding is only the last report of a member that is now down or cut off.
+    /// Whether the finding may no longer be true, because it comes from the last report of a member that is now down or cut off.
     var isOutdated: Bool = false
     /// Whether this node has detected the finding itself.
     public internal(set) var isOwn: Bool = false
 
-    /// The limit for one node's reported findings. They travel in its sample, which is replicated every few seconds and has at most 64 KiB.
+    /// The size limit for all findings that one node reports. They are part of its `HealthSample`, which is replicated every few seconds
+    /// and may have at most 64 KiB.
     private static let maximumReportBytes: Int = 16_384
     private static let maximumNames: Int = 7
     private static let maximumScalars: Int = 200
@@ -42,8 +43,8 @@ public struct Finding: Equatable, Sendable {
         self.init(kind, of: subject, remarks: lines.map { Remark(kind == .advice ? .advice : .finding, $0) }, count: count, names: names)
     }
 
-    /// Creates a finding from a parser's remarks. The kind `advice` takes the advice among them, and any other kind takes the findings.
-    /// Returns nil if none is left.
+    /// Creates a finding from a parser's remarks. It keeps only the remarks of the level `.finding`, or only the other remarks if `kind` is
+    /// `.advice`. Returns nil if no remark is kept.
     public init?(_ kind: FindingKind, of subject: String = "", remarks: [Remark], count: Int? = nil, names: [String] = []) {
         let own: [Remark] = remarks.filter { ($0.level == .finding) == (kind != .advice) }
         guard !own.isEmpty else { return nil }
@@ -66,7 +67,7 @@ public struct Finding: Equatable, Sendable {
     /// The member that the finding is about. Empty if it is not about one member.
     public var member: String { row.scope == .member ? subject : "" }
 
-    /// The row's title without its capital and its full stop, for a log line or a summary.
+    /// The finding's title with a lower-case first letter and no full stop, for a log line or an alert's summary.
     public var phrase: String {
         let title: Substring = row.title.dropLast()
         return title.prefix(1).lowercased() + title.dropFirst()

@@ -4,15 +4,17 @@ public import ClusterHealth
 public struct FindingRow: Sendable {
     public let scope: Scope
     public var level: Level = .warning
-    /// The finding in one sentence. Several members may be joined into one subject, so the sentence must also read well with `a and b`.
+    /// The finding in one sentence. The headline may show several members in one row, so the sentence must also read well if the subject is
+    /// `a and b`.
     public let title: String
     /// The finding's consequence, or what to do about it.
     var advice: String = ""
-    /// Where to learn the cause. This is shown when the finding's own lines are not available, as on another node.
+    /// Where a reader can learn the cause. This is shown if `Finding.lines` is empty, as it is when another node detected the finding.
     var inquiry: String = ""
     /// The name of the finding's alert. Nil for a finding that is only shown and never alerts.
     public var alert: String? = FindingRow.sharedAlert
-    /// The `FeatureLevel` from which a new leader keeps the alert firing. The cluster posts the alert once all members have that level.
+    /// The lowest `FeatureLevel` at which a new leader can take over the alert and keep it firing. The cluster posts the alert only if all
+    /// members have that level.
     var postedFrom: UInt32 = FeatureLevel.findings
     /// How long the finding must last before it is shown or logged. This is for conditions that are normal for a moment.
     var settlingSeconds: UInt64 = 0
@@ -21,8 +23,8 @@ public struct FindingRow: Sendable {
     public var holdSeconds: UInt64 = 300
     /// How long the finding must be gone before its alert resolves. This is for conditions that come and go.
     var lingeringSeconds: UInt64 = 0
-    /// The kinds that explain this finding. It does not begin to alert while one of them is present. If both kinds have the same scope,
-    /// they must also have the same subject.
+    /// The kinds of finding that can be the cause of this one. This finding does not begin to alert while such a cause is present. A cause
+    /// with the same `scope` counts only if it also has the same subject.
     var explainedBy: [FindingKind] = []
     /// Whether editing a target, module or maintenance file fixes the finding. Such a finding fails `check-config --strict`.
     public var isAboutFiles: Bool = false
@@ -32,7 +34,8 @@ public struct FindingRow: Sendable {
     /// The name of the alert for all kinds that have no alert of their own.
     public static let sharedAlert: String = "QuorumFinding"
 
-    /// What kind of thing a finding's subject is. If a kind has its own alert, the subject is in the label that is named after the scope.
+    /// What kind of thing a finding's subject is. If a finding has an alert of its own instead of `QuorumFinding`, the scope is also the
+    /// name of the label that holds the subject.
     public enum Scope: String, Sendable {
         /// The finding is about the whole cluster, and its subject is empty.
         case cluster

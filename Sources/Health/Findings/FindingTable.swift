@@ -1,7 +1,8 @@
 import ClusterHealth
 import StatusDocuments
 
-/// The values of the label `kind`, in the order in which findings of one level are shown.
+/// The kinds of finding. The raw values are the values of the label `kind`. Findings of the same level are shown in the order of these
+/// cases.
 public enum FindingKind: String, CaseIterable, Sendable {
     case linkBroken = "link_broken"
     case addressStale = "address_stale"
@@ -56,7 +57,8 @@ public enum FindingKind: String, CaseIterable, Sendable {
 }
 
 extension Finding {
-    /// The table of all findings. If a kind has its own alert, its hold and labels must match that alert in `rules/quorum.rules.yml`.
+    /// The finding's texts, times and alert, by its kind. If a kind has an alert of its own, the row's hold and labels must match that
+    /// alert's rule in `rules/quorum.rules.yml`.
     public var row: FindingRow {
         switch kind {
         // Members

@@ -15,7 +15,8 @@ public struct FindingTracker: Sendable {
         var finding: Finding
         /// Since when the finding has been present without a break. Nil while it is absent.
         var since: UInt64?
-        /// When the finding's wait for its alert began. It is reset once another problem has explained the finding for some time.
+        /// The start of the hold that the finding must last before it alerts. It becomes nil once another problem has explained the finding
+        /// for `briefCauseSeconds`.
         var unexplainedSince: UInt64?
         /// Since when another problem has explained the finding. Nil while none does.
         var explainedSince: UInt64?
@@ -47,10 +48,11 @@ public struct FindingTracker: Sendable {
     /// The findings that a node may still show while its view is stale.
     public var shownWithoutView: [Finding] { shown.filter { $0.isOwn || $0.row.outlastsMember } }
 
-    /// The findings that alert. A finding that has just disappeared stays in this list while it may still return.
+    /// The findings that alert. A finding that has just disappeared stays in this list for a while (`FindingRow.lingeringSeconds`), in case
+    /// it returns.
     public var due: [Finding] { entries.filter(\.isDue).map(\.finding) }
 
-    /// Adopts a finding whose alert already fires, such as one from a former leader.
+    /// Marks a finding as due at once, because its alert already fires. A former leader may have posted that alert, for example.
     public mutating func adopt(_ finding: Finding, atMilliseconds now: UInt64) {
         if let known = entries.firstIndex(where: { $0.finding.key == finding.key }) { return entries[known].isDue = true }
         entries.append(Entry(finding: finding, seenAt: now, isDue: true))
@@ -73,9 +75,9 @@ public struct FindingTracker: Sendable {
             (entry.finding, entry.since, entry.seenAt) = (finding, entry.since ?? now, now)
             entry.explainedSince = finding.isExplained ? entry.explainedSince ?? now : nil
             if let start = entry.explainedSince {
-                // Restart the finding's wait while another problem explains it. The finding may outlast that problem by a moment, and
-                // should not alert then. A problem that is too brief to alert does not restart the wait, because the finding's alert is
-                // then the only one.
+                // If another problem has explained the finding for long enough, restart the finding's hold. Otherwise the finding would
+                // alert just because it outlasts that problem by a moment. A brief problem does not restart the hold: it raises no alert
+                // itself, so only the finding's alert would tell anybody.
                 if age(start) >= scaled(Self.briefCauseSeconds) { entry.unexplainedSince = nil }
             } else if entry.unexplainedSince == nil {
                 entry.unexplainedSince = now

@@ -3,13 +3,14 @@ import ClusterHealth
 extension ClusterHealthView {
     /// Whether `QuorumServersUnwatched` is due: too few probers are ready, or most targets are unknown.
     ///
-    /// Some unknown targets do not count: those that alert as down, those that have lost their named probers, and those that wait for their
-    /// first probe or for a token.
+    /// An unknown target does not count if it alerts as down, if too few of the probers in its label `quorum_probers` are left, or if it
+    /// waits for its first probe or for an OAuth2 token.
     ///
     /// - Parameters:
     ///   - losses: the view's `proberLosses`.
     ///   - isDown: whether the target at a position alerts as down.
-    ///   - isProbed: whether a probe of the target at a position has ended. The view does not tell that before the first verdict.
+    ///   - isProbed: whether a probe of the target at a position has ended. The caller must say so, because the view does not know before
+    ///     the target's first verdict.
     /// - Complexity: O(targets × log targets) while most targets are unknown.
     func lacksMostData(_ overview: RosterOverview, besides losses: [ProberLoss], isDown: (Int) -> Bool, isProbed: (Int) -> Bool) -> Bool {
         guard !roster.rows.isEmpty else { return false }

@@ -8,7 +8,7 @@ public struct ResourceLimits: Equatable, Sendable {
     public var diskMebibytes: Int = 0
     public var memoryPercent: Int = 0
 
-    /// With this many free inodes, a node has room for its few files, however small a share of all inodes that is.
+    /// With at least this many free inodes, the disk never counts as out of inodes, whatever the percentage. A node needs only a few files.
     private static let ampleInodes: UInt64 = 10_000
     private static let smallestPoolBytes: UInt64 = 1 << 30
 
@@ -20,9 +20,9 @@ public struct ResourceLimits: Equatable, Sendable {
     }
 
     private func finding(about disk: HealthSample.Filesystem, _ headroom: Headroom, of member: String) -> Finding? {
-        // Assume a minimum size for a pooled filesystem. Its reported size is only its own data plus the pool's free space. So a filesystem
-        // with little data shows a high percentage of free space until the pool is full. The limit in MiB cannot apply alone, because a
-        // dataset with a small quota would always be under it.
+        // Assume a minimum size for a pooled filesystem. It reports the size of its own data plus the pool's free space, so with little
+        // data it would show a high percentage of free space until the pool is full. Checking only `diskMebibytes` is no solution, because
+        // a ZFS dataset with a small quota would always be below that limit.
         let size: UInt64 = max(disk.sizeBytes, headroom.isPooled ? Self.smallestPoolBytes : 0)
         let space: Headroom.Supply = Headroom.Supply(available: disk.availableBytes, total: size)
         if space.isUnder(percent: diskPercent), disk.availableBytes >> 20 < diskMebibytes {

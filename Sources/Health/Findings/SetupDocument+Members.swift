@@ -10,8 +10,8 @@ extension SetupDocument {
         let all: [(id: NodeID, row: MemberRow, sample: HealthSample)] = view.rows.compactMap { id, row in
             row.sample.flatMap { $0.setup.isReported ? (id, row, $0) : nil }
         }.sorted { $0.row.name < $1.row.name }
-        // Include members that are down, because an expired certificate may be why they are down. The checks below skip them, because
-        // everything else that they last reported may have changed.
+        // List the certificates of down members too, because an expired certificate may be why they are down. The later checks skip down
+        // members, because the rest of their last report may be out of date.
         expiringCertificates = some(
             all.compactMap { member in
                 member.sample.setup.certificateExpiry.map {

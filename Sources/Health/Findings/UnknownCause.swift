@@ -1,4 +1,5 @@
-/// Why targets stay unknown. The cause is the subject of their finding, so that it reaches all nodes without any error text.
+/// Why targets stay unknown. The raw value is the subject of the finding `targetsUnknown`. So all nodes learn the cause, although error
+/// texts are never sent to other nodes.
 public enum UnknownCause: String, CaseIterable, Sendable {
     case module, ping, resolver, overload, token, other
     case certificates = "ca_certificates"

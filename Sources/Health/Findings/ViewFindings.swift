@@ -17,7 +17,7 @@ extension ClusterHealthView {
                 observed.append(LinkDocument(from: from, to: to, isUp: !observation.isLost))
             }
         }
-        // Both directions of a link have one subject, so they become one finding.
+        // Both directions of a link get the same subject, so `findings(own:)` merges them into one finding.
         return BrokenLink.all(among: observed).map(\.ends).filter { $0.allSatisfy(voters.contains) }
             .map { Finding(.linkBroken, of: $0.joined(separator: ","), names: $0) }
     }
@@ -48,8 +48,8 @@ extension ClusterHealthView {
         found += (setup.outdatedFiles ?? []).map {
             Finding(.filesOutdated, of: $0.member, cause: "Version \($0.version) wrote them, with Alertmanager's routes and template")
         }
-        // Version 0.4 has one alert for all of a member's certificates, so the web certificate gets its own only once all members are
-        // newer.
+        // Version 0.4 has one alert for all of a member's certificates. So the web certificate gets a separate alert only once all members
+        // run a newer version.
         let knowsWeb: Bool = FindingKind.webCertificateExpiring.row.isPosted(in: self)
         return found + (setup.expiringCertificates ?? []).map { Finding($0, tellsWebApart: knowsWeb) }
     }
@@ -62,7 +62,8 @@ extension ClusterHealthView {
 }
 
 extension Finding {
-    /// Creates the finding for an expiring certificate. Once the certificate has expired, `names` has the member, which changes the title.
+    /// Creates the finding for an expiring certificate. If the certificate has already expired, the member is put into `names`, which makes
+    /// the title say "has expired" instead of "expires soon".
     public init(_ expiring: SetupDocument.Certificate, tellsWebApart: Bool = true) {
         self.init(
             tellsWebApart && expiring.certificate == MemberSetup.webCertificate ? .webCertificateExpiring : .certificateExpiring,

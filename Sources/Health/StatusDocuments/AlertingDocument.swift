@@ -10,7 +10,7 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
     /// What has become of a test alert that an Alertmanager has accepted.
     public enum TestResult: String, Codable, Sendable {
         case sent, failed
-        /// The Alertmanager leaves the notification to a peer.
+        /// The Alertmanager has not sent the notification itself, because it relies on another Alertmanager of its cluster to send it.
         case peer
         /// The Alertmanager has not tried to notify in time.
         case missing
@@ -25,18 +25,19 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
         public var failingReceivers: [FailingReceiver]?
         /// Why the Alertmanager's counters cannot be read, in which case a failing receiver goes unnoticed.
         public var countersError: String?
-        /// The other Alertmanagers that are not peers of this one, although both sides are set up for clustering.
+        /// The other Alertmanagers that are missing from this Alertmanager's peers, although they and it are set up for clustering.
         public var missingPeers: [String]?
         /// The result of a test alert. Present only after a test, and only if the Alertmanager's counters and configuration can be read.
         public var testResult: TestResult?
-        /// The integrations of the test alert whose counters also count heartbeats. Present only after a test.
+        /// The integrations, such as `slack`, that get both the test alert and the heartbeat, so that their counters count both. Present
+        /// only after a test.
         public var sharedIntegrations: [String]?
         /// The receivers of the test alert. Present only after a test.
         public var testReceivers: [String]?
         /// The receivers of the heartbeat. Present only after a test, and only if the Alertmanager has a heartbeat.
         public var heartbeatReceivers: [String]?
-        /// The receivers of the test alert or the heartbeat that send nothing. Present only after a test, and only if the configuration can
-        /// be read.
+        /// The receivers that get the test alert or the heartbeat, but are configured to send nothing. Present only after a test, and only
+        /// if the configuration can be read.
         public var emptyReceivers: [String]?
         /// Only after a test: whether the test alert is silenced or inhibited.
         public var isTestSuppressed: Bool?
@@ -86,7 +87,8 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
     }
 }
 
-/// An Alertmanager integration whose notifications fail. The counters usually do not say which of its receivers is affected.
+/// An Alertmanager integration whose notifications fail. Alertmanager's counters usually do not say which of the receivers with that
+/// integration is affected.
 public struct FailingReceiver: Codable, Equatable, Sendable {
     /// The integration's name, such as `slack`.
     public let integration: String
@@ -103,7 +105,7 @@ public struct FailingReceiver: Codable, Equatable, Sendable {
 }
 
 extension HeadlineDocument {
-    /// Adds the receivers that fail.
+    /// The headline with an added finding about the Alertmanager receivers that fail, if any do.
     func with(receiversOf alerting: AlertingDocument?) -> HeadlineDocument {
         guard let alerting else { return self }
         var failing: [FailingReceiver] = []
@@ -115,8 +117,8 @@ extension HeadlineDocument {
         guard alerting.doPagesFail == true else {
             return warning(what + ".", cause: "They fail at \(Words.list(urls)). \(advice)", runbook: "QuorumReceiverFailing")
         }
-        // The title says "may", because the counters are per integration. The failures could be those of warnings, or of only one of two
-        // pagers.
+        // The title says "may", because Alertmanager counts failures per integration, not per receiver. So the failed notifications could
+        // all be warnings, or could all belong to one of two pagers.
         return adding([
             FindingDocument(
                 level: "critical", title: "Pages may reach nobody.", detail: "\(what) at every Alertmanager. \(advice)",

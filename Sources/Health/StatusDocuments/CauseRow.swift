@@ -9,7 +9,7 @@ public struct CauseRow: Sendable {
     /// What to do. Nil if only the service's own log can tell more.
     public var advice: String?
 
-    /// The reasons of targets that need their own wording. Any other reason is shown as it is.
+    /// The rows for the failure reasons of targets. A reason that is not listed here is shown as it is.
     public static let ofTargets: [CauseRow] = [
         CauseRow(
             reason: "silent", phrase: "timed out", clause: "the probe timed out",
@@ -42,11 +42,11 @@ public struct CauseRow: Sendable {
         CauseRow(reason: "stopped", phrase: "shut down", clause: "it was shut down"),
     ]
 
-    /// The text for a flapping member that responds again. Such a member can count as down for another minute, so showing its reason would
-    /// mislead.
+    /// The text for a flapping member that responds again. Such a member can count as down for another minute, and it would mislead to show
+    /// why it went down during that minute.
     public static let flappingPredicate: String = "flapping, and responds again"
 
-    /// What replaces the clause of a member's reason once the member responds again.
+    /// The text that follows "is down:" instead of `clause`, once the member responds again.
     public static func ofReturn(isFlapping: Bool) -> String { isFlapping ? "it is \(flappingPredicate)" : "it responds again" }
 
     public static func ofTarget(_ reason: String) -> CauseRow {

@@ -1,4 +1,5 @@
-/// Decides each member's standing from its verdict, its socket, this node's observation and Raft's progress.
+/// Decides each member's `MemberStanding`. It combines the cluster's verdict, this node's connection to the member, whether this node hears
+/// the member, and the member's replication progress.
 ///
 ///     let standing = ClusterStanding(status, view)
 ///     standing["c"]?.remedy    // .start
@@ -16,7 +17,7 @@ public struct ClusterStanding: Sendable {
     /// The smallest number of voters that can survive a failure.
     private static let tolerantVoters: Int = 3
 
-    /// - Parameter view: the view of the same node as `status`, with or without a leadership check.
+    /// - Parameter view: the view from the node that gave `status`, with or without a leadership check.
     public init(_ status: StatusDocument, _ view: ViewDocument) {
         self.status = status
         self.view = view
@@ -48,7 +49,8 @@ public struct ClusterStanding: Sendable {
     /// How many more voters must respond before this node reaches a majority.
     public var shortfall: Int { max(0, majority - voters.count(where: \.responds)) }
 
-    /// How many voters may fail before the quorum is lost. It is Raft's figure, unless this node has noticed a loss before the leader.
+    /// How many voters may fail without the loss of the quorum. This is the leader's figure, or a lower one if this node has noticed a
+    /// failed voter before the leader has.
     public var tolerance: Int {
         min(max(0, voters.count(where: \.counts) - majority), status.tolerance?.quorum ?? status.failureTolerance ?? .max)
     }
@@ -66,7 +68,7 @@ public struct ClusterStanding: Sendable {
 
     var majority: Int { voters.count / 2 + 1 }
 
-    /// Whether a member is up and lacks much of the log, by its own last report.
+    /// Whether a member is up but far behind in the log, judged by the applied index that it last reported.
     func isBehind(_ member: MemberStateDocument) -> Bool {
         member.state == "up" && LogLag.estimated(applied: member.sample?.raft?.appliedIndex ?? view.index, of: view.index).isBehind
     }
@@ -93,10 +95,10 @@ public struct ClusterStanding: Sendable {
 
     private func counts(_ voter: String, _ contact: MemberStanding.Contact, _ verdict: MemberStateDocument?) -> Bool {
         guard status.leader != nil else { return contact == .responds && !isHealing(voter) }
-        // If this node is a voter, it stops counting another voter as soon as that voter does not respond. The leader's figure would be too
-        // late, because it counts an exited voter for one more election timeout. A script may ask within that time whether it can stop the
-        // next voter. If this node is a learner, it waits for the verdict. The leader reports only broken links between voters, so a
-        // learner cannot tell an exit from a fault of its own link.
+        // If this node is a voter, it stops counting another voter as soon as that voter does not respond. The leader still counts an
+        // exited voter for one more election timeout, and a script may ask within that time whether it can stop the next voter.
+        // If this node is a learner, it waits for the verdict instead. It cannot tell whether the voter has exited or only the link to the
+        // voter is broken, because the leader reports broken links only between voters.
         let own: String = status.node.member
         let canTell: Bool = status.members.contains { $0.member == own && $0.role == "voter" } || verdict?.isAway == true
         if contact != .responds, canTell, !brokenLinks.contains([own, voter].sorted()) { return false }

@@ -32,7 +32,7 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
     /// The causes, if several targets went down, with the most frequent first. Their counts can add up to less than `count`.
     public var causes: [Cause]?
     public var at: Timestamp
-    /// How many targets a list has removed; absent when none.
+    /// For a `list` event, how many targets the new list has removed. Absent if it has removed none.
     public var removed: Int?
 
     public struct Cause: Codable, Equatable, Sendable {

@@ -27,15 +27,15 @@ extension HeadlineDocument {
         self.init(level: finding.level, title: finding.title, detail: finding.detail, concerns: concerns, runbook: finding.runbook)
     }
 
-    /// The headline's own finding, without the lines of `others` that are appended to `detail`. A headline from a node of version 0.3.0 has
-    /// no `others`, so all of it is returned.
+    /// The finding that the headline's title reports. Its `detail` is the headline's, without the lines that were appended for `others`. A
+    /// node of version 0.3.0 sends no `others`, so its `detail` is kept whole.
     var worst: FindingDocument {
         var own: Substring = " \(detail ?? "")"
         for other in (others ?? []).reversed() where own.hasSuffix(" \(other.line)") { own.removeLast(" \(other.line)".count) }
         return FindingDocument(level: level, title: title, detail: own.count > 1 ? String(own.dropFirst()) : nil, runbook: runbook)
     }
 
-    /// Adds findings, and makes the worst one the title. Among findings of the same level, the earlier one comes first.
+    /// Adds findings to the headline. The worst of all findings provides the title. Findings of the same level keep their order.
     func adding(_ findings: [FindingDocument]) -> HeadlineDocument {
         let all: [FindingDocument] = ([worst] + (others ?? []) + findings).sorted { $0.rank > $1.rank }
         var headline: HeadlineDocument = HeadlineDocument(all[0], concerns: concerns)
@@ -47,7 +47,8 @@ extension HeadlineDocument {
         adding([FindingDocument(level: "warning", title: title, detail: cause, runbook: runbook)])
     }
 
-    /// Appends the other findings to `detail`, where scripts search for them. If the headline's level is `ok`, `others` is then dropped.
+    /// Appends the lines of `others` to `detail`, because scripts search there. If the headline's level is `ok`, this also removes
+    /// `others`.
     ///
     /// - Parameter targets: the findings about targets. If they only say that all targets are up, they are not appended.
     func withWholeDetail(targets: [FindingDocument]) -> HeadlineDocument {

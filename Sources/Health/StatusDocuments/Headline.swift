@@ -10,13 +10,14 @@ public struct Headline {
     ///   - status: the status of the node that is asked.
     ///   - view: the same node's view, with or without a leadership check.
     ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
-    ///   - reportedBehind: the members that are behind by the leader's `LogLag`.
+    ///   - reportedBehind: the members whose logs the leader has measured to be too far behind (`LogLag.measured`).
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool, reportedBehind: [String] = []) {
         (self.status, self.view, self.isStarting, self.reportedBehind) = (status, view, isStarting, reportedBehind)
         standing = ClusterStanding(status, view)
     }
 
-    /// The problems that the headline already reports from the members' states and connections, so that no finding repeats them.
+    /// The problems that the headline already reports from the members' states and connections. The caller leaves out the findings with
+    /// these topics, so that no problem is shown twice.
     public var topics: [HeadlineTopic] {
         guard !status.members.isEmpty, view.isStale != true else { return [] }
         let isConfirmed: Bool = status.leader != nil && (!isLeader || status.isServing)
@@ -25,7 +26,8 @@ public struct Headline {
         return ofMembers + missingConnections.topics + (warnsOfTolerance ? [.noTolerance] : [])
     }
 
-    /// - Parameter findings: the rows of the cluster's findings, without those among `topics`.
+    /// - Parameter findings: the cluster's findings. Leave out each one whose topic is in `topics`, because the headline already reports
+    ///   that problem.
     public func document(adding findings: [FindingDocument]) -> HeadlineDocument {
         states.with(receiversOf: status.alerting).adding(findings).withWholeDetail(targets: targets)
     }
@@ -42,7 +44,8 @@ public struct Headline {
     private var missingConnections: MissingConnections { MissingConnections(status, view) }
     private var connections: [FindingDocument] { [missingConnections.finding].compactMap { $0 } }
 
-    /// The headline for the first situation that applies, before failing receivers and findings are added.
+    /// The headline as the states of this node, the members and the targets determine it. `document(adding:)` then adds failing receivers
+    /// and the cluster's findings.
     private var states: HeadlineDocument {
         if status.members.isEmpty { return waiting }
         if let healing = status.healing { return waitingToHeal(healing) }
@@ -50,8 +53,8 @@ public struct Headline {
         if view.isStale ?? false { return status.leader == nil ? noLeader : (isLeader ? leaderCutOff : behind).adding(connections) }
         if status.leader == nil { return unconfirmed("The members are electing a new leader.") }
         if isLeader, !status.isServing { return unconfirmed("\(own) leads, and waits for a majority to confirm it.") }
-        // Down targets come first, because users notice those and not a member that is down. But warnings about members come before
-        // warnings about targets, because they may explain them.
+        // Down targets come first, because users notice a down target but not a down member. Among warnings the members come first, because
+        // a member's problem may explain the warnings about targets.
         let isFirst: (FindingDocument) -> Bool = { $0.level == "critical" || $0.level == "ok" }
         let (targets, members): ([FindingDocument], [FindingDocument]) = (targets, members)
         let all: [FindingDocument] = targets.filter(isFirst) + connections + members + promotions + targets.filter { !isFirst($0) }
@@ -80,7 +83,8 @@ public struct Headline {
 
     private var addressAdvice: String? { status.waitingFor?.compactMap(\.advice).first }
 
-    /// What to do while the node waits. It includes a reason's sentences after the first, which are too long for the title.
+    /// What to do while the node waits. If a reason for the wait has several sentences, the title has only the first, and the rest is
+    /// appended here.
     private var waitingAdvice: String? {
         let rest: String? = status.waitingFor?.compactMap { Words.firstSentence(of: $0.reason).rest }.first
         let parts: [String] = [addressAdvice, rest].compactMap(\.self)
@@ -155,7 +159,7 @@ public struct Headline {
             detail: "See the page of \(leader).", concerns: unreached)
     }
 
-    /// How to get a majority back; nil when this node reaches one.
+    /// Advice on how to get a majority back. Nil if this node already reaches a majority.
     private var advice: String? {
         let missing: [MemberStanding] = standing.unreached.filter(\.isVoter)
         let needed: Int = standing.shortfall
@@ -210,8 +214,8 @@ public struct Headline {
         }
     }
 
-    /// Suggests promoting learners. This is only a notice, because a learner can be deliberate. The title does not begin with a member's
-    /// name, because scripts find a row of `members list` by its leading name.
+    /// A finding that suggests promoting learners. It is only a notice, because an operator may want a member to stay a learner. The title
+    /// must not begin with a member's name, because scripts would mistake it for that member's row in the output of `members list`.
     private var promotions: [FindingDocument] {
         let names: [String] = standing.members.filter { $0.remedy == .promote }.map(\.name)
         guard !names.isEmpty else { return [] }
@@ -225,7 +229,7 @@ public struct Headline {
         ]
     }
 
-    /// The findings about members, of which there is at least one. The worst one says how many more voters may fail.
+    /// The findings about members, worst first. The result is never empty. The first finding usually also says how many more voters may fail.
     private var members: [FindingDocument] {
         var found: [FindingDocument] = memberTroubles
         guard !found.isEmpty else { return [allUp(view.members.count)] }
@@ -272,8 +276,8 @@ public struct Headline {
         return "\(count) more \(count == 1 ? "voter" : "voters") may fail" + (dependence.map { ", but \($0)." } ?? ".")
     }
 
-    /// Describes what lowers the failure tolerance, except for voters that the headline already reports as down. Nil if the leader does not
-    /// report faults.
+    /// Describes the lagging voters and broken links that lower the failure tolerance. Voters that the headline already reports as down are
+    /// left out. Nil if nothing is left, or if the leader does not report lagging voters.
     private var faults: String? {
         guard status.tolerance?.lagging != nil else { return nil }
         let lagging: [String] = standing.voters.filter { !$0.counts && $0.verdict?.isUp != false }.map(\.name)

@@ -8,7 +8,8 @@ public struct HeadlineDocument: Codable, Equatable, Sendable {
     public var level: String
     /// One sentence, about the worst finding.
     public var title: String
-    /// The consequence of the worst finding or what to do, followed by the lines of `others`. Absent if there is nothing to add.
+    /// What the worst finding means or what to do about it, followed by the `line` of each finding in `others`. Absent if there is nothing
+    /// to add.
     public var detail: String?
     /// The members that have a problem or are in maintenance, worst first.
     public var concerns: [ConcernDocument]

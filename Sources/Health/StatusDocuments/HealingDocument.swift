@@ -1,4 +1,5 @@
-/// The voters whose stores were rolled back, while they wait to heal. The headline, the log and the alert all use these texts.
+/// The voters whose stores were rolled back to an older state, and that wait to heal before they vote again. The headline, the log and the
+/// alert all use the texts `cause` and `advice`.
 public struct HealingDocument: Codable, Equatable, Sendable {
     /// The names of the voters that must heal, sorted. There is at least one.
     public var members: [String]

@@ -1,4 +1,4 @@
-/// A node's own target list, which `--watch.protect` holds back.
+/// A target list from this node's files that has not become active, because `--watch.protect` holds it back.
 public struct HeldListDocument: Codable, Equatable, Sendable {
     public var files: [String]
     /// How many active targets are missing from the held list.

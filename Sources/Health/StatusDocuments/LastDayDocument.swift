@@ -1,7 +1,7 @@
-/// A target's last 24 hours, for the strips of the status page.
+/// A target's last 24 hours, which the status page draws as a strip.
 public struct LastDayDocument: Codable, Equatable, Sendable {
-    /// A letter for each half hour, oldest first: `u` up, `m` maintenance, `n` no data, `-` not monitored. With downtime it is `1` below a
-    /// minute, `2` below ten minutes, and otherwise `3`.
+    /// A character for each half hour, oldest first: `u` up, `m` maintenance, `n` no data, `-` not monitored. A half hour with downtime has
+    /// a digit instead: `1` for less than a minute of downtime, `2` for less than ten minutes, and `3` for more.
     public var slots: String
     public var uptime: UptimeTotalsDocument
 

@@ -7,8 +7,8 @@ struct MissingConnections {
     /// The learners that run, but have never responded to the leader. A learner dials the leader only once the leader has reached it.
     private var newcomers: [MemberStateDocument] = []
 
-    /// How long a member's state must have lasted before its links are judged. Observers notice a death one after another, so an observer
-    /// that still hears the member proves nothing at first.
+    /// How long a member's state must have lasted before its links are judged. When a member dies, the others notice one after another. For
+    /// a moment some still report hearing it, which would look like a broken link to the rest.
     private static let settlingMilliseconds: Int64 = 3_000
 
     init(_ status: StatusDocument, _ view: ViewDocument) {
@@ -27,7 +27,8 @@ struct MissingConnections {
             guard let since = member.since, let now = view.roundAt,
                 now.milliseconds - since.milliseconds >= MissingConnections.settlingMilliseconds
             else { continue }
-            // An observer of an earlier version still vouches for a member that waits to heal.
+            // Skip a member that waits to heal. Members of an earlier version report that they hear it while the others report it as
+            // silent, which would look like a broken link.
             if status.peers.contains(where: { $0.id == member.id && $0.waitsToHeal == true }) { continue }
             let lost: [String] = broken.filter { $0.unheard == member.member }.map(\.observer)
             let isNew: Bool = member.role == "learner" && member.sample == nil && lost.contains { $0 == status.leader?.member }

@@ -1,6 +1,7 @@
 /// The state of the targets that have the label `quorum_probers`, as a part of `TargetsSummaryDocument`.
 public struct NamedProbersDocument: Codable, Equatable, Sendable {
-    /// How many nodes may fail without another of these targets becoming unknown. Absent if all of them already lack probers.
+    /// How many nodes may fail without making any more of these targets unknown. Absent if all of these targets already have too few
+    /// probers.
     public var failureTolerance: Int?
     /// How many of these targets can become unknown if a single node fails.
     public var dependent: Int = 0
@@ -8,11 +9,11 @@ public struct NamedProbersDocument: Codable, Equatable, Sendable {
     public var indispensable: [String] = []
     /// How many targets are unknown because too few of their probers are left.
     public var unknown: Int = 0
-    /// The first few prober sets that have too few probers left.
+    /// The first few sets of probers, as `quorum_probers` labels name them, in which too few probers are left for a verdict.
     public var losses: [Loss] = []
-    /// The first few names in `quorum_probers` labels that belong to no voter, sorted.
+    /// The first few names that appear in a `quorum_probers` label but are not the name of a voter, sorted.
     public var notVoters: [String] = []
-    /// Whether the label has no effect yet, because a member runs an older version.
+    /// Whether the label `quorum_probers` has no effect yet, because a member runs an older version.
     public var isWaiting: Bool = false
 
     public struct Loss: Codable, Equatable, Sendable {

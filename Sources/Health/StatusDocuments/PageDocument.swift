@@ -1,10 +1,10 @@
-/// Whether the page of an outage is due, and if not, why.
+/// Whether the alert about an outage is due, and if not, why. "Page" means the urgent notification here, not a web page.
 public struct PageDocument: Codable, Equatable, Sendable {
     /// When the page became due. Absent while it waits.
     public var dueSince: Timestamp?
     /// Why the page waits, such as `hold` or `dependency`. Absent once it is due.
     public var reason: String?
-    /// How many targets wait behind this outage's alert. Absent if there are none.
+    /// If the target is a parent, how many other targets hold back their pages because of its outage. Absent if there are none.
     public var waitingTargets: Int?
     /// A sentence about `reason` or `waitingTargets`. Absent if the state needs no explanation.
     public var text: String?
@@ -19,8 +19,8 @@ public struct PageDocument: Codable, Equatable, Sendable {
         (self.dueSince, self.reason, self.waitingTargets, self.text) = (dueSince, reason, waitingTargets, text)
     }
 
-    /// Removes the text about a wait, for use with a stale view. The text must not claim that there is no alert yet, because a leader may
-    /// have paged meanwhile.
+    /// Removes `text` if it explains why the page waits. Call this if the view is stale: a leader may have paged meanwhile, so the text
+    /// must not claim that there is no alert yet.
     public mutating func outdate() {
         if waitingTargets == nil { text = nil }
     }

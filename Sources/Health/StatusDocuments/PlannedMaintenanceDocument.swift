@@ -1,5 +1,5 @@
-/// A planned maintenance, or an occurrence of a recurring window, that has not ended. Exactly one of `member`, `target` and `labels` is
-/// set.
+/// A maintenance that is running or still to come. It was either planned once, or is one occurrence of a recurring window. Exactly one of
+/// `member`, `target` and `labels` is set.
 public struct PlannedMaintenanceDocument: Codable, Equatable, Sendable {
     public var member: String?
     public var target: String?

@@ -1,4 +1,4 @@
-/// Why a target fails now. The verdict, and with it the label `reason`, keeps the first cause of an outage.
+/// Why a target fails now. This can differ from the label `reason`, which keeps the cause with which the outage began.
 public struct PresentCause: Equatable, Sendable {
     /// A value of the label `reason`.
     public let reason: String
@@ -12,16 +12,16 @@ public struct PresentCause: Equatable, Sendable {
 
     /// - Parameters:
     ///   - agreed: the latest cause that most probers have reported. If it is nil, this node's own cause is used.
-    ///   - own: the cause that this node's own probe found. Only that one knows about a redirect.
+    ///   - own: the cause that this node's own probe found. It is the only source of `host`, the server to which a redirect led.
     public init?(agreed: String?, respondsAgain: Bool, own: PresentCause?) {
         guard let reason = agreed ?? own?.reason else { return nil }
         self = respondsAgain ? .responding : PresentCause(reason: reason, host: own?.reason == reason ? own?.host : nil)
     }
 
-    /// Picks the most frequent of `reasons`, or returns nil if there are none. A tie goes to the outage's first cause, so that one prober's
-    /// trouble is not reported as a change.
+    /// Picks the most frequent of `reasons`, or returns nil if there are none. In a tie, `first` wins, which is the cause with which the
+    /// outage began. So one prober's trouble is not reported as a change of cause.
     ///
-    /// - Parameter own: the cause that this node's own probe found. Only that one knows about a redirect.
+    /// - Parameter own: the cause that this node's own probe found. It is the only source of `host`, the server to which a redirect led.
     public init?(among reasons: [String], first: String, own: PresentCause?) {
         var counts: [(reason: String, count: Int)] = [(first, 0)]
         for reason in reasons.sorted() {

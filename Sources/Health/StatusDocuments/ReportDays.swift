@@ -1,4 +1,4 @@
-/// The whole UTC days of an uptime report, as a command or a request names them.
+/// The range of whole UTC days that a command or an API request selects for an uptime report.
 public struct ReportDays: Equatable, Sendable {
     /// The midnight at which the first day begins.
     public let start: Timestamp
@@ -17,7 +17,7 @@ public struct ReportDays: Equatable, Sendable {
     ///   - month: such as `2026-11`.
     ///   - from: the first day, such as `2026-11-01`.
     ///   - to: the last day, which is included.
-    ///   - prefix: the text that error messages put before `month`, `from` and `to`.
+    ///   - prefix: the text that error messages put before the option names `month`, `from` and `to`, such as `--`.
     public init?(month: String?, from: String?, to: String?, prefix: String = "") throws(Mistake) {
         func midnight(_ name: String, _ text: String, suffix: String = "", example: String = "2026-11-30") throws(Mistake) -> Timestamp {
             if let time = Timestamp(text + suffix + "T00:00:00Z") { return time }

@@ -1,18 +1,20 @@
 /// How the machines of a cluster differ, and which of their certificates expire soon. Each field is absent if it would be empty.
 public struct SetupDocument: Codable, Equatable, Sendable {
-    /// The other members whose target list is held.
+    /// The other members whose own target list is held back by `--watch.protect`.
     public var heldLists: [String]?
     public var outdatedFiles: [Files]?
     /// The members whose web port has no password, while another's has one.
     public var withoutPassword: [String]?
-    /// The Alertmanagers whose configuration differs from that of most. Each is named by the member on its machine, or else by its URL.
+    /// The Alertmanagers whose configuration differs from the majority's. Each is given as the name of the member on the same machine, or
+    /// as its URL if there is no such member.
     public var differingAlertmanagers: [String]?
     /// For each member with a certificate that expires soon, the one that expires first.
     public var expiringCertificates: [Certificate]?
-    /// Why this node cannot watch a file of `--setup.certificate`.
+    /// Why this node cannot monitor the expiry of the files that `--setup.certificate` names.
     public var certificateErrors: [String]?
 
-    /// Generated files that are older than the member's program, or than those of another member.
+    /// A member whose files from `quorum-exporter init` are outdated. The version that generated them is older than the member's program,
+    /// or than the version that generated another member's files.
     public struct Files: Codable, Equatable, Sendable {
         public var member: String
         public var version: String

@@ -1,4 +1,5 @@
-/// A silence in Alertmanager that covers alerts of this cluster. Its copies in several Alertmanagers share one document.
+/// A silence in Alertmanager that covers alerts of this cluster. If several Alertmanagers have a copy of the silence, one document
+/// describes all copies.
 public struct SilenceDocument: Codable, Equatable, Sendable {
     /// Alertmanager's ID of one of the silence's copies.
     public var id: String

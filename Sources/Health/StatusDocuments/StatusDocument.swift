@@ -1,7 +1,7 @@
 /// The response to `GET /api/v1/status`: how this node sees itself and the cluster, without a leadership check.
 ///
-/// All API documents follow three conventions. Unknown values are left out, IDs are hexadecimal strings, and a key `member` has the name
-/// that the operator gave the member.
+/// All API documents follow three conventions. Unknown values are left out. IDs are hexadecimal strings. The value of a key `member` is the
+/// member's name, not its ID.
 public struct StatusDocument: Codable, Equatable, Sendable {
     /// The cluster's state in one sentence. It is derived from the other fields, so it is filled in last.
     public var headline: HeadlineDocument?
@@ -24,9 +24,10 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var lastLogIndex: UInt64
     /// How many more voters may fail without the loss of the quorum. Present only on the leader.
     public var failureTolerance: Int?
-    /// The failure tolerance, which every node reports. Absent without a leader, or if the leader is of an earlier version.
+    /// The failure tolerance in detail. Unlike `failureTolerance`, it is present on followers too. Absent without a leader, or if the
+    /// leader's version is too old to send it.
     public var tolerance: ToleranceDocument?
-    /// When the last round that this node has applied was proposed, by the leader's clock.
+    /// When the leader proposed the latest round that this node has applied, by the leader's clock.
     public var roundAt: Timestamp?
     /// Whether the node has caught up since it started, as `/-/ready` reports.
     public var isReady: Bool
@@ -45,13 +46,13 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var targets: TargetsSummaryDocument?
     /// The Prometheus servers from which targets are imported; absent without any.
     public var targetSources: [TargetSourceDocument]?
-    /// Why this node's own target list is refused, each error with its file and line; absent when it is not.
+    /// The errors for which this node refuses its own target list, each with its file and line. Absent if the list is accepted.
     public var targetListErrors: [String]?
-    /// Present while `--watch.protect` holds this node's own target list.
+    /// This node's own target list, while `--watch.protect` keeps it from becoming active. Absent otherwise.
     public var targetListHeld: HeldListDocument?
     /// How the machines differ, and which certificates expire soon. Absent if there is nothing to report.
     public var setup: SetupDocument?
-    /// Why this node's module file is refused, each error with its file and line; absent when it is not.
+    /// The errors for which this node refuses its module file, each with its file and line. Absent if the file is accepted.
     public var moduleFileErrors: [String]?
     /// The voters whose probe modules differ from this node's; absent when there is none.
     public var modulesDifferFrom: [String]?
@@ -136,7 +137,7 @@ public struct MemberDocument: Codable, Equatable, Sendable {
     public var member: String
     /// The member's ID, as up to 16 hexadecimal digits.
     public var id: String
-    /// `voter` or `learner`. Absent for a node that is in no configuration that it knows.
+    /// `voter` or `learner`. Absent if the node does not find itself in a Raft configuration.
     public var role: String?
     /// The `host:port` at which other members dial this member.
     public var address: String
@@ -144,7 +145,7 @@ public struct MemberDocument: Codable, Equatable, Sendable {
     public var webURL: String
     /// The member's current maintenance, if any.
     public var maintenance: MaintenanceDocument?
-    /// Whether the member's outage pages. Present only during an outage.
+    /// Whether the alert about the member's outage is due, and if not, why. Present only during an outage.
     public var page: PageDocument?
 
     enum CodingKeys: String, CodingKey {
@@ -200,7 +201,7 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     public var hasLostStore: Bool?
     /// True if the peer responds, but says that its store was rolled back and that it cannot take part yet. Absent otherwise.
     public var waitsToHeal: Bool?
-    /// Why this node cannot dial the peer, although it hears from the peer. Absent otherwise.
+    /// The error from dialling the peer. Present only if this node hears from the peer but cannot dial it.
     public var dialError: String?
     /// True if this node has dialled the peer, but the peer has not dialled back. Absent otherwise.
     public var lacksInbound: Bool?

@@ -12,9 +12,9 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var certificateExpires: Timestamp?
     /// The `certificateNote` of the prober that saw the earliest expiry.
     public var certificateNote: String?
-    /// A sentence with the cause of the warning `fallback`.
+    /// If the target has the warning `fallback` (it is up only through a fallback), a sentence that gives the cause.
     public var fallback: String?
-    /// The target's probers, sorted by name. These are the probers that its label names, or else all voters.
+    /// The target's probers, sorted by name. These are the nodes in its label `quorum_probers`, or all voters if it has no such label.
     public var probers: [ProberDocument] = []
     /// The traffic that probing the target causes. Absent until a prober has probed it.
     public var traffic: TrafficDocument?
@@ -69,13 +69,13 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     public var latencySeconds: Double?
     public var phases: [PhaseDocument] = []
     public var certificateExpires: Timestamp?
-    /// A note for when the certificate that matters belongs to a CA, or to a server behind a redirect.
+    /// Says which certificate `certificateExpires` is about, if that is a CA's certificate or that of a server behind a redirect.
     public var certificateNote: String?
     /// The last 60 regular probes, oldest first.
     public var recent: [Probe]?
     /// The last failed probe since the prober started.
     public var lastFailure: Failure?
-    /// The lines of an error response. Only the command `probe` has them.
+    /// The lines of the target's error response. They are present only in the output of the command `probe`.
     public var response: [String]?
     /// The result for each IP address. Present only if the target's name has several addresses.
     public var addresses: [Address]?

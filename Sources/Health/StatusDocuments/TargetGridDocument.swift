@@ -23,7 +23,7 @@ public struct TargetGridDocument: Encodable, Equatable, Sendable {
         public var states: String
         /// The title for each of `names`. Absent if the titles equal the names.
         public var titles: [String]?
-        /// The positions of the names with a warning; absent when there are none.
+        /// The indices in `names` of the targets that have a warning. Absent if there are none.
         public var warned: [Int]?
         /// The last 24 hours for each of `names`. Present only on request, and only if at most `mostLastDays` targets match.
         public var lastDays: [LastDayDocument]?

@@ -40,8 +40,8 @@ public struct ListSettingsDocument: Codable, Equatable, Sendable {
     public var hasModuleFile: Bool
     /// The absolute paths of the node's own target files. Absent before version 0.4.0.
     public var files: [String]?
-    /// The names of the modules in the module file. Absent before version 0.4.0, which is the first to keep the built-in modules available
-    /// beside that file.
+    /// The names of the modules in the module file. Absent before version 0.4.0. In those versions, a module file also made the built-in
+    /// modules unavailable.
     public var modules: [String]?
 
     enum CodingKeys: String, CodingKey {
@@ -61,7 +61,7 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
     public var removed: Int
     /// How many targets keep their name, but get another address, probe or label.
     public var changed: Int
-    /// How many targets keep their probe under another name. They keep their history and maintenance. Absent if there are none.
+    /// How many targets get a new name but are probed as before. They keep their history and maintenance. Absent if there are none.
     public var renamed: Int?
     /// Warnings about targets that the node would be unable to probe. Absent if there are none.
     public var warnings: [String]?

@@ -7,9 +7,9 @@ public struct TargetSourceDocument: Codable, Equatable, Sendable {
     public var error: String?
     /// When the source was added, became stale or recovered.
     public var since: Timestamp?
-    /// How many targets the source's last good list has.
+    /// How many targets were in the last list that was successfully fetched from the source.
     public var listed = 0
-    /// How many targets the source no longer lists, and that wait for their removal.
+    /// How many imported targets have disappeared from the source's list, but have not been removed from the cluster yet.
     public var missing = 0
     /// How many targets are left out, because the target set is full or their names are taken.
     public var skipped = 0

@@ -54,18 +54,18 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     public var state: String
     /// Whether the target is really up, also during maintenance. Absent while that is unknown.
     public var isUp: Bool?
-    /// When `up` last changed, or when the target's outage began. Absent while the state is unknown.
+    /// When `isUp` last changed, or when the target's outage began. Absent while the state is unknown.
     public var since: Timestamp?
     /// Why the target went down, such as `refused` or `status 503`.
     public var reason: String?
     /// Why the target fails now, as worded by `PresentCause.text`. Absent if that adds nothing to `reason`.
     public var cause: String?
-    /// Whether the target's outage pages. Present only during an outage.
+    /// Whether the alert about the target's outage is due, and if not, why. Present only during an outage.
     public var page: PageDocument?
     public var isFlapping: Bool
     /// The target's warnings, out of `unreliable`, `slow`, `partial`, `certificate` and `fallback`. Absent if it has none.
     public var warnings: [String]?
-    /// The warnings in the words of their alerts, with the figures that the responding node has measured.
+    /// The target's warnings as text. It is worded like their alerts, and includes the figures that the responding node has measured.
     public var warningText: String?
     /// The target's last 24 hours. Present only on request, and once the history has started.
     public var lastDay: LastDayDocument?
@@ -138,14 +138,16 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var since: Timestamp?
     /// The typical reason why the group's targets are down.
     public var reason: String?
-    /// All reasons of the targets that the group stands for, most frequent first. Present only with `fold=true`, and if there are several.
+    /// The reasons why the `folded` targets are down, most frequent first. Present only if the query has `fold=true` and there are several
+    /// reasons.
     public var reasons: [String]?
     /// Why most of the group's targets fail now, as in `TargetDocument.cause`. Present only with `fold=true`.
     public var cause: String?
-    /// Why the group's pages wait. Present only with `fold=true`, and if all of them wait for the same reason.
+    /// Why the pages of the group's targets are not due yet. Present only if the query has `fold=true` and all these pages wait for the
+    /// same reason.
     public var page: PageDocument?
-    /// How many down targets are folded into the group instead of being listed individually. Present only with `fold=true`, and if that is
-    /// fewer than `counts.down`.
+    /// How many of the group's down targets failed together, and so are not listed individually. Present only if the query has `fold=true`
+    /// and the number is less than `counts.down`.
     public var together: Int?
     /// The maintenance of the group's targets. Present only with `fold=true`, and if all of them are in the same maintenance.
     public var maintenance: MaintenanceDocument?
@@ -153,7 +155,8 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     /// Whether the group stands for targets in maintenance, rather than for targets that are down.
     public var isPutAside: Bool { counts.down == 0 && counts.maintenance > 0 }
 
-    /// How many targets the group stands for in a response with `fold=true`. Its other targets are listed individually.
+    /// In a response to `fold=true`, how many targets are shown as this group instead of individually. Any other targets with the same
+    /// label value are still listed individually.
     public var folded: Int { isPutAside ? counts.maintenance : together ?? counts.down }
 
     enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, reasons, together, cause, page, maintenance }
@@ -178,7 +181,7 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
     public var counts: TargetCountsDocument
     /// Whether too few probers can vote, so that the states of all targets are unknown.
     public var isBlind: Bool
-    /// Why the responding node cannot probe some of the unknown targets. Absent if it knows no reason.
+    /// The reason why the responding node cannot probe some of the targets whose state is unknown. Absent if it knows no reason.
     public var obstacle: String?
     /// The names of the first few targets that are down.
     public var down: [String]
@@ -228,7 +231,7 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
 public struct TargetListMarkDocument: Codable, Equatable, Sendable {
     /// The list's checksum, as 16 hexadecimal digits. Lists with the same targets have the same checksum.
     public var digest: String
-    /// The member whose file had the list, or through which an operator applied it.
+    /// The member that read the list from its files, or the member on which an operator ran `watch apply`.
     public var source: String
     /// Whether the list came from `watch apply` rather than from a file.
     public var isByHand: Bool

@@ -72,8 +72,8 @@ struct TargetsHeadline {
         return part(counts.down, "is down", "are down", place ?? names)
     }
 
-    /// A phrase that names the groups, such as racks, that contain most of the down targets. Groups with far fewer down targets than the
-    /// first are left out.
+    /// A phrase that names the groups, such as racks, that contain most of the down targets. A group is left out if it has fewer than half
+    /// as many down targets as the worst group.
     private var place: String? {
         guard let first = targets.groups.first else { return nil }
         let groups = targets.groups.prefix(3).filter { 2 * $0.counts.down >= first.counts.down }

@@ -3,13 +3,14 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
     /// The events, oldest first.
     public var events: [Event]
     public var missing: [Missing]
-    /// The value of `until` that fetches the preceding events. Absent if there are none.
+    /// The value to pass as the query parameter `until` to get the preceding events. Absent if there are no older events.
     public var older: Timestamp?
-    /// Advice for a query about a name that no target or member has now.
+    /// Advice that is given if the query names a target or member that does not exist now.
     public var note: String?
-    /// The time at which the oldest record begins, if the requested period reaches further back.
+    /// The earliest time for which any node has kept events. Present only if the requested period begins before that time.
     public var begins: Timestamp?
-    /// The time up to which a full record has deleted some events. Absent if the requested period begins later.
+    /// The time up to which some events are missing, because a node has deleted them for lack of space. Absent if the requested period
+    /// begins later.
     public var thinned: Timestamp?
 
     public struct Event: Codable, Equatable, Sendable {
@@ -23,9 +24,9 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
         public var count: Int = 0
         /// The nodes that have recorded the event.
         public var nodes: [String] = []
-        /// Whether the event is these nodes' own observation, rather than a decision of the cluster or of a person.
+        /// Whether the event is something that the `nodes` observed themselves, rather than a decision of the cluster or of a person.
         public var isObservation: Bool = false
-        /// The lines of an error response. Only the admin socket gives them.
+        /// The lines of a target's error response. Present only if the request came through the admin socket.
         public var response: [String]?
         /// True for an event that the command `events` and the status page hide by default. Absent otherwise.
         public var routine: Bool?

@@ -40,7 +40,7 @@ public struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertible
 }
 
 extension Timestamp: Codable {
-    /// - Throws: `DecodingError.dataCorrupted` for anything but the form above.
+    /// - Throws: `DecodingError.dataCorrupted` for a text that `init?(_:)` does not accept.
     public init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()
         let text = try container.decode(String.self)

@@ -2,16 +2,16 @@
 public struct ToleranceDocument: Codable, Equatable, Sendable {
     /// How many voters may fail without the loss of the quorum.
     public var quorum: Int
-    /// How many voters may fail before a target becomes unknown. Only targets for which some prober has no results are considered. Absent
-    /// if there are no such targets.
+    /// How many voters may fail without making a target unknown. This considers only the targets for which some prober already has no
+    /// results. Absent if there are no such targets.
     public var targets: Int?
-    /// How many of the targets that lack a prober's results would become unknown if a single node failed.
+    /// Among the targets for which some prober has no results, how many would become unknown if a single node failed.
     public var dependent: Int
-    /// The nodes whose failure alone would make such a target unknown, sorted by name.
+    /// The nodes whose failure alone would make one of the `dependent` targets unknown, sorted by name.
     public var indispensable: [String]
-    /// The voters that do not keep up, ascending. Absent under a leader before 0.5.0.
+    /// The voters that do not keep up with the leader, sorted by name. Absent if the leader is older than 0.5.0.
     public var lagging: [String]?
-    /// The pairs of voters that cannot reach each other, ascending. Absent under a leader before 0.5.0.
+    /// The pairs of voters that cannot reach each other, sorted by name. Absent if the leader is older than 0.5.0.
     public var brokenLinks: [[String]]?
 
     enum CodingKeys: String, CodingKey {
@@ -45,8 +45,9 @@ extension StatusDocument {
         return all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
     }
 
-    /// Describes the targets that depend on a single node, such as `3 targets depend on one node: a or b`. Nil if there are none. Named
-    /// probers and missing results may concern the same targets, so their counts are not added.
+    /// Describes the targets that depend on a single node, such as `3 targets depend on one node: a or b`. Nil if there are none. A target
+    /// can depend on one node because of its label `quorum_probers`, or because another prober has no results. Both can apply to the same
+    /// target, so the text gives the larger of the two counts and not their sum.
     var dependence: String? {
         let counts: [Int] = [targets?.namedProbers?.dependent ?? 0, tolerance?.dependent ?? 0].filter { $0 > 0 }
         guard let most = counts.max() else { return nil }

@@ -1,4 +1,4 @@
-/// What probing costs one target, estimated from each prober's latest probe.
+/// The traffic that all probers together cause at one target, estimated from each prober's latest probe.
 public struct TrafficDocument: Codable, Equatable, Sendable {
     public var requestsPerDay: Int
     /// The bytes in both directions together.

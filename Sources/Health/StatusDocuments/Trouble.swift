@@ -32,7 +32,8 @@ enum Trouble: Int, CaseIterable {
         }
     }
 
-    /// The topic under which a finding reports the same problem. Nil if no finding does.
+    /// The `HeadlineTopic` that identifies this problem, so that a finding does not repeat it. Nil if no kind of finding reports the
+    /// problem.
     func topic(of member: String) -> HeadlineTopic? {
         switch self {
         case .unknown: .unknown(member)
@@ -114,7 +115,7 @@ enum Trouble: Int, CaseIterable {
 
     private static func explanation(ofDegradation reasons: [String]) -> String {
         if reasons.isEmpty { return "" }
-        // The reason `storage` has two causes, and may be listed once for each.
+        // A member may list `storage` twice, if its disk is slow and its data was also deleted.
         let isStorage = reasons.allSatisfy { $0 == "storage" }
         return isStorage
             ? "Its disk does not finish writing in time, or its data was deleted. Its log says which."

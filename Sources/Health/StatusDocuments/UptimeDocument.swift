@@ -4,7 +4,8 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var ageSeconds: Double?
     public var isStale = false
     public var isBlind = false
-    /// The length of the period, such as `30d`. A report over whole days gives their number in the same form.
+    /// The length of the period, such as `30d`. If the query selects a range of days, this is the number of those days, also followed by
+    /// `d`.
     public var window: String
     /// The first and the last UTC day, such as `2026-11-30`; absent for a period that ends now.
     public var from: String?
@@ -25,7 +26,7 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var nodes: [Row] = []
     /// The longest outages of the matching targets, longest first. This and `targetsWithLostOutages` are present only on request.
     public var longestOutages: [Outage]?
-    /// How many targets had outages in the period that the history no longer lists.
+    /// How many targets had an outage in the period whose details the history has since dropped.
     public var targetsWithLostOutages: Int?
 
     /// One outage of several targets that were down together.

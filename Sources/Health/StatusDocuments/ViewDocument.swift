@@ -12,11 +12,12 @@ public struct ViewDocument: Codable, Equatable, Sendable {
     public var roundAt: Timestamp?
     /// The members, sorted by name.
     public var members: [MemberStateDocument]
-    /// Who reaches whom; a pair of which the observer has no opinion is absent.
+    /// Which member reaches which. A link is left out if its observer has no opinion about it.
     public var links: [LinkDocument]
     /// False if the node responded without a leadership check. Absent otherwise.
     public var isProven: Bool?
-    /// The time since the last round was current. Absent before the first round, and after a leadership check.
+    /// The age of the view's last round, as `RoundDate` estimates it. Absent before the first round, and if the node has made a leadership
+    /// check.
     public var ageSeconds: Double?
     /// Whether the view is too old to describe the present. Absent after a leadership check, because such a view is never stale.
     public var isStale: Bool?
@@ -59,10 +60,10 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var since: Timestamp?
     /// Why the member is down: `silent`, `refused`, `closed` or `stopped`. Absent unless it is down.
     public var downReason: String?
-    /// True while the member responds again, and counts as down only until `up-after` has passed. Absent otherwise.
+    /// True if the member responds again, but still counts as down because the `up-after` time has not passed yet. Absent otherwise.
     public var respondsAgain: Bool?
-    /// Whether the member responds to this node, as a `MemberStanding.Contact`. Present only while the verdict is not current, because the
-    /// node then knows nothing else.
+    /// Whether the member responds to this node, as the raw value of a `MemberStanding.Contact`. Present only while there is no current
+    /// verdict on the member, because this is then all that the node knows.
     public var contact: String?
     public var isFlapping: Bool
     /// How many other observers were in contact with the member in the last round.
@@ -80,7 +81,7 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var maintenance: MaintenanceDocument?
     /// Why a member that is up does not fully work as a prober: `isolated`, `overloaded` or `not_ready`.
     public var proberTrouble: String?
-    /// Whether the member's outage pages. Present only during an outage.
+    /// Whether the alert about the member's outage is due, and if not, why. Present only during an outage.
     public var page: PageDocument?
 
     enum CodingKeys: String, CodingKey {
@@ -151,7 +152,7 @@ public struct TransitionCountDocument: Codable, Equatable, Sendable {
 public struct LinkDocument: Codable, Equatable, Sendable {
     /// The observer's name.
     public var from: String
-    /// The member's name.
+    /// The name of the observed member.
     public var to: String
     public var isUp: Bool
     /// Why the link is down: `silent`, `refused` or `closed`. Absent while it is up.

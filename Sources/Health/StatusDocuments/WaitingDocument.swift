@@ -1,4 +1,4 @@
-/// A node that another one waits for before the cluster can do its work.
+/// Another node that this node must wait for before it can work as part of a cluster, and the reason for the wait.
 public struct WaitingDocument: Codable, Equatable, Sendable {
     /// The awaited node's name, or its address while the name is not known.
     public var member: String
@@ -6,8 +6,8 @@ public struct WaitingDocument: Codable, Equatable, Sendable {
     public var address: String
     /// Why the wait continues, in plain words such as `connection refused`.
     public var reason: String
-    /// The reason in machine-readable form. It is `pending` if the wait may end by itself, `unreachable`, or `name_taken` if the cluster
-    /// has another node with this node's name. Absent before 0.5.0.
+    /// The reason in machine-readable form: `pending`, `unreachable` or `name_taken`. With `pending`, the wait may end by itself. With
+    /// `name_taken`, the cluster already has another node with this node's name. Absent before 0.5.0.
     public var state: String?
     /// What to do, in sentences, if an address is the likely cause.
     public var advice: String?

@@ -10,7 +10,8 @@ public struct WarningRow: Sendable {
     public var relief: String?
     /// Builds the summary, for a warning that does not fit the pattern "TITLE is PHRASE".
     var sentence: (@Sendable (_ title: String) -> String)?
-    /// Whether the warning takes the place of a page. The cluster posts such a warning at once, even without `--alert.warnings`.
+    /// Whether the warning is about an outage whose page is held back. The cluster posts such a warning at once, even without
+    /// `--alert.warnings`.
     public var standsInForPage: Bool = false
 
     public static let flapping: WarningRow = WarningRow(
@@ -20,8 +21,8 @@ public struct WarningRow: Sendable {
             QuorumServerDown waits until it has been down for five minutes.
             """)
 
-    /// The warning for a target that waits for its parent. `rules/alertmanager.tmpl` relies on its phrase to find the parent in the
-    /// summary.
+    /// The warning for a down target whose page is held back because of its parent. `rules/alertmanager.tmpl` searches the summary for this
+    /// row's `phrase` to find the parent's name.
     public static let waiting: WarningRow = WarningRow(
         kind: "waiting", alert: "QuorumServerWaiting", phrase: "down behind",
         advice: "A target does not page while it waits for its parent. Make sure that somebody is restoring the parent.",
