@@ -29,7 +29,7 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     /// How many targets had an outage in the period whose details the history has since dropped.
     public var targetsWithLostOutages: Int?
 
-    /// One outage of several targets that were down together.
+    /// An outage of one target, or of several targets that were down together for the same reason.
     public struct Outage: Codable, Equatable, Sendable {
         /// The outage of the target that was down longest.
         public var outage: HistoryDocument.Outage
