@@ -53,8 +53,8 @@ extension CertificatesCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Makes the CA that signs all certificates of a cluster.",
             discussion: """
-                Writes authority.pem, which every machine needs, and authority.key, its private key. Keep the key safe: with it, anybody \
-                can make a member of the cluster. A new CA invalidates all certificates of the former one.
+                Writes authority.pem, which every machine needs, and authority.key, its private key. Keep the key safe: anybody who has \
+                it can issue a member's certificate. A new CA invalidates all certificates of the former one.
                 """)
 
         @Option(name: "cluster.name", help: ArgumentHelp("The cluster's name, as in the nodes' --cluster.name.", valueName: "name"))
