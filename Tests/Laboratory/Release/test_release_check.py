@@ -143,8 +143,8 @@ def test_a_suite_waits_for_its_cores(clone: Path, cores: int, names: list[str]) 
 def test_a_computing_suite_yields_to_the_sessions_of_other_suites(clone: Path) -> None:
     write_suites(clone, ["simulate", "test-tokens"], "sleep 0.5; cat /proc/self/autogroup >.build-$@")
     assert check(clone, "simulate", "test-tokens")[0] == 0
-    (idle_group, *_, idle_nice), (group, *_, nice) = ((clone / f".build-{name}").read_text().split() for name in ["simulate", "test-tokens"])
-    assert idle_group != group and (idle_nice, nice) == ("19", "0")
+    idle, other = ((clone / f".build-{name}").read_text().split() for name in ["simulate", "test-tokens"])
+    assert idle[0] != other[0] and (idle[-1], other[-1]) == ("19", "0")
 
 
 def test_a_failed_build_fails_its_suites(clone: Path) -> None:
