@@ -4,7 +4,8 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
     /// Whether the leader's heartbeat is missing, or shows alert settings that differ from this node's. False on the leader, and if at
     /// least one Alertmanager has a heartbeat that agrees with this node's settings.
     public var settingsDiffer: Bool
-    /// True while every page fails at the receivers of every Alertmanager; otherwise absent.
+    /// True while the default pagers fail at every Alertmanager that accepts this node's posts, or while `QuorumPagesFailing` still fires.
+    /// Absent otherwise, and always absent after a test.
     public var doPagesFail: Bool?
 
     /// What has become of a test alert that an Alertmanager has accepted.
@@ -18,9 +19,11 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
 
     public struct Alertmanager: Codable, Equatable, Sendable {
         public var url: String
-        /// Why the heartbeat or a critical alert does not arrive.
+        /// Why the heartbeat or a critical alert does not arrive. After a test, why the test alert was not accepted or could not be
+        /// confirmed.
         public var error: String?
-        /// A lesser problem, despite which pages are still delivered.
+        /// A lesser problem, despite which pages are still delivered. After a test whose alert has arrived, this can instead hold the
+        /// status's `error`, or name other receivers that fail.
         public var warning: String?
         public var failingReceivers: [FailingReceiver]?
         /// Why the Alertmanager's counters cannot be read, in which case a failing receiver goes unnoticed.

@@ -25,7 +25,7 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
     public var names: [String]
     /// The title for each of `names`. Absent if the titles equal the names.
     public var titles: [String]?
-    /// The labels that all targets of the event have in common.
+    /// The labels that all targets of the event have in common. Labels that every target of the cluster has are left out.
     public var labels: LabelsDocument
     /// Why the first target is down.
     public var reason: String?
@@ -100,7 +100,7 @@ public struct ErrorDocument: Codable, Equatable, Sendable {
     public var error: String
     /// The error in one sentence, for people.
     public var message: String
-    /// The leader, if the request should be sent there instead.
+    /// The leader, as far as the responding node knows. It can be that node itself, for example if its leadership check has timed out.
     public var leader: LeaderDocument?
 
     enum CodingKeys: String, CodingKey { case error, message, leader }

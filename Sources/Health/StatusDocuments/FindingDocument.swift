@@ -50,7 +50,8 @@ extension HeadlineDocument {
     /// Appends the lines of `others` to `detail`, because scripts search there. If the headline's level is `ok`, this also removes
     /// `others`.
     ///
-    /// - Parameter targets: the findings about targets. If they only say that all targets are up, they are not appended.
+    /// - Parameter targets: the findings about targets. If they only say that all targets are up, they are not appended, unless `others`
+    ///   has a second finding of level `ok`.
     func withWholeDetail(targets: [FindingDocument]) -> HeadlineDocument {
         guard var appended: [FindingDocument] = others else { return self }
         if appended.filter({ $0.level == "ok" }) == targets { appended.removeAll { $0.level == "ok" } }

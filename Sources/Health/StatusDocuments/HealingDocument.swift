@@ -3,9 +3,10 @@
 public struct HealingDocument: Codable, Equatable, Sendable {
     /// The names of the voters that must heal, sorted. There is at least one.
     public var members: [String]
-    /// The voters that the healing members wait for, sorted.
+    /// The voters that the healing members wait for, sorted. If some of them do not respond to this node, only those are listed.
     public var awaited: [String]
-    /// The running node with the newest data. Absent until this node has learnt the log position of every voter that it reaches.
+    /// The running node with the newest data. Present only if there is no leader, and the healing members wait for voters of which none
+    /// responds to this node.
     public var newest: String?
     /// Whether the other voters have a leader. Absent from a node before version 1.3.0.
     public var hasLeader: Bool?

@@ -5,8 +5,8 @@ public struct SetupDocument: Codable, Equatable, Sendable {
     public var outdatedFiles: [Files]?
     /// The members whose web port has no password, while another's has one.
     public var withoutPassword: [String]?
-    /// The Alertmanagers whose configuration differs from the majority's. Each is given as the name of the member on the same machine, or
-    /// as its URL if there is no such member.
+    /// The Alertmanagers whose configuration differs from the majority's. Without a majority, this lists all whose configuration can be
+    /// read. Each is given as the name of the member on the same machine, or as its URL if there is no such member.
     public var differingAlertmanagers: [String]?
     /// For each member with a certificate that expires soon, the one that expires first.
     public var expiringCertificates: [Certificate]?

@@ -1,4 +1,5 @@
-/// The response to `GET /api/v1/status`: how this node sees itself and the cluster, without a leadership check.
+/// The response to `GET /api/v1/status`: how this node sees itself and the cluster. The node responds even if it does not lead, or if its
+/// leadership check fails.
 ///
 /// All API documents follow three conventions. Unknown values are left out. IDs are hexadecimal strings. The value of a key `member` is the
 /// member's name, not its ID.
@@ -31,7 +32,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var roundAt: Timestamp?
     /// Whether the node has caught up since it started, as `/-/ready` reports.
     public var isReady: Bool
-    /// Whether the node would serve the view, because it leads and its last round is fresh. Unlike a scrape, this runs no leadership check.
+    /// Whether the node would serve the view. True if it has passed a leadership check for this request, the same check as for a scrape.
     public var isServing: Bool
     /// This node's connections to the other nodes, sorted by name.
     public var peers: [PeerDocument]
@@ -56,7 +57,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var moduleFileErrors: [String]?
     /// The voters whose probe modules differ from this node's; absent when there is none.
     public var modulesDifferFrom: [String]?
-    /// Why this node's `--maintenance.file` is refused, and the members whose maintenance windows differ from this node's.
+    /// Why this node's `--maintenance.file` is refused, and the voters that are up and whose maintenance windows differ from this node's.
     public var maintenanceFileErrors: [String]?
     public var maintenanceDiffersFrom: [String]?
     /// The planned maintenance, sorted by start. Absent if nothing is planned.
@@ -137,7 +138,7 @@ public struct MemberDocument: Codable, Equatable, Sendable {
     public var member: String
     /// The member's ID, as up to 16 hexadecimal digits.
     public var id: String
-    /// `voter` or `learner`. Absent if the node does not find itself in a Raft configuration.
+    /// `voter` or `learner`. A node fills this in even while it does not find itself in a Raft configuration.
     public var role: String?
     /// The `host:port` at which other members dial this member.
     public var address: String

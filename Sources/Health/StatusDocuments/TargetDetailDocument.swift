@@ -69,7 +69,8 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     public var latencySeconds: Double?
     public var phases: [PhaseDocument] = []
     public var certificateExpires: Timestamp?
-    /// Says which certificate `certificateExpires` is about, if that is a CA's certificate or that of a server behind a redirect.
+    /// Says which certificate `certificateExpires` is about, if that is a CA's certificate or that of a server behind a redirect. If the
+    /// expiry warning is about another certificate, the note describes that one instead.
     public var certificateNote: String?
     /// The last 60 regular probes, oldest first.
     public var recent: [Probe]?
@@ -77,7 +78,7 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     public var lastFailure: Failure?
     /// The lines of the target's error response. They are present only in the output of the command `probe`.
     public var response: [String]?
-    /// The result for each IP address. Present only if the target's name has several addresses.
+    /// The result for each IP address. Present only if the target's host, or a host that it redirects to, has several addresses.
     public var addresses: [Address]?
 
     public struct Address: Codable, Equatable, Sendable {

@@ -7,7 +7,7 @@ public struct TargetSourceDocument: Codable, Equatable, Sendable {
     public var error: String?
     /// When the source was added, became stale or recovered.
     public var since: Timestamp?
-    /// How many targets were in the last list that was successfully fetched from the source.
+    /// How many of the cluster's targets were in the last list that was successfully fetched from the source. Skipped targets do not count.
     public var listed = 0
     /// How many imported targets have disappeared from the source's list, but have not been removed from the cluster yet.
     public var missing = 0

@@ -1,6 +1,6 @@
 /// The response to `GET /api/v1/targets`: the targets in the responding node's view, worst first.
 public struct TargetsDocument: Codable, Equatable, Sendable {
-    /// Time since the last round arrived at the node; absent before the first one.
+    /// The estimated time since the leader proposed the last round that this node has applied. Absent before the first round.
     public var ageSeconds: Double?
     /// Whether the last round is too old to describe the present.
     public var isStale: Bool
@@ -8,7 +8,7 @@ public struct TargetsDocument: Codable, Equatable, Sendable {
     public var isBlind: Bool
     /// How many targets match the query. The lists below may be shorter.
     public var total: Int
-    /// The groups of targets, worst first. Present only if the query asks for groups.
+    /// The groups of targets, worst first. Present only if the query has `group` or `fold=true`.
     public var groups: [TargetGroupDocument]?
     public var targets: [TargetDocument]
 
@@ -50,11 +50,12 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     /// The phases of the probe that `detail` is about.
     public var phases: [PhaseDocument]?
     public var labels: LabelsDocument
-    /// The target's state: `up`, `down`, `maintenance` or `unknown`.
+    /// The target's state: `up`, `down`, `maintenance` or `unknown`. In the details of a node, it can also be `suspect` or `degraded`.
     public var state: String
     /// Whether the target is really up, also during maintenance. Absent while that is unknown.
     public var isUp: Bool?
-    /// When `isUp` last changed, or when the target's outage began. Absent while the state is unknown.
+    /// When `isUp` last changed, or when the target's outage began. For a target that is up, this restarts after a time without a view or
+    /// with too few probers. Absent while the state is unknown.
     public var since: Timestamp?
     /// Why the target went down, such as `refused` or `status 503`.
     public var reason: String?

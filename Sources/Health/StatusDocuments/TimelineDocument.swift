@@ -5,7 +5,8 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
     public var missing: [Missing]
     /// The value to pass as the query parameter `until` to get the preceding events. Absent if there are no older events.
     public var older: Timestamp?
-    /// Advice that is given if the query names a target or member that does not exist now.
+    /// A note for the reader. It says that no target or member has the requested name now, that no target has the requested labels, or that
+    /// this node keeps no new responses because it runs without `--events.responses`.
     public var note: String?
     /// The earliest time for which any node has kept events. Present only if the requested period begins before that time.
     public var begins: Timestamp?

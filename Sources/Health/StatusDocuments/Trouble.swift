@@ -83,7 +83,7 @@ enum Trouble: Int, CaseIterable {
         }
     }
 
-    /// Explains one member's problem in a sentence.
+    /// Explains one member's problem in a sentence or two. Empty if there is nothing to explain.
     func explanation(of member: MemberStateDocument, others: Int, hasNamedProbers: Bool) -> String {
         switch self {
         case .down: Trouble.explanation(ofDown: member)

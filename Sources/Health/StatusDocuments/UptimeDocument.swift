@@ -18,7 +18,8 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var total: Int
     /// The totals of all matching targets together.
     public var uptime: UptimeTotalsDocument
-    /// The matching targets, worst first, as are `groups` and `nodes`. Empty if the query asks for groups.
+    /// The matching targets. Empty if the query asks for groups. These rows and `groups` are sorted worst first, unless the query has
+    /// `sort` or `reverse`. `nodes` is always sorted worst first.
     public var targets: [Row] = []
     /// The label whose values name the groups.
     public var group: String?

@@ -56,7 +56,8 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var state: String
     /// Whether the member is really up, also during maintenance. Absent while that is unknown.
     public var isUp: Bool?
-    /// When the state was entered.
+    /// When the member entered its state. For `down`, this is when the outage began. For `up` and `degraded`, it restarts after a time
+    /// without a view.
     public var since: Timestamp?
     /// Why the member is down: `silent`, `refused`, `closed` or `stopped`. Absent unless it is down.
     public var downReason: String?
