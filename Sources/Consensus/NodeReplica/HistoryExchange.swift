@@ -70,7 +70,8 @@ struct HistoryExchange: Sendable {
         return message
     }
 
-    /// Handles a peer's history message, and starts a fetch if the peer's history covers more than this node's.
+    /// Handles a peer's history message, and starts a fetch if the peer's history covers more than this node's. No fetch starts during
+    /// another one, or in the pause after one.
     ///
     /// - Parameter view: this node's view, with everything applied through `index`.
     mutating func received(
@@ -86,7 +87,8 @@ struct HistoryExchange: Sendable {
 
     /// During a fetch, saves an applied entry, so that it can be replayed when the donor's copy is complete.
     ///
-    /// - Returns: the donor's history, brought forward to this entry, once the fetch is complete. Otherwise nil.
+    /// - Returns: the donor's history, brought forward to this entry, once the copy is complete and this entry is past the copy's index.
+    ///   Nil before that, and if the copy cannot be read or the replay fails.
     mutating func applied(_ entry: LogEntry, at now: MonotonicInstant) -> UptimeHistory? {
         fetch?.entries.append(entry)
         fetch?.entryBytes += entry.size

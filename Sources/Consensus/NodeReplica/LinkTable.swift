@@ -13,7 +13,8 @@ struct LinkTable: Equatable, Sendable {
         var inbound: BootID?
         /// The peer's most recently seen boot ID. It is kept after a disconnect.
         var lastBoot: BootID?
-        /// Whether the peer has refused a dial since the last time that a connection with it opened.
+        /// Whether the peer has refused a dial since the last time that a connection with it opened. A refusal while `isReached` is true
+        /// does not count.
         var refused = false
         var roundTrip: Duration?
         var path: PathDelay = PathDelay()

@@ -40,8 +40,8 @@ extension Replica {
         if let report = health?.targets, report.observer == member { rosterPlanner?.received(report, at: instant) }
     }
 
-    /// Whether a node is a member. The replica keeps records only for members. Anybody can connect under any number of IDs, so records for
-    /// non-members would grow without bound.
+    /// Whether a node is a member. Contact times and health reports are kept only for members. Anybody can connect under any number of IDs,
+    /// so records for non-members would grow without bound.
     private func isMember(_ node: NodeID) -> Bool { raft.membership?.member(node) != nil }
 
     mutating func contact(_ peer: NodeID, roundTrip: Duration?) {

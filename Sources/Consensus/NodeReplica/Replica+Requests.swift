@@ -13,7 +13,8 @@ public enum RequestOutcome: Equatable, Sendable {
     case joined
     case membershipRefused(MembershipRefusal)
     case transferRefused(TransferRefusal)
-    /// The command changes nothing, because the target set is already in the requested state.
+    /// The command changes nothing, because the target set is already in the requested state, or because the leader ignores this poll or
+    /// these maintenance windows.
     case unchanged
     case rosterRefused(RosterRefusal)
     /// The chosen voter did not take over within an election timeout.
@@ -24,7 +25,7 @@ public enum RequestOutcome: Equatable, Sendable {
 
 /// Requests whose outcome is not known yet.
 struct RequestTable: Equatable, Sendable {
-    /// The proposed changes, sorted by log index. At most one of them is uncommitted.
+    /// The proposed changes, sorted by log index.
     private var changes: [(ticket: UInt64, position: LogPosition, outcome: RequestOutcome)] = []
     private var transfers: [UInt64] = []
 

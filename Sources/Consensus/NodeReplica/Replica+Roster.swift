@@ -42,7 +42,8 @@ extension Replica {
         return targetReport
     }
 
-    /// Plans the part of the next round that concerns targets. Returns nil if there is nothing to change.
+    /// Plans the part of the next round that concerns targets. Returns nil if no change is ready, or if a command has just caused a
+    /// membership change, which the round must wait for.
     mutating func planRoster(at time: ClusterTime) -> PlannedRoster? {
         let verdictsFirst = wishes.hadTurn
         wishes.hadTurn = false

@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 
 extension Replica {
-    /// Asks the driver to encode a snapshot if one is due, unless another snapshot is still being encoded.
+    /// Asks the driver to encode a snapshot if one is due, unless another snapshot is still being encoded, or an `apply` job is running.
     mutating func requestSnapshotIfDue() {
         guard !isEncodingSnapshot, !isApplying, wantsSnapshot || raft.isSnapshotDue, let mark = raft.snapshotMark(at: appliedIndex) else {
             return

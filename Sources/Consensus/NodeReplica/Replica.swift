@@ -46,7 +46,8 @@ public struct Replica: Sendable {
     /// When the cluster last had a view, as far as this process knows. If this node becomes the leader, it uses this time to measure how
     /// long the cluster was without a view.
     var lastView: LastView?
-    /// The machine's last suspend. The monotonic clock does not count that time.
+    /// When the machine's last suspend ended, and its length. Suspends with no view between them add up. The monotonic clock does not count
+    /// that time.
     var sleep: (endedAt: MonotonicInstant, length: Duration)?
     /// The failure tolerance that the leader's last heartbeat reported.
     var toldTolerance: FailureTolerance?
@@ -72,10 +73,11 @@ public struct Replica: Sendable {
     /// The committed entries and snapshots that are not applied yet. While `isApplying` is set, a job is applying the first one.
     var unapplied: ArraySlice<Committed> = []
     var isApplying: Bool = false
-    /// The entries applied since the state was last published. They become the next `ReplicaSnapshot.appliedEntries`.
+    /// The entries applied since the state was last published, or since a leader's snapshot if that came later. They become the next
+    /// `ReplicaSnapshot.appliedEntries`.
     var unpublished: [LogEntry] = []
     /// How much each voter's store must at least contain (`StoreFloor`), according to the last round in the log. That round may not be
-    /// applied yet.
+    /// applied yet. Empty if it was already applied when `readLoggedFloors` last ran.
     var loggedFloors: NodeMap<StoreFloor> = NodeMap()
     /// This node's own `StoreFloor`, according to the committed rounds that were in its log when the process started. `noteReplacement`
     /// uses it to detect that a leader's snapshot lacks committed entries.

@@ -45,7 +45,8 @@ public enum ReplicaInput: Sendable {
     /// A node asks to be added, or promoted once it has caught up. It repeats the request until it is a voter. The response is
     /// `ReplicaEffect.answerRequest`.
     case join(Membership.Member, ticket: UInt64)
-    /// An operator wants another node to lead. Nil chooses the most up-to-date voter. The response is `ReplicaEffect.answerRequest`.
+    /// An operator wants another node to lead. Nil chooses the most up-to-date voter that responds, preferably one not in maintenance. The
+    /// response is `ReplicaEffect.answerRequest`.
     case transferLeadership(NodeID?, ticket: UInt64)
     /// The newest report of this node's prober about the targets.
     case targetsObserved(TargetReport)
@@ -171,7 +172,8 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     /// and at most 2000.
     public var patienceThousandths: UInt32
     public var counters: ReplicaCounters
-    /// When the newest snapshot was taken or received here; nil without one.
+    /// When the newest snapshot was taken or received here; nil without one. For a snapshot that was loaded at the start, it is the wall
+    /// time of the snapshot's view.
     public var snapshotTakenAt: WallTime?
     /// An estimate of when the leader proposed the last applied round. For a round that arrived late, this is earlier than its arrival. Nil
     /// until this process has applied a round.

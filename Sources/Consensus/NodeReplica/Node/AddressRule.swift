@@ -28,8 +28,8 @@ struct AddressRule {
 }
 
 extension Hello {
-    /// Whether the sender's address is a guessed host name that differs from the stored host. Such a name never replaces the stored
-    /// address, because the leader may resolve it through a search domain that the other members lack.
+    /// Whether the sender's address is a guessed host name that differs from the stored host. In a cluster of several members, such a name
+    /// never replaces the stored address, because the leader may resolve it through a search domain that the other members lack.
     func guessesAnotherName(than stored: String) -> Bool {
         let guess: Substring = AddressRule.host(of: listenAddress)
         return isAddressGuessed && !AddressRule.isNumeric(guess) && guess != AddressRule.host(of: stored)

@@ -66,7 +66,7 @@ struct Admission: Sendable {
 
     /// Records that a peer has refused this node.
     ///
-    /// - Returns: a line for the log, or nil if the refusal has been logged already.
+    /// - Returns: a line for the log, or nil if the refusal has been logged already, or `maximumRefusals` is reached.
     mutating func refused(by peer: PeerEndpoint, _ rejection: Rejection) -> String? {
         let line = "refused by \(peer.name ?? peer.address): \(rejection.text)"
         guard refusals.count < Admission.maximumRefusals, !refusals.contains(line) else { return nil }

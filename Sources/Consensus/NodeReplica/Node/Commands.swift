@@ -63,9 +63,10 @@ struct Commands: Equatable, Sendable {
         let command: OperatorRequest.Command
         let asker: Asker
         let sentAt: MonotonicInstant
-        /// When the asker stops waiting.
+        /// When the original timeout expires. It stays the same if the timeout is changed later.
         var deadline: MonotonicInstant = .never
-        /// Whether the leader has changed or disconnected since the command was sent. The wait for the response is then shortened.
+        /// Whether the leader has changed or disconnected since the command was sent. The wait for the response then ends after
+        /// `doubtfulBudget`.
         var isDoubtful = false
         /// Whether the command was still in transit to the leader when its timeout last expired.
         var wasInTransit: Bool = false
@@ -100,7 +101,8 @@ struct Commands: Equatable, Sendable {
     ///
     /// A long target list takes long to send on a slow link, and after a timeout this node would send the list again. So if the node has
     /// issued the command by itself, the timeout is extended until the command has reached the leader. It is then extended once more, so
-    /// that the leader has a full timeout to decide. An operator's command keeps the timeout that the operator chose.
+    /// that the leader has a full timeout to decide. The timeout of an operator's command is never extended here, and neither is that of a
+    /// command with `isDoubtful` set.
     mutating func extend(_ sequence: UInt64, hasArrived: (Forwarded) -> Bool) -> Bool {
         guard let position = forwarded.firstIndex(where: { $0.sequence == sequence }), !forwarded[position].isDoubtful else { return false }
         switch forwarded[position].asker {

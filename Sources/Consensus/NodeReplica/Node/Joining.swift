@@ -1,7 +1,7 @@
 import RaftCore
 import WireFormat
 
-/// The state of a node that asks to join a running cluster. It keeps asking until it is a voter.
+/// The state of a node that asks to join a running cluster. It keeps asking until it is a voter, is removed, or gets a final refusal.
 ///
 /// Each request goes to the next of the connected nodes, which forwards it to the leader.
 struct Joining: Sendable {
@@ -11,7 +11,7 @@ struct Joining: Sendable {
     private var lastAsked: NodeID?
     /// The requests that may still get a response, oldest first, each with the node that was asked.
     private var pending: [(sequence: UInt64, peer: NodeID)] = []
-    /// The number of requests sent since the last response.
+    /// The number of requests sent since the last response or `complaint`.
     private var unanswered = 0
     /// Whether a committed configuration has included this node. An uncommitted one does not count, because it may be overwritten.
     private(set) var hasBelonged = false
@@ -49,7 +49,7 @@ struct Joining: Sendable {
 
     mutating func lost(_ peer: NodeID) { contacts[peer] = nil }
 
-    /// The next request and its receiver; nil while no node can be asked, and once this node is a voter.
+    /// The next request and its receiver; nil while no node can be asked, while this node is being removed, and once `isOver` is set.
     ///
     /// - Parameters:
     ///   - sequence: a number that no other request of this process has, including forwarded ones.

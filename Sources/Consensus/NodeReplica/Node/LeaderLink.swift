@@ -64,7 +64,7 @@ struct LeaderLink: Equatable, Sendable {
         case .racing(let since, let received, let goal):
             guard isDelivered(since) else { return nil }
             let isLeaving: Bool = part.received <= goal && isFarOff(since: since, received: received)
-            // If the padding was not faster, measure again, because a lost packet may have delayed it.
+            // If the padding was not faster, measure again, because a lost packet may have delayed it. Give up after the third race.
             state = isLeaving || racesLeft == 0 ? .decided : .measuring(since: since, received: received)
             return isLeaving ? .abandon : nil
         case .decided: return nil

@@ -4,7 +4,8 @@ import WireFormat
 // Updates of a member's address or web URL. The leader detects a change, and writes it into the configuration.
 
 extension Node {
-    /// Proposes a change if a member advertises an address or URL other than the configured one. A leader checks once per election timeout.
+    /// Proposes a change if a member advertises a new URL, or a new address that `AddressRule` accepts. A leader checks once per election
+    /// timeout.
     mutating func checkAddresses() {
         guard published.status.role == .leader, let membership = published.status.membership else { return }
         scheduleAddressCheck()
@@ -13,8 +14,8 @@ extension Node {
         _ = ask(for: .leader, .changeMembership(change), within: Commands.forwardedBudget) { .changeMembership(change, ticket: $0) }
     }
 
-    /// Whether this node's guessed host name differs from its stored host. The cluster then keeps the stored address on purpose, so the
-    /// difference does not mean that the node has moved.
+    /// Whether this node's guessed host name differs from its stored host. A cluster of several members then keeps the stored address on
+    /// purpose, so the difference does not mean that the node has moved.
     public var keepsStoredAddress: Bool {
         published.status.membership?.member(own.id).map { neighbours.hello.guessesAnotherName(than: $0.address) } ?? false
     }

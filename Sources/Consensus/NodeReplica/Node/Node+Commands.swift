@@ -161,7 +161,8 @@ extension Node {
         conclude(waiting.command, for: waiting.asker, OperatorOutcome(reply))
     }
 
-    /// Shortens the timeout of the commands that were forwarded to a node which no longer leads, or whose connection has closed.
+    /// Resets the timeout to `Commands.doubtfulBudget` for the commands that were forwarded to a node which no longer leads, or whose
+    /// connection has closed.
     mutating func doubtForwarded(lost peer: NodeID? = nil) {
         guard !commands.forwarded.isEmpty else { return }
         for sequence in commands.doubt(leader: published.status.leader, lost: peer) {

@@ -72,8 +72,8 @@ extension Replica {
         return floors
     }
 
-    /// Sets `loggedFloors` from the last round in the log, unless that round has been applied. This is needed because the view lags behind
-    /// the log: after a start, it has only the snapshot's floors.
+    /// Sets `loggedFloors` from the last round in the log, or empties it if that round has been applied. This is needed because the view
+    /// lags behind the log: after a start, it has only the snapshot's floors.
     mutating func readLoggedFloors() { loggedFloors = floors(through: raft.lastLogIndex) }
 
     /// This node's floor, as recorded by the newest round that is known to be committed. A floor covers only committed entries, so the log
@@ -94,7 +94,7 @@ extension Replica {
         }
     }
 
-    /// The floors of the newest round at or before the index `last`. Empty if that round has already been applied to the view.
+    /// The floors of the newest round that has any, at or before the index `last`. Empty if that round has already been applied.
     private func floors(through last: LogIndex) -> NodeMap<StoreFloor> {
         var floors: NodeMap<StoreFloor> = NodeMap()
         var index: LogIndex = last

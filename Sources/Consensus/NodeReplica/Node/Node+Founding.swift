@@ -28,7 +28,7 @@ extension Node {
         foundIfPossible()
     }
 
-    /// Bootstraps the cluster once every initial member has responded.
+    /// Bootstraps the cluster once that is allowed and every initial member has responded, if this node's name sorts first.
     mutating func foundIfPossible() {
         guard admission.isFoundingAllowed, let founders = admission.bootstrap?.founders else { return }
         admission.bootstrap = nil

@@ -73,7 +73,8 @@ extension Node {
     /// another process with the same incarnation.
     private mutating func replaced(_ older: Neighbours.Neighbour, by greeting: Greeting) {
         let hello = greeting.hello
-        // If the older process is still running, it learns why it was disconnected, and waits before it dials again.
+        // If the older process is still running and had dialled this node, it learns why it was disconnected, and waits before it dials
+        // again.
         let text = "another process claims to be \"\(hello.memberName)\" from \(greeting.host)"
         let isOther = older.greeting.hello.boot != hello.boot && greeting.direction == .inbound
         emit(.close(older.connection, saying: isOther ? Rejection(reason: .nameTaken, text: text) : nil))
@@ -91,7 +92,8 @@ extension Node {
     /// Handles the loss of a connection, whichever side has closed it.
     mutating func lost(_ neighbour: Neighbours.Neighbour) {
         let direction = neighbour.greeting.direction
-        // The peer is not lost while another connection is open. A member that has moved may be connected at two addresses for a moment.
+        // The peer is not lost while another connection in the same direction is open. A member that has moved may be connected at two
+        // addresses for a moment.
         guard !neighbours.isConnected(neighbour.id, direction) else { return }
         hand(.linkClosed(neighbour.id, boot: neighbour.greeting.hello.boot, direction: direction))
         doubtForwarded(lost: neighbour.id)

@@ -6,7 +6,7 @@ import WireFormat
 ///
 /// The cluster remembers which list each node last reported, and a node's files take effect when they differ from that list. So an
 /// unchanged old copy on another machine cannot undo a newer list. A follower offers the content's digest, and uploads the content only
-/// when the leader asks for it.
+/// when the leader asks for it. A leader that is too old for offers gets the content at once.
 struct OwnList: Equatable, Sendable {
     /// The list that the files contain, or nil if the node has no target files.
     private(set) var content: TargetList?
@@ -27,8 +27,8 @@ struct OwnList: Equatable, Sendable {
     var isNews = false
     /// Whether some member's version was too old for the list when it was last sent.
     var awaitsUpgrade = false
-    /// Set once the leader has asked for the full list. The upload then waits for `leadersFilesDelay`, because it is unnecessary if the
-    /// leader reads the same list from its own files meanwhile.
+    /// Set once the leader has asked for the full list, unless that list is short. The upload then waits for `leadersFilesDelay`, because
+    /// it is unnecessary if the leader reads the same list from its own files meanwhile.
     var awaitsLeadersFiles: Bool = false
     /// The time until the list is offered again.
     private(set) var pause = OwnList.shortestPause
@@ -110,7 +110,7 @@ extension Node {
         return published.view.member(below: content.requiredLevel) == nil
     }
 
-    /// Tells the leader about this node's list, unless the cluster knows its content already.
+    /// Tells the leader about this node's list, unless the cluster knows its content already, or the list is held or superseded.
     mutating func tellOwnList(isNeeded: Bool = false) {
         guard let content = ownList.content, !ownList.isBeingSent, published.caughtUp, let leader = published.status.leader,
             !isOwnListKnown, published.view.membership?.member(own.id) != nil,

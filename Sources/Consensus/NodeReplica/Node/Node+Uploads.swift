@@ -26,7 +26,7 @@ extension Node {
     }
 
     /// Updates the `UploadTurn` after the leader has responded to a member's command. The member gets the turn when the leader asks for its
-    /// list, and keeps the turn until the leader has decided about that list.
+    /// list, unless another member has the turn. The turn ends when the leader has decided about that list, or when it expires.
     mutating func passTurn(after command: OperatorRequest.Command, of member: NodeID, _ outcome: OperatorOutcome) {
         if outcome.code == .listNeeded { return giveTurn(to: member, for: OwnList.budget) }
         switch command {

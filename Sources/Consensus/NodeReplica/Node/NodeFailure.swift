@@ -2,14 +2,15 @@ public import RaftCore
 
 /// The reason why a node stops by itself.
 public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
-    /// This replica disagrees with the cluster: its view or its decisions differ, or the leader's log contradicts its own.
+    /// This replica disagrees with the cluster: its view or its decisions differ, or the leader's log contradicts its own. This case also
+    /// covers a committed entry or snapshot that the replica cannot read.
     case diverged(String, member: String)
     /// A committed change removed this node.
     case removed
     /// This node's store is an older copy or has lost confirmed writes, and the node cannot heal. The string is the node's name.
     case storeWentBack(String, HealingObstacle)
 
-    /// The exit status of a node that can no longer take part in its cluster. Restarting it does not help.
+    /// The exit status of a node that can no longer take part in its cluster. Restarting it usually does not help.
     public static let finalExitStatus: Int32 = 3
 
     public var exitStatus: Int32 {

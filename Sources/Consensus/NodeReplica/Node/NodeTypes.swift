@@ -19,7 +19,7 @@ public struct NodeSettings: Equatable, Sendable {
     public var maximumGuests = 256
     /// Whether the node holds back its own target list while that list is stale (`--watch.protect`).
     public var protectsList: Bool = false
-    /// Whether the node's web URL uses the host of its stored cluster address, instead of the machine's host name.
+    /// Whether the node's web URL prefers the host of its stored cluster address to the machine's host name (see `OwnURL`).
     public var prefersStoredHost: Bool = false
 
     /// How a node starts, which depends on its store and its flags.
@@ -85,7 +85,8 @@ public enum NodeInput: Sendable {
     case polled(SourcePoll)
     /// A reader requests a leadership check. `NodeEffect.answerProof` responds with the same ticket, within the given time.
     case proofRequested(ticket: UInt64, within: Duration)
-    /// An operator's command. `NodeEffect.answerCommand` responds with the same ticket, within the given time.
+    /// An operator's command. `NodeEffect.answerCommand` responds with the same ticket, within the given time. If the leader is lost just
+    /// before that time is up, the response can be up to `Commands.doubtfulBudget` late.
     case command(OperatorRequest.Command, ticket: UInt64, within: Duration)
     /// An operator names a node by its address. `NodeEffect.answerLookup` responds with the same ticket.
     ///
@@ -130,7 +131,7 @@ public enum NodeEffect: Equatable, Sendable {
 
     // MARK: Targets
 
-    /// Probe exactly the targets in this `WatchOrder`, and hand in each report as `NodeInput.targetsObserved`.
+    /// Probe exactly this node's `share` of the targets in this `WatchOrder`, and hand in each report as `NodeInput.targetsObserved`.
     case watch(WatchOrder)
     /// Request extra probes of exactly these targets. A target is included if a page is waiting for its next result, or if its own page is
     /// about to become due.

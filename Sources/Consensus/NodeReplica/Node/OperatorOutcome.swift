@@ -8,7 +8,8 @@ public enum OperatorOutcome: Equatable, Sendable {
     case done(LogIndex?)
     /// A `RosterCommand.end` has succeeded. The summary says which maintenance it has ended.
     case ended(LogIndex?, MaintenanceEnding.Summary)
-    /// The command was refused for the given reason, and nothing has changed.
+    /// The command was refused for the given reason. Nothing has changed, except that a failed transfer of leadership may have caused an
+    /// election.
     case refused(String, code: RefusalCode = .other)
     /// Nothing has changed, because no node could decide. A retry may succeed.
     case unavailable(String, code: RefusalCode = .other)

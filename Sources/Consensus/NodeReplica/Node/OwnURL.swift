@@ -8,7 +8,8 @@ public import RaftCore
 /// running members report the stored address as stale.
 struct OwnURL: Equatable, Sendable {
     private let configured: String
-    /// When the stored address last counted as stale. Nil while it works.
+    /// When the stored address last counted as stale. Nil if it never has, or once `memory` has passed since then. Also nil for the only
+    /// member.
     private var staleAt: MonotonicInstant?
 
     /// How long the default URL stays after the stored address last counted as stale. This bridges a restart, after which the other members
@@ -75,8 +76,8 @@ extension AddressRule {
             isNumeric(host) ? host == "[::1]" || host.hasPrefix("127.") : host.split(separator: ".").last?.lowercased() == "localhost"
         guard !isLoopback, let port = url.lastIndex(of: ":") else { return url }
         let stored: String = "http://\(host)\(url[port...])"
-        // If the two URLs differ only in case, keep the original, because a change would alter the label `instance` of `/http_sd`. They can
-        // differ like that because a guessed address has the host name in lower case.
+        // If the new URL is just the original in lower case, keep the original, because a change would alter the label `instance` of
+        // `/http_sd`. This case arises because a guessed address has the host name in lower case.
         return stored == url.lowercased() ? url : stored
     }
 }

@@ -1,6 +1,6 @@
 /// Repair instructions that several messages share.
 public enum RepairAdvice {
-    /// What to do without a quorum. `members remove` needs a quorum, so every message that advises that command also includes this text.
+    /// What to do without a quorum. `members remove` needs a quorum, so `newStore` adds this text by default when it advises that command.
     public static let withoutQuorum: String =
         "start the other voters first. If too few of them can run, stop all nodes, and run \"quorum-exporter recover\" on the one with "
         + "the newest data (docs/recovery.md)"

@@ -4,8 +4,8 @@ import WireFormat
 /// Keeps a restarted node out of elections until it knows whether its store is complete.
 ///
 /// A store may be an old copy, from a restored virtual machine, a backup, or a disk that lost confirmed writes. Such a node could vote
-/// twice in one term. So a node that starts with a store waits until it has heard from enough other voters to form a majority with them. At
-/// least one voter of that majority has taken part in the newest commits, and so knows how much this node's store must contain (its
+/// twice in one term. So a voter that starts with a store waits until it has heard from enough other voters to form a majority with them.
+/// At least one voter of that majority has taken part in the newest commits, and so knows how much this node's store must contain (its
 /// `StoreFloor`).
 ///
 /// The majority may be of any configuration: this node's own, or one in a peer's hello. Insisting on this node's own could block forever,
@@ -42,7 +42,7 @@ struct Restart: Equatable, Sendable {
 
     /// Ends the wait if a majority has been heard.
     ///
-    /// - Returns: whether this node may take part from now on.
+    /// - Returns: whether this call has ended the wait.
     mutating func end() -> Bool {
         guard isHeldBack, hasHeardMajority else { return false }
         isHeldBack = false
