@@ -7,7 +7,7 @@ public struct Alert: Equatable, Sendable {
     /// The labels, sorted by name. No value is empty.
     public let labels: [Target.Label]
     public let annotations: [Target.Label]
-    /// The alert's name, and the value of its `subjectLabel`. A cluster has at most one alert for each such pair.
+    /// The alert's name, and the value of its `subjectLabel`. `AlertRules` makes at most one alert for each such pair.
     let subject: Subject
 
     /// The names of the alerts that the cluster sends, apart from those of `WarningRow` and of findings.

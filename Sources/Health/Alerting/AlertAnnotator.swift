@@ -10,8 +10,8 @@ import StatusDocuments
 ///     annotator.annotated(alert, probes: probes)
 ///     annotator.resolved(formerAlert)
 ///
-/// An alert is posted again whenever its annotations change, so two rules keep changes rare. First, an alert counts other down targets only
-/// if they depend on its target as their parent. Second, a measured figure changes at most once a minute.
+/// An alert is posted again whenever its annotations change, so two rules keep changes rare. First, a target's alert counts other down
+/// targets only if they depend on that target, directly or indirectly. Second, a measured figure changes at most once a minute.
 struct AlertAnnotator: Sendable {
     private(set) var view: ClusterHealthView = ClusterHealthView()
     /// The state of each target, by position. Empty before the first round.
@@ -31,7 +31,7 @@ struct AlertAnnotator: Sendable {
     private var groups: FailedGroups?
     private var blamesGroups: Bool = false
 
-    /// - Complexity: O(targets + labels of those that are down), unless the list has changed.
+    /// - Complexity: O(targets + labels of those that are down), unless the list or the closed pages have changed.
     mutating func observe(_ new: ClusterHealthView, _ overview: RosterOverview, _ open: OpenOutages, titles: [String]) {
         let targets: [Target] = new.roster.targets
         // Arrays that share their storage compare in constant time.

@@ -39,7 +39,7 @@ public struct AlertRules: Sendable {
     ///   - standing: the cluster's standing as the leader sees it. Without it, an alert about a member does not state the failure
     ///     tolerance.
     ///   - reports: the probers' latest reports, which say for which probers a target fails.
-    /// - Complexity: O(targets + alerts × log alerts)
+    /// - Complexity: O(targets + alerts × log alerts), except that the targets and their labels are sorted once for each new list.
     public mutating func evaluate(
         _ view: ClusterHealthView, titles: [String], standing: ClusterStanding? = nil, reports: [TargetReport] = [],
         probes: @escaping OwnProbes.Lookup = { _, _ in nil }

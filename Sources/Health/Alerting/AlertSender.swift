@@ -3,10 +3,10 @@ import Findings
 import RaftCore
 import StatusDocuments
 
-/// The sending node's identity and alert settings. The node's identity appears only in annotations, so an alert keeps its labels when the
-/// leader changes.
+/// The sending node's identity and alert settings. Except in the test alert, the node's identity appears only in annotations, so an alert
+/// keeps its labels when the leader changes.
 public struct AlertSender: Equatable, Sendable {
-    /// How long a target or a member is down before it alerts.
+    /// How long a target or a member is usually down before it alerts. Some pages wait longer, such as that of a flapping target.
     public var hold: Duration = .seconds(30)
     /// The operator's fixed labels for all alerts. None of their names is in `reservedLabels`.
     public var labels: [Target.Label] = []
@@ -21,7 +21,8 @@ public struct AlertSender: Equatable, Sendable {
     /// The URL of this node's status page, without a trailing slash.
     let url: String
 
-    /// The names of the labels that the cluster sets on its alerts.
+    /// The label names that the operator's fixed labels must not use, because the cluster sets them. Some alerts also have labels of their
+    /// own that are not listed here, such as `probers`.
     public static let reservedLabels: [String] = [
         "alertname", "member", "address", "reason", "since", "incident", "severity", "sender", clusterIDLabel,
     ]

@@ -1,8 +1,10 @@
 import ClusterHealth
 
-/// Finds the labels that explain an outage, such as a rack without power. A label qualifies if more than half of its targets are down.
+/// Finds the labels that explain an outage, such as a rack without power. A label qualifies if at least three of its targets are down, and
+/// they are more than half of its targets.
 struct FailedGroups: Sendable {
-    /// One group for each label and value, sorted by label.
+    /// One group for each label and value that at least `fewest` targets share, but not all targets. Settings and `severity` form no
+    /// groups. The groups are sorted by label.
     private var groups: [Group] = []
     /// For each target, the indexes of its groups in `groups`.
     private var memberships: [[Int]]

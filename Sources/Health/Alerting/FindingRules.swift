@@ -9,7 +9,7 @@ struct FindingRules: Sendable {
 
     init(_ sender: AlertSender) { (self.sender, tracker) = (sender, FindingTracker(hold: sender.hold)) }
 
-    /// - Parameter former: all alerts that have fired so far.
+    /// - Parameter former: the alerts that were firing before this evaluation.
     mutating func evaluate(_ view: ClusterHealthView, at time: ClusterTime, former: [Alert]) -> [Alert] {
         guard sender.sendsWarnings || sender.isImmediate else { return [] }
         let held: [(finding: Finding, alert: Alert)] = former.compactMap { alert in alert.finding.map { ($0, alert) } }

@@ -5,8 +5,8 @@ import StatusDocuments
 
 /// The part of `AlertRules` about the warnings of targets, and about targets that have no data.
 ///
-/// Each condition must last for some time before it alerts, as with `for` in a Prometheus rule. A new leader restarts the wait, unless the
-/// alert already fires.
+/// Each condition must last for some time before it alerts, as with `for` in a Prometheus rule. The exception is a warning that stands in
+/// for a page. A new leader restarts the wait, unless the alert already fires or the view records when the wait began (see `unwatched`).
 struct WarningRules: Sendable {
     private let sender: AlertSender
     /// The conditions that currently hold, pending or firing, sorted by subject.
@@ -27,7 +27,7 @@ struct WarningRules: Sendable {
         let wall: WallTime
         let probes: OwnProbes.Lookup
         let reports: [TargetReport]
-        /// The alerts that have fired so far, ascending by subject.
+        /// The alerts that were firing before this evaluation, ascending by subject.
         let former: [Alert]
 
         func held(_ subject: Alert.Subject) -> Alert? { former.position(of: subject, by: \.subject).map { former[$0] } }
@@ -53,7 +53,7 @@ struct WarningRules: Sendable {
 
     init(_ sender: AlertSender) { self.sender = sender }
 
-    /// - Parameter former: all alerts that have fired so far, sorted.
+    /// - Parameter former: the alerts that were firing before this evaluation, sorted.
     mutating func evaluate(
         _ due: DueList, _ view: ClusterHealthView, probes: @escaping OwnProbes.Lookup, reports: [TargetReport], former: [Alert]
     ) -> [Alert] {

@@ -1,7 +1,7 @@
 import ClusterHealth
 import RaftCore
 
-/// Manages all of this node's requests to one Alertmanager. There are four kinds of request, and none waits for another:
+/// Manages the requests of `Delivery` to one Alertmanager, except reloads. There are four kinds of request, and none waits for another:
 ///
 /// - The **pulse** is a post every few seconds. A leader's pulse carries the heartbeat, and any other node's is empty. The pulse shows
 ///   whether posts are accepted, and gives Alertmanager's time.
@@ -9,9 +9,9 @@ import RaftCore
 /// - **Reads** show what has really arrived, what others have posted, and whether Alertmanager has restarted.
 /// - **Inspections** show whether Alertmanager's receivers work.
 ///
-/// Alerts are dated by Alertmanager's clock, taken from the `Date` header of its responses, so the nodes' clocks do not matter. If a proxy
-/// with a fast clock sets that header, the error is measured from the heartbeat's `updatedAt`, and subtracted from the times of resolved
-/// alerts.
+/// Alerts are dated by Alertmanager's clock, taken from the `Date` header of its responses, so the nodes' clocks matter only if that header
+/// is missing. If a proxy with a fast clock sets that header, the error is measured from the heartbeat's `updatedAt`, and subtracted from
+/// the times of resolved alerts.
 struct Courier: Sendable {
     var poster: Poster = Poster()
     private(set) var pulse: Routine = Routine()
@@ -99,7 +99,7 @@ struct Courier: Sendable {
 
     static let interval: Duration = .seconds(5)
 
-    /// Starts with an empty outbox, and reads at once. The responses to former requests are ignored.
+    /// Starts with an empty outbox, and reads at once. The batches and the read that are in flight are abandoned.
     mutating func begin() {
         (poster, listedAt, mayHaveRestarted, resolvesWaitUntil) = (Poster(), nil, false, nil)
         (pulse.dueAt, read.dueAt, read.flight, oldestStart) = (nil, nil, nil, nil)
@@ -271,7 +271,7 @@ struct Courier: Sendable {
 
     /// Decides from a read whether Alertmanager has restarted. After a restart, the outbox sends all its alerts again. Assuming a restart
     /// wrongly has a cost, because a repeated resolved alert notifies again. Even so, if a restart is suspected and the read has failed,
-    /// this method assumes the restart.
+    /// this method assumes the restart, unless the read was sent before posts worked again.
     private mutating func judgeRestart(
         _ listed: [ListedAlert]?, _ duty: Duty, isComplete: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant
     ) {

@@ -2,7 +2,8 @@ public import ClusterHealth
 public import RaftCore
 public import StatusDocuments
 
-/// Decides every request that a node sends to its Alertmanagers. It reads no clock, so the simulation runs the same code as production.
+/// Decides every request that a node sends to its Alertmanagers, except those for silences and for `alerts test`. It reads no clock, so the
+/// simulation runs the same code as production.
 ///
 /// The code that owns a `Delivery` has four duties:
 ///
@@ -104,8 +105,8 @@ public struct Delivery: Sendable {
 
     /// Handles a leadership check that has passed.
     ///
-    /// - Parameter evaluate: passes the check's view to the rules. It is not called for a view that the rules have already seen, or during
-    ///   the pause after a slow evaluation.
+    /// - Parameter evaluate: passes the check's view to the rules. It is not called during the pause after a slow evaluation. For a view
+    ///   that the rules have already seen, it is called only if a read has found alerts to adopt.
     public mutating func lead(_ check: LeadershipCheck, at now: MonotonicInstant, evaluate: (inout AlertRules) -> Void) {
         guard let standing else { return }
         if leader?.term != check.term {
@@ -162,9 +163,9 @@ public struct Delivery: Sendable {
         guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
         func isAboutOutage(_ alert: Alert) -> Bool { alert.name?.isOutage == true || alert.warning?.standsInForPage == true }
         return couriers.indices.filter { position in
-            // Before version 0.30, a reload can wrongly close an incident at the pager (`ReceiverSite.reloadsWholeGroups`). So postpone the
-            // reload of such an Alertmanager while an alert about an outage fires. That alert is often about the Alertmanager's own
-            // machine, and then ends in a moment.
+            // In Alertmanager before 0.30, a reload can wrongly close an incident at the pager (`ReceiverSite.reloadsWholeGroups`). So
+            // postpone its reload while an alert about an outage fires. The delay is often short, because that alert is often about the
+            // Alertmanager's own machine, which has just returned.
             let hasOutage: Bool = couriers[position].poster.outbox.records.contains { $0.isFiring && isAboutOutage($0.alert) }
             let mayCloseIncident: Bool = hasOutage && !receivers.sites[position].reloadsWholeGroups
             guard !mayCloseIncident else { return false }

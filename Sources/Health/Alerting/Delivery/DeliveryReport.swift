@@ -8,7 +8,7 @@ public struct DeliveryReport: Equatable, Sendable {
     /// A problem that does not stop pages, such as a warning alert that Alertmanager refuses. Unlike an `error`, it does not make the
     /// Prometheus rules take over the alerting. Nil while there is an `error`.
     public let warning: String?
-    /// The number of failed requests.
+    /// The number of failed posts and reads. Failed inspections do not count.
     public let errors: UInt64
     /// The number of alerts that Alertmanager has accepted. It includes renewals and resolved alerts, but not heartbeats.
     public let sent: UInt64

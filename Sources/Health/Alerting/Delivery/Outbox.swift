@@ -1,10 +1,11 @@
 import ClusterHealth
 import RaftCore
 
-/// Tracks which alerts one Alertmanager still has to be sent, and which it is known to have.
+/// Tracks, for one Alertmanager, which alerts must still be posted to it, and which it is known to have already.
 ///
-/// There is one record for each firing alert, and for each resolved alert that is unsent or from the last five minutes. So nothing piles up
-/// while Alertmanager is unreachable.
+/// There is one record for each firing alert. A resolved alert is normally kept for five minutes after Alertmanager has accepted it. If
+/// Alertmanager never had the firing alert, the five minutes count from the alert's end instead. So nothing piles up while Alertmanager is
+/// unreachable.
 struct Outbox: Sendable {
     /// The records, sorted by their alerts' labels.
     private(set) var records: [Record] = []
@@ -38,8 +39,8 @@ struct Outbox: Sendable {
         /// listed.
         var misses: Int = 0
         var trouble: Trouble?
-        /// The largest batch that this alert may be part of. Each failure halves this size, so that an alert that Alertmanager refuses ends
-        /// up being sent alone.
+        /// The largest batch that this alert may be part of. A failure sets this to half the size of the failed batch, so that an alert
+        /// that Alertmanager refuses ends up being sent alone.
         var company: Int = Outbox.batchSize
         var retryAt: MonotonicInstant
 

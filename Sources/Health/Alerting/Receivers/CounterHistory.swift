@@ -5,13 +5,13 @@ import RaftCore
 ///
 /// A success alone does not end the failure, because several URLs can share the counter and only one of them may work. But the failures are
 /// taken back once no notification is unfinished and none was abandoned, because Alertmanager's retries have then delivered every
-/// notification.
+/// notification. Failures are not taken back if the counter already counts as failing.
 struct CounterHistory: Sendable {
     let key: NotificationCounters.Key
     /// The current streak of failures with gaps shorter than `ReceiverSite.quietTime`. The retries of a page are that close together.
     private(set) var acute: Streak?
-    /// The current streak of failures with gaps of up to `warningLasts`. This also covers warnings, which are retried less often than
-    /// pages.
+    /// The current streak of failures with gaps of up to `warningLasts`, or `ReceiverSite.quietTime` if that is longer. This also covers
+    /// warnings, which are retried less often than pages.
     private(set) var lasting: Streak?
     private(set) var succeededAt: MonotonicInstant?
     private var successes: ConfirmedSuccesses = ConfirmedSuccesses()

@@ -12,7 +12,7 @@ struct DuePage: Sendable {
 
     /// The uncertainty of `dueAt`. An alert records its start only to the second, and the last round can be a second old.
     static let precision: Duration = .seconds(2)
-    /// How many pages are tracked. This is enough for ten minutes with a new page at every read.
+    /// How many pages are tracked besides the newest. This is enough for ten minutes with a new page at every read.
     static let maximumKept: Int = 128
 
     /// Finds the newest page among `listed`. Returns nil unless that page is newer than `former`.

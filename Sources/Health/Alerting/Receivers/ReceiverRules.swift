@@ -4,12 +4,13 @@ import RaftCore
 /// The leader's alerts about receivers.
 ///
 /// - `QuorumReceiverFailing` warns people about a failing receiver, with one alert per integration.
-/// - `QuorumPagesAtRisk` inhibits the heartbeat while any pager fails.
+/// - `QuorumPagesAtRisk` inhibits the heartbeat while some pager fails at every Alertmanager.
 /// - `QuorumPagesFailing` says that a page was lost. It is a page itself, which Alertmanager keeps retrying, so it arrives as soon as the
 ///   pager works again.
 ///
 /// Once one of these alerts fires, it lasts while the counters show any sign of the failure. This also holds for a former leader's alerts.
-/// A node that has just started may not have seen such a sign yet, so it keeps the alert until it has read the counters for long enough.
+/// A node that has just started may not have seen such a sign yet, so it keeps the alert until it has read the counters for long enough. In
+/// either case, `QuorumPagesFailing` ends as soon as one of its own receivers succeeds.
 struct ReceiverRules: Sendable {
     private let sender: AlertSender
     private var firing: [Alert] = []

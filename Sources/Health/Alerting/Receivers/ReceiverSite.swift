@@ -3,7 +3,8 @@ import StatusDocuments
 
 /// What a node knows of the receivers of one Alertmanager.
 struct ReceiverSite: Sendable {
-    /// `version`, `counters` and `roles` are from the last inspection that could read them.
+    /// `version`, `counters` and `roles` are from the last inspection that could read them. But `counters` is cleared if it stays
+    /// unreadable while Alertmanager accepts posts.
     private var version: String?
     private(set) var counters: NotificationCounters?
     private(set) var roles: ReceiverRoles?

@@ -25,7 +25,7 @@ public struct SilenceScope: Sendable {
     }
 
     /// Creates the scope of all alerts with one name. Returns nil unless the cluster or its Prometheus rules may send such an alert to
-    /// people.
+    /// people. The check is rough: any name that begins with `Quorum` passes, except those of the heartbeat and `QuorumWatchdog`.
     public init?(alertName: String) {
         guard alertName.hasPrefix("Quorum"), alertName != Alert.Name.heartbeat.rawValue, alertName != "QuorumWatchdog" else { return nil }
         (names, self.alertName) = ([], alertName)
