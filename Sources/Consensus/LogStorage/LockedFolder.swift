@@ -14,7 +14,7 @@ final class LockedFolder: StoreFolder {
     /// Creates the directory if it is missing, and locks it.
     ///
     /// - Parameter synchronizeParent: syncs a directory's parent, so that the directory's entry is durable.
-    /// - Throws: `LogStorageError.cannotOpen`, `LogStorageError.locked`.
+    /// - Throws: `LogStorageError.cannotOpen`, `LogStorageError.locked`, or `LogStorageError.cannotWrite` if a sync fails.
     init(
         _ path: String, synchronizeParent: (String) throws(LogStorageError) -> Void = LockedFolder.synchronizeParent
     ) throws(LogStorageError) {

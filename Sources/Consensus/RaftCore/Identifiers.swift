@@ -11,7 +11,7 @@ public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public var description: String { String(rawValue, radix: 16) }
 }
 
-/// A term: the logical clock of leadership. Zero before the first election.
+/// A term: the logical clock of leadership. A new node starts in term zero.
 ///
 /// Source: Raft, extended version, §5.1.
 public struct Term: Hashable, Comparable, Sendable, CustomStringConvertible {

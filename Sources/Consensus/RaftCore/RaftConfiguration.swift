@@ -23,7 +23,8 @@ public struct RaftConfiguration: Equatable, Sendable {
         public var uncommittedBytes = 32 << 20
         /// A snapshot is due once this many entries have been applied since the last one.
         public var compactEntries = 10_000
-        /// A snapshot is also due once the entries in memory reach this size.
+        /// A snapshot is also due once the entries in memory reach this size, provided that more than a quarter of `tailEntries` entries
+        /// have been applied since the last snapshot.
         public var compactBytes = 64 << 20
         /// How many of the entries that a snapshot covers stay in the log. A follower that is slightly behind can catch up from this tail,
         /// and needs no snapshot.

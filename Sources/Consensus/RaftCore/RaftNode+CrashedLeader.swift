@@ -18,7 +18,7 @@ extension RaftNode {
         electionDeadline = min(electionDeadline, now + slot * campaignRank)
     }
 
-    /// Discards the belief that the leader has crashed. Called whenever a leader is heard.
+    /// Discards the belief that the leader has crashed. Called whenever this node accepts a leader's message.
     mutating func cancelCrashEvidence() {
         leaderCrashed = false
         quickRetryUntil = now

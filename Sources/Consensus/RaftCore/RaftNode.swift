@@ -55,8 +55,8 @@ public struct RaftNode: Sendable {
     var healing: Healing?
     /// The latest pre-vote request of each other voter. The map is cleared when this node gets a new leader, or begins to heal.
     var candidacies: NodeMap<Candidacy> = NodeMap()
-    /// Whether this node has been in a committed configuration at any time since the process started. `memberships` cannot always tell,
-    /// because installing a snapshot erases the earlier configurations.
+    /// Set when this node commits the current configuration's entry and is a member of that configuration. Restoring or installing a
+    /// snapshot does not set the flag. The flag is needed because installing a snapshot erases the earlier configurations in `memberships`.
     var wasMember = false
     /// The leader that this node follows, or its own ID while it leads.
     var leader: NodeID?
