@@ -73,8 +73,8 @@ final class NameBook: @unchecked Sendable {
         names[host, default: Name()].dials.append(WaitingDial(number: number, expiry: expiry, answer: answer))
     }
 
-    /// Whether the last lookup found that the name does not exist. If there is no recent result, this also starts a new lookup, but does
-    /// not wait for it.
+    /// Whether the last lookup found that the name does not exist. A lookup that got no answer does not count. If no lookup has ended
+    /// recently, this call also starts one, but does not wait for the result.
     func isDenied(_ host: String) -> Bool {
         let isRecent: Bool = names[host]?.lookupEnded.map { SuspendingClock.now - $0 < NameBook.checkInterval } ?? false
         if !isRecent, names[host]?.lookupBegan == nil { _ = beginLookup(of: host) }

@@ -66,7 +66,7 @@ extension PeerLink {
         connection.writeNow(.hello(core.hello))
     }
 
-    /// Handles a dial that has failed before the hellos were exchanged, for any reason other than a refused TCP connection.
+    /// Handles a dial that has failed because the address is malformed or does not resolve, or during the exchange of hellos.
     func brokeOff(_ problem: String) {
         wait(problem: problem, event: .dialFailed(knownEndpoint, problem: problem, isRefused: false))
     }

@@ -46,7 +46,8 @@ public struct Hello: Equatable, Sendable {
     /// The newest version of the protocol the sender speaks, from 1.
     public var protocolVersion: UInt32
     public var clusterName: String
-    /// The ID of the sender's cluster. Nil before the sender has its first configuration.
+    /// The ID of the sender's cluster. Nil before the sender has its first configuration. The exception is a sole initial member that may
+    /// not join another cluster: such a node announces its new cluster's ID from the start.
     public var clusterID: ClusterID?
     public var memberName: String
     /// The sender's node ID, which was chosen when its store was created.
@@ -64,7 +65,7 @@ public struct Hello: Equatable, Sendable {
     /// The path of the sender's metrics below `webURL`. Older versions leave it empty.
     public var telemetryPath = ""
     public var kind: MemberKind
-    /// Whether the sender's store has ever belonged to a bootstrapped cluster.
+    /// Whether the sender has a cluster ID, or is the only initial member of a cluster that is not bootstrapped yet.
     public var bootstrapped: Bool
     /// Whether the sender asks to join and, as far as it knows, has never been a committed member. It may still have a log, from an earlier
     /// attempt to add it that was overwritten before the commit.

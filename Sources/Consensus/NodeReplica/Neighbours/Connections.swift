@@ -41,7 +41,8 @@ public struct Greeting: Equatable, Sendable {
     public var hello: Hello
     /// The endpoint that this node has dialled; nil when the other side dialled.
     public var dialled: PeerEndpoint?
-    /// The numeric IP address of the other side, without a port.
+    /// The other side's host, without a port. On an inbound connection this is the remote IP address. On an outbound connection this is the
+    /// dialled host, which may be a name.
     public var host: String
     /// Why the certificate is not valid for the name in the hello. Nil if it is valid, or if TLS is off.
     public var certificateProblem: String?
@@ -69,7 +70,7 @@ public enum NetworkEvent: Equatable, Sendable {
     case pinged(ConnectionID, waitsToHeal: Bool)
     /// A peer's response to this node's ping, which proves that the peer's replies arrive. The round trip is nil if the ping is too old.
     case contact(ConnectionID, roundTrip: Duration?)
-    /// More bytes of a large frame have arrived on an accepted connection. This is reported at most about once per heartbeat interval.
+    /// More bytes of a large frame have arrived on an accepted connection. This is reported at most twice per ping interval.
     ///
     /// The `PartialFrame` is nil while the frame's length is unknown.
     case progress(ConnectionID, PartialFrame?)

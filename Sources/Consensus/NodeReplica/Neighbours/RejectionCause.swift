@@ -9,7 +9,7 @@ public enum RejectionCause: String, Equatable, Sendable, CaseIterable {
     case protocolVersion = "protocol_version"
     case clusterName = "cluster_name"
     case clusterID = "cluster_id"
-    /// The peer is not the member that was dialled, uses this node's own name, or is an agent instead of a node.
+    /// The peer is not the dialled member, uses this node's own name, has another member's store, or is an agent instead of a node.
     case memberName = "member_name"
     /// The name belongs to another incarnation: the member lost its store.
     case incarnation
