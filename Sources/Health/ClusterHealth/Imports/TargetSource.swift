@@ -44,7 +44,7 @@ public struct TargetListing: Equatable, Sendable {
     public var sources: UInt8
     /// Since when no source has listed the target. Nil while a source lists it.
     public var missingSince: ClusterTime?
-    /// How many successful polls have listed the target's job, but not the target.
+    /// How many successful polls have listed the target's job, but not the target. Polls in quick succession count as one.
     public var missedPolls: UInt8
 
     /// After how many missed polls a target is removed.

@@ -15,7 +15,8 @@ public struct MassFailure: Equatable, Sendable {
 }
 
 extension MassFailure {
-    /// Returns nil unless most targets are down.
+    /// Returns nil unless an alert fires and most targets are down. While the roster is blind, a firing alert is enough to continue the
+    /// current mass failure.
     ///
     /// - Parameters:
     ///   - alerting: the outages whose alerts fire.

@@ -16,7 +16,7 @@ extension Outage {
         public let verdictWall: WallTime
         /// When the page's hold last started. The hold is the wait before a page, like `for` in a Prometheus rule.
         var heldSince: ClusterTime
-        /// The latest cause that most probers have reported. Nil while the history keeps no details.
+        /// The latest cause that most probers have reported. For a target, this is nil while the history keeps no details.
         public internal(set) var lastReason: String?
         /// Why the outage's page is not due. Nil once the page is due, and before the first decision.
         public internal(set) var wait: PageWait?
@@ -31,9 +31,9 @@ extension Outage {
         /// Whether a maintenance has ended during this outage, and no probe has failed since. Until a probe fails, the time after the
         /// maintenance does not count as downtime.
         public internal(set) var isUnconfirmed: Bool = false
-        /// Whether the outage needs no alert of its own for now. That is so while the target's parent has a firing alert or is in
-        /// maintenance, or while a twin has a firing alert. A twin is the same target under another name (see `Succession`). The hold
-        /// restarts when this turns false.
+        /// Whether the outage needs no alert of its own for now. That is so while a twin has a firing alert, or while the target's parent
+        /// is down and has a firing alert, is in maintenance, or is itself covered. A twin is the same target under another name (see
+        /// `Succession`). The hold restarts when this turns false.
         var isCovered: Bool = false
         /// Whether the target's parent is down, and so may be the cause. The hold restarts when the parent is no longer down.
         var isBehind: Bool = false
@@ -66,7 +66,7 @@ extension Outage {
     /// A page that is due, with the values from which the labels of its alert are made.
     public struct Page: Equatable, Sendable {
         /// The target as its alert shows it. The name, the address and the `quorum_` labels are from when the page became due, and the
-        /// other labels are current.
+        /// other labels are current. The name is updated only if another target takes the former name.
         public internal(set) var subject: Target
         /// The label `since`. In a mass failure it is the incident's start, so that a route that groups by `since` sends one notification
         /// for all targets.

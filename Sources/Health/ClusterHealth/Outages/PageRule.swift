@@ -86,7 +86,7 @@ struct PageRule {
     /// The timeout for new probes after a parent or twin has stopped holding back a page. If the hold is longer, the hold is the timeout.
     static let releasedMilliseconds: UInt64 = 120_000
     /// If a page still waits for a parent this long after the target's "down" verdict, a warning is raised
-    /// (`Outage.Details.hasWaitedLong`).
+    /// (`Outage.Details.hasWaitedLong`). If `--alert.for` is longer, the warning is raised after that time instead.
     static let warningMilliseconds: UInt64 = 300_000
 
     /// Sets the outage's `wait`, which is nil when its page is due.

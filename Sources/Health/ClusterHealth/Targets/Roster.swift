@@ -29,7 +29,8 @@ public struct Roster: Equatable, Sendable {
     public private(set) var events: [RosterEvent] = []
     /// A counter that increases with every change of the roster.
     public private(set) var revision: UInt64 = 0
-    /// A running checksum of all changes and their results. Replicas in the same state have the same value.
+    /// A running checksum of the changes and verdicts, without the no-data marks, warnings and incidents. Replicas in the same state have
+    /// the same value.
     public private(set) var chain: UInt64 = 0
     /// The lowest `FeatureLevel` that understands this roster. It never decreases.
     public private(set) var requiredLevel: UInt32 = 0
@@ -46,7 +47,7 @@ public struct Roster: Equatable, Sendable {
     /// Restores a stored roster.
     ///
     /// - Parameter rows: the rows, sorted by ID, in the same order as `targets`.
-    /// - Returns: nil if rows and targets differ in number, or the rows are out of order.
+    /// - Returns: nil if rows and targets differ in number, the rows are out of order, or a row's ID exceeds `lastID`.
     public init?(
         rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<ListDigest>,
         maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,

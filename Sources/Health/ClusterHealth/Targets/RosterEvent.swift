@@ -4,7 +4,8 @@
 public struct RosterEvent: Equatable, Sendable {
     public var kind: Kind
     public var count: UInt32
-    /// The names of the targets with the lowest IDs, at most `maximumNames`.
+    /// The names of the first targets that joined the event, at most `maximumNames`. The targets of one round are in the order of their
+    /// IDs.
     public var names: [String]
     /// The labels that all targets of the event share, sorted by name. Labels that every target in the roster has are left out.
     public var labels: [Target.Label]
@@ -42,7 +43,7 @@ public struct RosterEvent: Equatable, Sendable {
 
     public static let maximumCauses: Int = 8
 
-    /// If targets recover within this time after the last "up" event, they are added to that event.
+    /// If targets recover within this time after an "up" event, and no other event has followed, the targets are added to that event.
     static let joiningMilliseconds: UInt64 = 10_000
 
     /// Merges this event with a later one of the same kind. A merged "down" event has the earlier time, and an "up" event the later time.

@@ -95,7 +95,8 @@ public struct TargetFilter: Equatable, Sendable {
     /// The search words, in lower case.
     private var words: [[UInt8]]
 
-    /// - Parameter text: words that must each occur in a target's name, address or label values. The search ignores case.
+    /// - Parameter text: words that must each occur in a target's name, address or label values. The search ignores the case of ASCII
+    ///   letters.
     public init(states: [TargetState] = [], text: String = "", labels: [Target.Label] = []) {
         self.states = states
         self.labels = labels

@@ -66,8 +66,8 @@ extension Roster {
         change.added.indices.map { TargetID(lastID.rawValue &+ UInt32($0 + 1)) }
     }
 
-    /// For each added target, the position of its twin (see `Succession`), or nil. If there are several twins, one that is being removed is
-    /// preferred, and otherwise the oldest one.
+    /// For each added target, the position of its twin (see `Succession`), or nil. If there are several twins, the newest one that is being
+    /// removed or is missing (`TargetRow.isMissing`) is chosen, and otherwise the oldest one.
     fileprivate func twins(ofAdded change: RosterChange) -> [Int?] {
         guard !change.added.isEmpty else { return [] }
         let added = ProbeIndex(change.added)

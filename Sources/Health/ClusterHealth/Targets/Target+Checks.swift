@@ -1,5 +1,6 @@
 extension Target {
-    /// A label that defines which responses count as healthy. Only probers read its value, and the label is left out of metrics and alerts.
+    /// A label that defines which responses count as healthy. Only probers apply the check, and the label is left out of metrics and
+    /// alerts.
     public enum Check: String, CaseIterable, Sendable {
         case status = "quorum_status"
         case body = "quorum_body"

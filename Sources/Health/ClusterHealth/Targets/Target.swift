@@ -116,7 +116,7 @@ public struct TargetProblem: Equatable, Sendable {
         case nameNotFound = 5
         /// The name servers do not respond.
         case nameServer = 6
-        /// An HTTP status other than 2xx.
+        /// An HTTP status that the probe does not accept.
         case status = 7
         /// The certificate is not valid for the address, or TLS failed otherwise.
         case certificate = 8
@@ -129,7 +129,7 @@ public struct TargetProblem: Equatable, Sendable {
         status = 0
     }
 
-    /// Creates the failure for an HTTP status other than 2xx.
+    /// Creates the failure for an HTTP status that the probe does not accept.
     public init(status: UInt16) {
         kind = .status
         self.status = status

@@ -17,10 +17,10 @@ public struct TargetReport: Equatable, Sendable {
     /// The targets that this prober does not probe, sorted by ID. The report names them because the prober's list may be older than the
     /// leader's. Empty unless `isReady`.
     public var skipped: [TargetID] = []
-    /// The targets whose last probe did not succeed, sorted by ID. Empty unless `isReady`.
+    /// The targets that fail, have no result, or have not yet recovered, sorted by ID. Empty unless `isReady`.
     public var exceptions: [TargetException]
-    /// The prober's intervals and timeouts. Nil if the report has no exceptions, or comes from an earlier version. If it is nil, the leader
-    /// assumes that the prober uses the leader's flags and the default timeouts.
+    /// The prober's intervals and timeouts. Nil if the report has no exceptions, or comes from an earlier version. Without this value, the
+    /// leader assumes its own `--watch.interval` and `--watch.timeout`, no separate interval for URLs, and the default timeout for modules.
     public var timing: ProberTiming?
     /// The warnings that the prober sees. Nil unless `isReady`, and always nil from a prober of version 0.1.0.
     public var opinions: WarningOpinions?
@@ -71,7 +71,7 @@ public struct TargetReport: Equatable, Sendable {
     }
 }
 
-/// A target whose last probe by one prober failed, or for which that prober has no result.
+/// A target for which one prober has no result, whose last probe failed, or whose recovery the prober is still confirming.
 public struct TargetException: Equatable, Sendable {
     public var target: TargetID
     public var stage: Stage
@@ -102,7 +102,8 @@ public struct TargetException: Equatable, Sendable {
         case failing = 1
         /// The last probe failed, and the target has failed intermittently before. Verdicts about other targets do not wait for this one.
         case wavering = 2
-        /// Two probes in a row have failed, or too many of the recent probes have.
+        /// Enough probes in a row have failed, and the target has not recovered since. Two failures are enough, unless the target has often
+        /// failed and returned.
         case lost = 3
     }
 
