@@ -5,8 +5,8 @@ extension ClusterHealthView {
     public struct ApplyOutcome: Equatable, Sendable {
         /// The state changes that the round made, sorted by member.
         public var transitions: [Transition]
-        /// Describes how the decisions that this process derives differ from those in the round. Nil if they agree, or if the round has
-        /// another rule version.
+        /// Describes how the decisions that this process derives differ from those in the round. Nil if they agree. Decisions about
+        /// members are compared only if the round has this process's rule version. Verdicts about targets are always checked.
         ///
         /// The view adopts the round's decisions in any case. A process that diverges has a bug or corrupt memory, and must stop.
         public var divergence: String?

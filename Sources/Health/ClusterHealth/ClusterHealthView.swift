@@ -1,6 +1,7 @@
 public import RaftCore
 
-/// The replicated view of the cluster, with one row per member. Only applying committed entries changes it.
+/// The replicated view of the cluster, with one row per member. Only applying committed entries changes the view, except that
+/// the uptime history may also be adopted from another replica or from an earlier view.
 public struct ClusterHealthView: Equatable, Sendable {
     /// The last membership that was applied. Nil before the first one.
     public internal(set) var membership: Membership?

@@ -10,7 +10,7 @@ public struct Outage: Equatable, Sendable {
     /// The outage's details, which are kept only while it lasts.
     var details: Details?
 
-    /// The outage's length, rounded to seconds. All outputs show this value.
+    /// The outage's length, rounded to seconds.
     public var seconds: Int64 { (downMilliseconds + 500) / 1_000 }
 
     /// How many outages are listed for each target. Older ones still count in the totals.

@@ -1,4 +1,4 @@
-/// The history of one target or node. It changes only when the state of that target or node changes.
+/// The history of one target or node. The track's spans change only when the state of that target or node changes.
 struct UptimeTrack: Equatable, Sendable {
     /// The `TargetID` or `NodeID`.
     var id: UInt64

@@ -2,8 +2,8 @@ public import RaftCore
 
 /// Runs on the leader. It keeps each prober's latest report, and decides what the next round says about targets.
 ///
-/// Each new leader creates its own planner. The planner examines the targets only when a report has arrived or a wait has ended, so other
-/// inputs cost nothing.
+/// Each new leader creates its own planner. The planner examines the targets only when a report has arrived, the roster has changed or a
+/// wait has ended, so other inputs cost nothing.
 public struct RosterPlanner: Equatable, Sendable {
     public let timing: RosterTiming
     private let leadingSince: MonotonicInstant

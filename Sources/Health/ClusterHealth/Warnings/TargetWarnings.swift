@@ -1,4 +1,4 @@
-/// The kinds of warning about a target that has a problem but is not down.
+/// The kinds of warning about a target. Only `certificate` is raised while the target is down.
 public struct TargetWarnings: OptionSet, Sendable {
     public let rawValue: UInt8
 

@@ -5,7 +5,7 @@ import RaftCore
 /// - A majority of a target's `ProberSet` raises a warning, and a majority clears it. Absent probers count towards the total, so that a
 ///   restart cannot flip the vote.
 /// - One prober that has lost the target is enough to raise `partial`, if another prober reaches the target. Clearing `partial` takes all
-///   probers.
+///   voting probers, who must be a majority. A prober that is absent or abstains delays the clearing for up to `RosterTiming.restartGrace`.
 /// - A warning lasts at least a minute. While a target is down or in maintenance, only its warning `certificate` is raised or cleared.
 /// - While a target is unknown, only `certificate` and `partial` are raised or cleared. `partial` matters then, because the target may lack
 ///   a verdict just because its probers disagree.
