@@ -33,7 +33,7 @@ package struct AlertEvents: Sendable {
 
     private static let readWaitMilliseconds: Int64 = 15_000
     /// How long an alert is remembered after it was last accepted. This is longer than the time between two posts of a firing alert, and
-    /// longer than the period in which a resolved alert is posted again.
+    /// longer than the usual period in which a resolved alert is posted again (`Outbox.resolvesLast`).
     private static let memoryMilliseconds: Int64 = 900_000
 
     package init() {}

@@ -11,7 +11,8 @@ public struct EventPage: Codable, Equatable, Sendable {
     public var absence: Absence?
     /// The time at which the record begins, if the query reaches further back.
     public var begins: Int64?
-    /// The time of the newest event that was deleted for lack of space. Nil if that time is before the start of the query's period.
+    /// The time of the newest event that was deleted for lack of space. Nil if that time is before the start of the query's period, or if
+    /// the events of that time have expired anyway.
     public var thinned: Int64?
 
     public enum Absence: String, Codable, Sendable {

@@ -19,8 +19,9 @@ struct Eviction {
     /// The classes of rows, from the least to the most valuable.
     enum Tier: CaseIterable {
         case loneProbes, crowdProbes, oldDecisions, recentDecisions
-        /// Recent commands and mass outages. These rows have only a few owners, so each owner has many rows. In a tier with other rows,
-        /// they would therefore be deleted before the rows of thousands of noisy targets.
+        /// Recent commands, and recent rows with a shared owner, such as mass outages, changes of the list and gaps. These rows have only a
+        /// few owners, so each owner has many rows. In a tier with other rows, they would therefore be deleted before the rows of thousands
+        /// of noisy targets.
         case landmarks
 
         /// How many eighths of the record this tier may keep, even if more valuable tiers need room. Without a reserve, the verdicts of

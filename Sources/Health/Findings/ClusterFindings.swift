@@ -121,7 +121,7 @@ extension ClusterHealthView {
         }
     }
 
-    /// Whether `QuorumNodeDown` is due for a voter. A voter in maintenance has no alert.
+    /// Whether a voter is down, so that `QuorumNodeDown` is due or will be due after its hold. A voter in maintenance has no alert.
     private var alertsAboutAVoter: Bool { rows.values.contains { $0.role == .voter && $0.state == .down } }
 
     /// Whether `QuorumServersUnwatched` is due, judged from the view alone so that all nodes agree. This assumes that the leader has

@@ -3,8 +3,8 @@ import RaftCore
 import Redaction
 public import StatusDocuments
 
-/// The content of an alert. It is the same whether the cluster posts the alert or Prometheus reads it from the metric `quorum_alert_due`,
-/// except that each of the two adds some labels.
+/// The content of an alert, which both the cluster's posts and the metric `quorum_alert_due` use. Each of the two adds some labels. If a
+/// finding has an alert of its own, the cluster posts that alert's name and subject label instead of those of `QuorumFinding`.
 public struct DueAlert: Sendable {
     public let name: String
     public let severity: String

@@ -18,7 +18,8 @@ public struct Finding: Equatable, Sendable {
     /// The names of the targets or members concerned. They are sent to all nodes, so use only names that are already in the view.
     /// Credentials in them are masked as soon as they are set, because a credential could not be recognised later in a shortened name.
     public var names: [String] { didSet { names = names.map(Redaction.text) } }
-    /// Phrases that give the cause. They can quote secrets, so they never leave the node that detected the finding.
+    /// Phrases that give the cause. They can quote secrets, so they are not sent to other nodes.
+    /// The log and the status of the node that detected the finding do show them.
     public internal(set) var remarks: [Remark] = []
     /// Whether another alert already tells people about the problem.
     var isExplained: Bool = false

@@ -23,8 +23,9 @@ public struct FindingRow: Sendable {
     public var holdSeconds: UInt64 = 300
     /// How long the finding must be gone before its alert resolves. This is for conditions that come and go.
     var lingeringSeconds: UInt64 = 0
-    /// The kinds of finding that can be the cause of this one. This finding does not begin to alert while such a cause is present. A cause
-    /// with the same `scope` counts only if it also has the same subject.
+    /// The kinds of finding that can be the cause of this one. This finding does not begin to alert while such a cause is present, is not
+    /// outdated, and can be posted (`isPosted`). A cause with the same `scope` counts only if it also has the same subject. A broken link
+    /// explains a finding about a member only if that member is one of the link's ends.
     var explainedBy: [FindingKind] = []
     /// Whether editing a target, module or maintenance file fixes the finding. Such a finding fails `check-config --strict`.
     public var isAboutFiles: Bool = false
@@ -34,8 +35,8 @@ public struct FindingRow: Sendable {
     /// The name of the alert for all kinds that have no alert of their own.
     public static let sharedAlert: String = "QuorumFinding"
 
-    /// What kind of thing a finding's subject is. If a finding has an alert of its own instead of `QuorumFinding`, the scope is also the
-    /// name of the label that holds the subject.
+    /// What kind of thing a finding's subject is. If a finding has a subject, and an alert of its own instead of `QuorumFinding`, the scope
+    /// is also the name of the label that holds the subject.
     public enum Scope: String, Sendable {
         /// The finding is about the whole cluster, and its subject is empty.
         case cluster
