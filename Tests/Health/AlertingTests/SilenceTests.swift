@@ -70,6 +70,13 @@ import Testing
         let filter = SilenceFilter(
             Silence(id: "s", matchers: matchers, author: "", comment: "", start: start, end: start), compile: compile)
         #expect(filter.covered(among: DueAlerts(view, sender: sender)).map { $0["member"] } == expected)
+
+        // A later silence with the same matchers must not lend its result to this one.
+        let silences: [Silence] = [("later", Timestamp(milliseconds: 40_000)), ("own", start)].map { name, start in
+            Silence(id: name, matchers: matchers, author: name, comment: "", start: start, end: start)
+        }
+        let summary = SilenceSummary([("one", silences)], due: DueAlerts(view, sender: sender), compile: compile, title: { $0 })
+        #expect(summary.ids(of: "t2") == ["later"] + expected.map { _ in "own" })
     }
 
     @Test func `a list of names matches those names only, also as a real pattern`() throws {

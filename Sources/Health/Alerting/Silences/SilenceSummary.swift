@@ -20,11 +20,13 @@ public struct SilenceSummary: Sendable {
     public init(_ listings: [(url: String, silences: [Silence])], due: DueAlerts, compile: LabelFilter.Compiler, title: (String) -> String)
     {
         // Cache the results, because peers list the same silences.
-        var known: [(matchers: [Silence.Matcher], subjects: [Alert.Subject])] = []
+        var known: [(silence: Silence, subjects: [Alert.Subject])] = []
         func subjects(of silence: Silence) -> [Alert.Subject] {
-            if let same = known.first(where: { $0.matchers == silence.matchers }) { return same.subjects }
+            if let same = known.first(where: { $0.silence.start == silence.start && $0.silence.matchers == silence.matchers }) {
+                return same.subjects
+            }
             let found: [Alert.Subject] = Self.subjects(of: silence, among: due, compile)
-            if !found.isEmpty { known.append((silence.matchers, found)) }
+            if !found.isEmpty { known.append((silence, found)) }
             return found
         }
         let covering: [[(silence: Silence, subjects: [Alert.Subject])]] = listings.map { listing in
