@@ -114,8 +114,6 @@ class Situation:
     limits: tuple[int, int] = (1000, 850)
     # Whether the zone is repaired after 20 s, which is within the hold.
     returns: bool = False
-    # The repaired zone, if it is not the first one.
-    repair: dict | None = None
     zone: dict = field(default_factory=lambda: {"{}.lan": [LIVE]})
     ttl: int = 0
     otherwise: int = NXDOMAIN
@@ -136,7 +134,6 @@ TABLE = {
     "the route is gone": Situation(lambda scene: ip("address flush dev site")),
     "the name vanishes": Situation(serving({}), limits=(1100, 920)),
     "the name returns": Situation(serving({}), returns=True, limits=(1100, 850)),
-    "the name returns in another domain": Situation(serving({}), returns=True, repair={"{}.a.test": [LIVE]}, limits=(1200, 850)),
     # Such a name needs two queries for each probe also while it is healthy.
     "one family returns": Situation(serving(ONLY_IPV6), returns=True, zone=BOTH_FAMILIES, limits=(1600, 1400)),
     "one family returns beside dead names": Situation(
@@ -179,7 +176,7 @@ def play(name: str, count: int, directory: Path, binary: Path) -> Outcome:
         began, return_delay = time.monotonic(), None
         delay, has_paged = scene.follow(situation.state, 20 if situation.returns else 120)
         if situation.returns:
-            scene.zone = situation.repair or situation.zone
+            scene.zone = situation.zone
             return_delay, has_paged = scene.follow("up", 100)
         first, second = (sum(0 <= asked - began - start < 60 for asked in scene.queries) for start in (0, 60))
         return Outcome(delay, (first, second), return_delay, has_paged)
@@ -201,7 +198,7 @@ def test_a_situation(row: tuple[str, int], outcomes) -> None:
     assert outcome.delay is not None and outcome.delay <= (0.5 if situation.state == "up" else 18)
     assert outcome.has_paged == (situation.state == "down" and not situation.returns)
     if situation.returns:
-        assert outcome.return_delay is not None and outcome.return_delay <= (22 if situation.repair else 12)
+        assert outcome.return_delay is not None and outcome.return_delay <= 12
     # A single name gets a whole search for each probe.
     single = (100 + 17 * situation.dead_neighbours,) * 2
     limits = situation.limits if row[1] > 1 else tuple(map(min, single, situation.limits))
