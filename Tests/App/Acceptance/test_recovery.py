@@ -270,3 +270,13 @@ def test_a_released_store_recovers(fixture, binary, tmp_path):
     assert first.returncode == second.returncode == 0, first.stderr + second.stderr
     kept = r"^(?:cluster|copy of|targets) .*|from \d{4}-.*"
     assert re.findall(kept, first.stdout, re.MULTILINE) == re.findall(kept, second.stdout, re.MULTILINE) != []
+
+
+def test_a_node_without_a_cluster_says_that_it_has_no_data_to_back_up(start_cluster):
+    cluster = start_cluster(names="")
+    cluster.web, cluster.peers = (dict(zip("ab", free_addresses(2), strict=True)) for _ in range(2))
+    cluster.start("a")
+
+    def is_refused():
+        assert "so it has no data" in cluster.run("backup", "--stored", "copy", name="a").stderr
+    eventually(is_refused, seconds=30)

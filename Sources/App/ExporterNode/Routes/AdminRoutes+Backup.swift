@@ -17,7 +17,10 @@ extension AdminRoutes {
             try snapshot.view.apply(entry)
             snapshot.appliedIndex = entry.index
         }
-        guard snapshot.caughtUp || takesStored, let own = snapshot.status.membership?.member(snapshot.status.id) else {
+        guard let own = snapshot.status.membership?.member(snapshot.status.id) else {
+            return try refused(refusal(503, "no_round", "this node is not a member of a cluster yet, so it has no data. Ask another node"))
+        }
+        guard snapshot.caughtUp || takesStored else {
             let text =
                 "this node has not caught up with a leader since its start. If the quorum is lost for good, use 'backup --stored', "
                 + "or stop the node and use 'recover'"
