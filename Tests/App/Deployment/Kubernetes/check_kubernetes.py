@@ -312,11 +312,13 @@ def test_five_nodes_are_recovered_from_the_last_pod_and_from_a_backup(site, kube
     assert "The cluster has 5 voters" in site.run(recover)
     site.check_whole({FIRST: "maintenance"}, replicas=5)
 
-    # With empty volumes, the first three pods bootstrap a cluster of their own.
+    # With empty volumes, and while the other two are away, the first three pods bootstrap a cluster of their own.
     stop = (f"{KUBECTL} scale statefulset quorum-exporter --replicas 0\n"
             f"{KUBECTL} wait --for delete pods --selector app.kubernetes.io/name=quorum-exporter --timeout 2m")
-    site.run(f"{KUBECTL} delete " + " ".join(f"pvc/data-{pod(number)} pod/{pod(number)}" for number in range(3)))
-    eventually(lambda: site.metrics("quorum_view_term"), seconds=300, pause=2)
+    site.run(stop)
+    site.run(f"{KUBECTL} delete " + " ".join(f"pvc/data-{pod(number)}" for number in range(3)))
+    site.run(f"{KUBECTL} scale statefulset quorum-exporter --replicas 3")
+    site.wait_until_whole({FIRST: "up"})
     site.run(stop)
     question = site.run(recover, status=1, answer="n\n")
     assert "belong to different clusters" in question and f"--survivor {pod(0)}" not in question
