@@ -40,7 +40,8 @@ def wait_until_whole(hosts):
         statuses = [host.get("/api/v1/status") for host in hosts.values()]
         cluster = id_of_whole(statuses)
         for status in statuses:
-            assert not status.get("findings")
+            # These tests stop each machine so often that it can rightly count as flapping.
+            assert {finding["kind"] for finding in status.get("findings", [])} <= {"member_flapping"}
             assert [one.get("error") for one in status["alerting"]["alertmanagers"]] == [None] * 3
         return cluster
     return eventually(check, seconds=240, pause=2)
