@@ -54,14 +54,15 @@ def python(names: str) -> tuple[str, ...]:
 SUITES: dict[str, Suite] = {
     "test-nights": Suite(0.4, (NIGHTS,)),
     "test-package": Suite(
-        0.4, (*MACHINES, PACKAGE_TESTS,
+        0.5, (*MACHINES, PACKAGE_TESTS,
               *python("check_guide check_installer check_first_year check_team check_service_advice check_packages")),
         examples=GUIDES),
     "test-kubernetes": Suite(
         0.8, (*MACHINES, *python("check_kubernetes")), examples=("docs/containers.md", "docs/kubernetes.md"), is_local=True),
     "test-docker": Suite(0.5, (*MACHINES, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(0.17, (STORES,), examples=("docs/node-down.md", "docs/prometheus.md")),
-    "test-fallbacks": Suite(0.3, python("check_mdns check_fallbacks check_names check_server_logs")),
+    # It counts DNS queries, which are repeated when its name server is short of CPU time.
+    "test-fallbacks": Suite(0.8, python("check_mdns check_fallbacks check_names check_server_logs")),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),
