@@ -71,8 +71,7 @@ extension AlertSender {
 }
 
 extension TargetWarnings {
-    /// The summary of each warning's alert, in the order of `labels`. Unlike in the alerts, the summaries do not say when the warning
-    /// began.
+    /// One summary for each warning, in the order of `labels`. Each is the alert's summary without the time at which the warning began.
     public func summaries(of title: String, probes: OwnProbes?, at now: WallTime) -> [String] {
         labels.compactMap(WarningRow.of).map { probes?.summary($0, of: title, at: now) ?? $0.summary(of: title) }
     }

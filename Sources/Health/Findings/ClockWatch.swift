@@ -31,8 +31,8 @@ public struct ClockWatch: Sendable {
 
     /// Reports each member whose clock is over a minute away from those of most other members.
     ///
-    /// Missing samples must neither raise nor end a finding. So while a clock is not reported, the members without recent samples count as
-    /// agreeing with it. Once it is reported, those members are left out of the count.
+    /// Missing samples must neither raise nor end a finding. So for a clock that has no finding yet, the members without recent samples
+    /// count as agreeing with it. For a clock that has a finding, those members are not counted.
     public mutating func findings(in view: ClusterHealthView, at now: MonotonicInstant) -> [Finding] {
         clocks.keep { id, _ in view.rows[id] != nil }
         for (id, row) in view.rows {

@@ -27,7 +27,7 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var nodes: [Row] = []
     /// The longest outages of the matching targets, longest first. This and `targetsWithLostOutages` are present only on request.
     public var longestOutages: [Outage]?
-    /// How many targets had an outage in the period whose details the history has since dropped.
+    /// How many targets had an outage in this period that the history no longer describes in detail.
     public var targetsWithLostOutages: Int?
 
     /// An outage of one target, or of several targets that were down together for the same reason.

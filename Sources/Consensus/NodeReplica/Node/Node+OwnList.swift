@@ -167,8 +167,8 @@ extension Node {
         timers.set(.tellOwnList, at: now + OwnList.leadersFilesDelay)
     }
 
-    /// Logs a warning if the leader has accepted this node's list but another list stays active. That happens with the first list that a
-    /// node reports, because a node's files replace an active list only when they change.
+    /// Logs a warning if the leader has recorded this node's list without activating it. A node's files replace the active list only when
+    /// they change, and a node's first report does not count as a change.
     mutating func explainOwnList() {
         guard ownList.isNews, let content = ownList.content, isOwnListKnown else { return }
         ownList.isNews = false

@@ -12,8 +12,8 @@ struct Outbox: Sendable {
     /// While failed posts suggest that Alertmanager has restarted, the time of the last successful `Courier.pulse`. Otherwise nil. Resolved
     /// alerts do not age after this time, because Alertmanager may have lost them.
     var awaySince: MonotonicInstant?
-    /// Since when no read has listed the heartbeat. A restart between two posts would go unnoticed meanwhile, so resolved alerts are kept
-    /// for longer.
+    /// When the heartbeat went missing from Alertmanager's responses. While it is missing, a restart of Alertmanager between two posts
+    /// would go unnoticed, so resolved alerts are kept for longer.
     var hiddenSince: MonotonicInstant?
     /// Whether resolved alerts are held back, so that only firing alerts are posted.
     var holdsResolves: Bool = false

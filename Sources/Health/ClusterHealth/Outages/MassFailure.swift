@@ -34,8 +34,8 @@ extension MassFailure {
             let areAllLost: Bool = !overview.roster.isBlind && overview.count(.up) + overview.count(.flapping) == 0
             incident = areAllLost ? max(former, latest) : former
         } else {
-            // Count the targets that an edit of the list has left without a verdict, and include them in the total. They may be nearly all
-            // targets, and without them the few alerting targets would look like a majority.
+            // An edit of the list can leave nearly all targets without a verdict. `isMost` must count those targets too, or the few
+            // alerting targets would look like a majority.
             let edited: Int = rows.count { $0.isUp == nil && $0.timesUp > 0 }
             // Begin a mass failure only once a target of the latest incident has a firing alert. The mass failure's alert then shares a
             // notification with that target's alert.

@@ -5,9 +5,9 @@ extension UptimeLedger {
         open.contains { index in
             guard tracks[index].isDown, let details = tracks[index].details, details.page == nil else { return false }
             guard restsOnProbes else { return !details.isCovered }
-            // Skip a target that waits only for its parent and already has the warning about that wait. Its page can become due only in a
-            // round that changes the parent's page. Do not skip a target with a twin: a round may decide the twin's page after this
-            // target's, so this target needs another round to notice.
+            // Skip a target that waits only for its parent and already has the warning about that wait, because its page can become due
+            // only when the parent's page changes. Do not skip a target with a twin. The twin's page may be decided later in the same
+            // round, and this target needs another round to notice that.
             let hangsOnParent: Bool = details.isCovered && details.isBehind && details.twin == nil
             return !(hangsOnParent && details.hasWaitedLong)
         }

@@ -2,8 +2,8 @@ import RaftCore
 
 /// Identifies the content of a target list.
 public struct ListDigest: Hashable, Sendable {
-    /// A weak checksum of the list: two small edits can cancel each other out. Users see this value, and `Roster.chain` includes it but not
-    /// `sha256`.
+    /// A weak checksum of the list: two small edits can cancel each other out. This is the value that users see. `Roster.chain` includes
+    /// this checksum, and does not include `sha256`.
     public var checksum: UInt64
     /// The SHA-256 of the list. Nil if a node of version 0.2.0 has passed the digest on, because that version drops this field. So some
     /// replicas may have the field while others do not.
