@@ -15,13 +15,14 @@ struct CheckConfig: ParsableCommand {
             Without options, it checks what the installed service would read: its flags, its variables and its configuration file. \
             Run by root, it reads them as the service's user. Inside a node's container, it checks that node's flags and variables.
 
-            Otherwise it takes the same flags, variables and configuration file as 'serve'. It also checks the certificates, the store, \
-            the module file, the target lists and the maintenance file, and prints the next three occurrences of each window.
+            To check another configuration, give it the same flags, variables and configuration file as 'serve'. It also checks the \
+            certificates, the store, the module file, the target lists and the maintenance file, and prints the next three \
+            occurrences of each window.
 
             Prints every error, and then exits with 2. It does not check whether the ports are free, and can be used beside a \
             running node.
-            With --strict, it also exits with 2 when something in these files has no effect, but not for advice. On a machine that is not \
-            a node, --strict ignores what only a node would have, such as addresses, certificates and password files.
+            With --strict, it also exits with 2 when something in these files has no effect. Advice never changes the exit status. On a \
+            machine that is not a node, --strict ignores what only a node would have, such as addresses, certificates and password files.
             """)
 
     @Argument(
