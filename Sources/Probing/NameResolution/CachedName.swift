@@ -55,8 +55,9 @@ struct CachedName {
     private static let maximumAddresses = 16
     private static let longestTTLSeconds: UInt32 = 3_600
     private static let longestBackoffSeconds: Int64 = 30
-    /// Limits the lookups of a name that many failing targets share.
+    /// These two limit the lookups of a name that many failing targets share.
     private static let shortestLife = 50 * MonotonicClock.millisecond
+    private static let shortestAbsence: Int64 = MonotonicClock.second
 
     /// For how long an earlier search domain or the other family is taken to have nothing still. With a TTL of 0, asking for them at each
     /// probe would at least double the queries, and name servers such as Pi-hole limit those.
@@ -214,7 +215,8 @@ struct CachedName {
         for family in AddressChoice.Family.allCases {
             let mayReturn: Bool = isRecent(self[family].vanishedAt) && systemResult == nil
             guard !self[family].addresses.isEmpty || mayReturn else { continue }
-            self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife)
+            let life: Int64 = mayReturn ? CachedName.shortestAbsence : CachedName.shortestLife
+            self[family].expiresAt = min(self[family].expiresAt, askedAt + life)
         }
     }
 

@@ -94,6 +94,19 @@ struct NameTableTests {
         #expect(names.results(of: hosts) == hosts.map { _ in true })
     }
 
+    @Test func aVanishedNameOfFiftyTargetsCostsFewQueriesAndItsReturnIsSeenSoon() {
+        let hosts: [String] = Array(repeating: "host", count: 50)
+        let names: SimulatedNames = SimulatedNames(hosts)
+        serve(["lan": ["127.0.0.2"]], for: hosts, on: names)
+        names.pass(seconds: 90)
+        serve([:], for: hosts, on: names)
+        let queries: [Int] = (0..<3).map { _ in names.pass(seconds: 60) }
+        #expect(queries.allSatisfy { $0 <= 150 }, "\(queries)")
+        serve(["lan": ["127.0.0.2"]], for: hosts, on: names)
+        names.pass(seconds: 6)
+        #expect(names.results(of: hosts) == hosts.map { _ in true })
+    }
+
     /// Pi-hole refuses a client until its queries are below the limit of 1,000 a minute again.
     @Test func aNameServerThatRefusesDuringAnOutageIsNotKeptAboveItsLimit() {
         let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
