@@ -78,6 +78,9 @@ public struct ResponseHead: Sendable {
     public let contentLength: Int?
     /// The words after a status of 400 or more, in HTTP/1.
     var phrase: String = ""
+
+    /// HTTP servers and libraries send a date (RFC 9110, §6.6.1). Small devices, and scripts that respond on a plain socket, do not.
+    var isFromFullServer: Bool { headers["Date"] != nil || version == "HTTP/2.0" }
 }
 
 /// What the bytes of a response turn into. Nothing follows `end` or `failure`.

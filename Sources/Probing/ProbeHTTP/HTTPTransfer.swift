@@ -178,6 +178,7 @@ public final class HTTPTransfer {
     }
 
     private func finish(_ failure: HTTPFailure?) {
+        connection?.isResetExpected = head?.isFromFullServer == true
         // The run closes the connection once it knows its outcome. Only a download that goes on is stopped at once.
         if body.exceedsLimit { connection?.close() } else { connection?.pause() }
         (connection, http1) = (nil, nil)

@@ -77,7 +77,7 @@ public final class DNSProbe: ProbeKind {
             received += data
             guard received.count >= 2, case let end = 2 + Int(received[0]) * 256 + Int(received[1]), received.count >= end else { return }
             let response: ArraySlice<UInt8> = received[2..<end]
-            connection.pause()
+            connection.close()
             guard response.starts(with: message.prefix(2)) else {
                 return run.fail(DNSValidator.malformed, "the response does not have the ID of the query")
             }

@@ -7,6 +7,8 @@ public struct ProbeLessons: Sendable {
     var lastWinners: [Hop] = []
     /// Nil while the target has no fallback.
     var survey: FallbackSurvey?
+    /// Nil until a trial has ended.
+    var closing: SocketCloser.Lesson?
 }
 
 /// Decides whether a target is asked for a compressed response.

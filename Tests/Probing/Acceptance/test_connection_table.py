@@ -1,9 +1,10 @@
 """Which probes end with a reset, so that a firewall forgets their connections soon. It needs root."""
 
 import json
+import socket
 import socketserver
 import time
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 
 import pytest
 from connection_table import ConnectionTable
@@ -16,31 +17,50 @@ MODULES = """modules:
   web: {prober: http, http: {fail_if_body_not_matches_regexp: [ok]}}
 """
 # Whether the connections of a target end with a reset.
-RESETS = dict.fromkeys(["tcp", "asks", "says-more", "http", "web", "slow-close", "keeps-open"], True) | {"quits": False, "fails": False}
-MODULE_OF = {"tcp": "tcp", "asks": "asks", "says-more": "asks", "quits": "quits", "web": "web"}
+RESETS = dict.fromkeys(["tcp", "http", "web", "slow-close", "keeps-open", "says-more"], True) | dict.fromkeys(
+    ["greets", "asks", "half-closes", "quits", "no-date", "fails"], False)
+MODULE_OF = {"tcp": "tcp", "greets": "tcp", "asks": "asks", "half-closes": "asks", "quits": "quits", "web": "web"}
 PORTS = {name: 8000 + number for number, name in enumerate([*RESETS, "one-off"])}
+
+
+class RoomyServer(socketserver.ThreadingTCPServer):
+    allow_reuse_address = True
+    request_queue_size = 128
 
 
 def handle(client, _, server):
     """Notes how a connection has ended, if the server has waited for that."""
+    if server.name == "greets":
+        return greet(client, server)
     request = client.recv(4096)
     if request.startswith(b"PING"):
         client.sendall(b"PONG\n")
+    elif request:
+        date = b"" if server.name == "no-date" else b"Date: Thu, 01 Jan 2026 00:00:00 GMT\r\n"
+        client.sendall(b"HTTP/1.1 %d X\r\n%sContent-Length: 2\r\n\r\nok" % (500 if server.name == "fails" else 200, date))
         if server.name == "says-more":
             time.sleep(0.005)
             client.sendall(b"more\n")
-    elif request:
-        client.sendall(b"HTTP/1.1 %d X\r\nContent-Length: 2\r\n\r\nok" % (500 if server.name == "fails" else 200))
-        if server.name != "keeps-open":
+        elif server.name not in ("keeps-open", "no-date"):
             return time.sleep(0.005 if server.name == "slow-close" else 0)
+    if server.name in ("half-closes", "no-date"):
+        client.shutdown(socket.SHUT_WR)
     ending = "reset"
     with suppress(ConnectionResetError):
         ending = b"".join(iter(lambda: client.recv(4096), b""))
     server.endings.append(ending)
 
 
+def greet(client, server):
+    time.sleep(0.1)
+    ending = "reset"
+    with suppress(BrokenPipeError):
+        ending = client.send(b"hello\n")
+    server.endings.append(ending)
+
+
 @pytest.mark.parametrize("resets", [True, False])
-def test_only_a_scheduled_success_whose_bytes_were_answered_is_reset(resets, cleanup, tmp_path, binary):
+def test_only_a_scheduled_success_is_reset_and_only_if_the_server_expects_it(resets, cleanup, tmp_path, binary):
     # With a delay, the FINs of both sides can cross.
     prober, site = Sites(cleanup, tmp_path, "ab", round_trip=0.02).hosts.values()
     table, servers = ConnectionTable(prober), {}
@@ -65,8 +85,37 @@ def test_only_a_scheduled_success_whose_bytes_were_answered_is_reset(resets, cle
         assert all(states[port].total() >= 5 for port in PORTS.values()), states
         usual = {name: states[port].most_common(1)[0][0] for name, port in PORTS.items()}
         # The kernel itself resets a connection on which bytes arrive after the close.
-        assert usual == {name: "CLOSE" if (resets and RESETS.get(name)) or name == "says-more" else "TIME_WAIT" for name in PORTS}, states
+        is_reset = {name: (resets and RESETS.get(name)) or name in ("says-more", "greets") for name in PORTS}
+        assert usual == {name: "CLOSE" if is_reset[name] else "TIME_WAIT" for name in PORTS}, states
     eventually(usual_states, 30)
-    assert {name: set(servers[name].endings) for name in ["tcp", "asks", "keeps-open", "quits"]} == {
-        "tcp": {b""}, "asks": {b""}, "keeps-open": {b""}, "quits": {b"QUIT\n"}}
+    endings = dict.fromkeys(["tcp", "asks", "half-closes", "no-date", "keeps-open"], {b""}) | {"quits": {b"QUIT\n"}, "greets": {6}}
+    assert {name: set(servers[name].endings) for name in endings} == endings
     assert b"" in servers["says-more"].endings
+
+
+def test_fifty_quiet_servers_that_return_with_a_greeting_can_write_it(cleanup, tmp_path, binary):
+    prober, site = Sites(cleanup, tmp_path, "ab").hosts.values()
+    table, names = ConnectionTable(prober), [f"t{number}" for number in range(50)]
+
+    def listen(stack, name):
+        with site.visit():
+            server = serve(stack, RoomyServer(("", 8000), handle))
+        server.name, server.endings = name, []
+        return server
+    quiet = cleanup.enter_context(ExitStack())
+    listen(quiet, "tcp")
+    (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"{site.address}:8000"], "labels": {"member": one}} for one in names]))
+    node = Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", "--watch.interval=1s", names="a",
+                   launcher=lambda _: prober.launcher, hosts=[prober.address])
+
+    def are_reset():
+        assert table.states()[8000]["CLOSE"] >= 100
+    eventually(are_reset, 30)
+    quiet.close()
+    node.wait_for(dict.fromkeys(names, "down"))
+    greeter = listen(cleanup, "greets")
+
+    def endings():
+        assert len(greeter.endings) >= 150
+        return set(greeter.endings)
+    assert eventually(endings, 30) == {6}

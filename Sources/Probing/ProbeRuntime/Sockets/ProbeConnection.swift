@@ -9,6 +9,8 @@ public import ProbeOptions
 public final class ProbeConnection {
     /// Whether a reset calls `end` instead of failing the run. A server that responds without reading the request ends that way.
     public var treatsResetAsEnd = false
+    /// Whether the server is of a kind that expects clients to reset a connection after its response.
+    public var isResetExpected: Bool = false
 
     private let socket: ProbeSocket
     /// The first is next to the socket. There are two behind an HTTPS proxy.
@@ -242,6 +244,7 @@ public final class ProbeConnection {
         }
         (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
         guard run.mayReset, socket.address != nil, !awaitsResponse, outgoing.isEmpty else { return .orderly }
-        return writes == 0 ? .reset : .resetAfterServer
+        if isResetExpected { return .resetAfterServer }
+        return writes == 0 && run.traffic.receivedBytes == 0 ? run.worker.closer.mannerOfUnusedConnection(of: run.request) : .orderly
     }
 }

@@ -1,11 +1,15 @@
 import EventLoops
 import Glibc
+import Synchronization
 
 /// Closes the sockets of one thread's probes; confined to that thread.
 ///
 /// Linux's connection tracking keeps a connection for 120 s after an orderly close, and for 10 s after a reset. At an interval of 5 s, a
 /// target therefore holds 24 entries or 2. The reset comes only after one side has closed, so a server that still waits for a request
 /// reads an ordinary end.
+///
+/// A server that still writes or reads after the reset gets an error, which ends a simple program. So a connection is reset only if the
+/// server is known to have nothing more to do: it is a full HTTP server, or a trial has shown that it is quiet.
 final class SocketCloser {
     private let loop: IOLoop
     private let budget: SocketBudget
@@ -16,14 +20,35 @@ final class SocketCloser {
         case reset
         /// For a server that has responded, and may be about to close. Two FINs that cross are an orderly close.
         case resetAfterServer
+        /// An orderly close that also finds out whether the server is quiet, and tells the request's later probes.
+        case trial(ProbeRequest)
+    }
+
+    /// How a server treats a client that sends nothing.
+    enum Lesson {
+        /// It closes when the client does, and sends nothing.
+        case quiet
+        /// It has sent a greeting, or has not closed in time. The trial is repeated, because the server may only have been busy.
+        case notQuiet(until: Int64)
     }
 
     /// A server that closes by itself does so right after its response.
     private static let waitForServer: Int64 = 50 * MonotonicClock.millisecond
+    private static let longestTrial: Int64 = MonotonicClock.second
+    private static let betweenTrials: Int64 = 300 * MonotonicClock.second
 
     init(_ loop: IOLoop, budget: SocketBudget) {
         self.loop = loop
         self.budget = budget
+    }
+
+    /// For a connection on which neither side has sent anything.
+    func mannerOfUnusedConnection(of request: ProbeRequest) -> Manner {
+        switch request.lessons.withLock({ $0.closing }) {
+        case .quiet: .reset
+        case .notQuiet(let until) where loop.now < until: .orderly
+        case .notQuiet, nil: budget.isPlentiful ? .trial(request) : .orderly
+        }
     }
 
     func close(_ descriptor: Int32, _ manner: Manner) {
@@ -44,6 +69,7 @@ final class SocketCloser {
                 close(descriptor, .reset)
             }
             return
+        case .trial(let request): return beginTrial(descriptor, for: request)
         }
         loop.close(descriptor)
         budget.giveBack()
@@ -52,7 +78,26 @@ final class SocketCloser {
     func shutDown() {
         for (descriptor, timer) in exchange(&waiting, with: [:]) {
             loop.cancel(timer)
-            close(descriptor, .reset)
+            close(descriptor, .orderly)
+        }
+    }
+
+    /// The server sees the same packets as after `close`: a FIN, and a reset in response to any greeting, which stays unread.
+    private func beginTrial(_ descriptor: Int32, for request: ProbeRequest) {
+        func end() {
+            var byte: UInt8 = 0
+            let isQuiet: Bool = unsafe recv(descriptor, &byte, 1, Int32(MSG_PEEK)) == 0
+            let lesson: Lesson = isQuiet ? .quiet : .notQuiet(until: loop.now + SocketCloser.betweenTrials)
+            request.lessons.withLock { $0.closing = lesson }
+            loop.cancel(waiting.removeValue(forKey: descriptor))
+            close(descriptor, .orderly)
+        }
+        shutdown(descriptor, Int32(SHUT_WR))
+        do {
+            try loop.watch(descriptor, for: .read) { _ in end() }
+            waiting[descriptor] = loop.schedule(at: loop.now + SocketCloser.longestTrial, end)
+        } catch {
+            end()
         }
     }
 
