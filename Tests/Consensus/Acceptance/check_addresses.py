@@ -96,7 +96,8 @@ class Machines(Cluster):
                 assert self.discovered(name) == sorted(f"{one}:10310" for one in hosts)
                 assert self.stored("web_url", name) == {member: f"http://{one}:10310" for member, one in zip("abc", hosts, strict=True)}
                 assert self.status(name)["node"]["web_url"] == f"http://{host}:10310"
-        eventually(check)
+        # A URL leaves a stored name only after two minutes.
+        eventually(check, seconds=240, pause=1)
 
     def rename_in_turn(self) -> None:
         """The old names outlast the restarts, as in a cache."""

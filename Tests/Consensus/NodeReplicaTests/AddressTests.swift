@@ -95,6 +95,20 @@ import WireFormat
         #expect(node.dials.contains(stored) && !node.dials.contains("d:1"))
     }
 
+    @Test(arguments: [true, false]) func aStoredIPAddressIsLeftAloneOnlyIfAnotherMemberHasIt(isMember: Bool) throws {
+        var node: TestedNode = try follower(provesNames: true, storing: "10.0.0.4:1")
+        var hello: Hello = Guests.hello("d", incarnation: 9, clusterID: TestedNode.clusterID)
+        (hello.listenAddress, hello.isAddressGuessed) = ("d:1", true)
+        node.take(.network(.greeted(ConnectionID(97), Guests.inbound(hello))))
+        let guess: PeerEndpoint = PeerEndpoint(id: NodeID(9), name: "d", address: "d:1")
+        node.take(.network(.greeted(ConnectionID(98), Greeting(hello: hello, dialled: guess, host: "10.0.0.5"))))
+        let occupant: Hello = Guests.hello(isMember ? "b" : "stranger", incarnation: isMember ? 2 : 77, clusterID: TestedNode.clusterID)
+        let former: PeerEndpoint = PeerEndpoint(id: NodeID(9), name: "d", address: "10.0.0.4:1")
+        node.take(.network(.greeted(ConnectionID(99), Greeting(hello: occupant, dialled: former, host: "10.0.0.4"))))
+        #expect(node.dials.contains("d:1") && node.dials.contains(former.address) == !isMember)
+        #expect(node.node.missesStoredAddress(of: NodeID(9)) == isMember)
+    }
+
     /// What d knows, when these of the members a and b report its stored address as stale.
     private func snapshot(reporters: [String], down: [String] = [], storedURL: String = "http://d.example:80") throws -> ReplicaSnapshot {
         let members: [Membership.Member] = [
@@ -124,14 +138,25 @@ import WireFormat
     func aURLLeavesAStoredHostThatNoRunningMemberCanUse(reporters: [String], down: [String], host: String) throws {
         let seen: ReplicaSnapshot = try snapshot(reporters: reporters, down: down)
         var url: OwnURL = OwnURL(configured: "http://d:80", status: seen.status, at: MonotonicInstant(nanoseconds: 0))
-        #expect(url.follow(seen, at: MonotonicInstant(nanoseconds: 0)) == "http://\(host):80")
+        #expect(url.follow(seen, at: MonotonicInstant(nanoseconds: 0)) == "http://d.example:80")
+        #expect(url.follow(seen, at: MonotonicInstant(nanoseconds: 0) + .seconds(120)) == "http://\(host):80")
+    }
+
+    @Test func aURLKeepsAStoredNameWhoseRecordIsOftenMissingBriefly() throws {
+        let start: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
+        let (missing, found): (ReplicaSnapshot, ReplicaSnapshot) = (try snapshot(reporters: ["a", "b"]), try snapshot(reporters: []))
+        var url: OwnURL = OwnURL(configured: "http://d:80", status: found.status, at: start)
+        for second in 0..<5_000 {
+            #expect(url.follow(second % 100 < 90 ? missing : found, at: start + .seconds(second)) == "http://d.example:80")
+        }
     }
 
     @Test func aURLThatHasLeftTheStoredHostStaysWhileAnotherMemberIsDown() throws {
         let start: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
         let whole: ReplicaSnapshot = try snapshot(reporters: ["a", "b"])
         var url: OwnURL = OwnURL(configured: "http://d:80", status: whole.status, at: start)
-        #expect(url.follow(whole, at: start) == "http://d:80")
+        _ = url.follow(whole, at: start)
+        #expect(url.follow(whole, at: start + .seconds(120)) == "http://d:80")
         #expect(url.follow(try snapshot(reporters: ["a"], down: ["b"]), at: start + .seconds(600)) == "http://d:80")
     }
 

@@ -36,12 +36,15 @@ struct Neighbours: Equatable, Sendable {
         var isTrusted: Bool
         /// How often dialling the member's stored address has failed while this connection was provisional (see `isProvisional`).
         var failuresAtStoredAddress: Int = 0
+        /// Whether another member has responded at the stored address while this connection was provisional. The address is then not
+        /// dialled again, because each dial would replace this node's working connection to that other member.
+        var isStoredAddressTaken: Bool = false
 
         var id: NodeID { greeting.hello.incarnation }
         var name: String { greeting.hello.memberName }
         /// Whether the stored address counts as failed. That takes two failed dials, because the first may have begun before the member's
         /// process had started.
-        var hasStoredAddressFailed: Bool { failuresAtStoredAddress >= 2 }
+        var hasStoredAddressFailed: Bool { failuresAtStoredAddress >= 2 || isStoredAddressTaken }
     }
 
     /// - Parameters:
@@ -108,7 +111,7 @@ struct Neighbours: Equatable, Sendable {
         let peers = candidates.filter { peer in
             // A member that has moved is dialled at its old and at its new address until one of them answers.
             let reached = connections.first { neighbour in
-                neighbour.id == peer.id && !isProvisional(neighbour)
+                neighbour.id == peer.id && (!isProvisional(neighbour) || neighbour.isStoredAddressTaken)
                     && candidates.contains { $0.id == peer.id && $0.address == neighbour.greeting.dialled?.address }
             }
             return reached == nil || reached?.greeting.dialled?.address == peer.address
@@ -266,11 +269,23 @@ struct Neighbours: Equatable, Sendable {
     ///
     /// - Returns: whether the endpoints to dial may have changed.
     mutating func failed(at address: String) -> Bool {
-        let waiting: [Int] = connections.indices.filter {
-            isProvisional(connections[$0]) && policy.governing?.member(connections[$0].id)?.address == address
-        }
+        let waiting: [Int] = provisionalConnections(storedAs: address)
         for position in waiting { connections[position].failuresAtStoredAddress += 1 }
         return !waiting.isEmpty
+    }
+
+    /// Records a refused greeting, which may come from a member that has got another member's stored address.
+    ///
+    /// - Returns: whether the endpoints to dial may have changed.
+    mutating func refused(_ greeting: Greeting) -> Bool {
+        guard let address = greeting.dialled?.address, policy.governing?.member(greeting.hello.incarnation) != nil else { return false }
+        let waiting: [Int] = provisionalConnections(storedAs: address).filter { connections[$0].id != greeting.hello.incarnation }
+        for position in waiting { connections[position].isStoredAddressTaken = true }
+        return !waiting.isEmpty
+    }
+
+    private func provisionalConnections(storedAs address: String) -> [Int] {
+        connections.indices.filter { isProvisional(connections[$0]) && policy.governing?.member(connections[$0].id)?.address == address }
     }
 
     /// Forgets a connection that has closed.

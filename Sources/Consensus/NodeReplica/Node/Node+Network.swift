@@ -43,6 +43,7 @@ extension Node {
         neighbours.noteStore(in: greeting, at: now)
         let refusal = neighbours.refusal(of: greeting)
         if let refusal { emit(.refuse(connection, refusal)) } else { accept(connection, greeting) }
+        if refusal != nil, neighbours.refused(greeting) { refreshPeers() }
         guard let address = greeting.dialled?.address else { return }
         let members: Membership? = published.status.membership
         endLookups { $0.address == address ? $0.finding(greeting.hello, refusal: refusal, members: members) : nil }

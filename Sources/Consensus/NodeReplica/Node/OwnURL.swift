@@ -11,11 +11,16 @@ struct OwnURL: Equatable, Sendable {
     /// When the stored address last counted as stale. Nil if it never has, or once `memory` has passed since then. Also nil for the only
     /// member.
     private var staleAt: MonotonicInstant?
+    /// Since when the other members have reported the stored address as stale without a break.
+    private var reportedSince: MonotonicInstant?
 
     /// How long the default URL stays after the stored address last counted as stale. This bridges a restart, after which the other members
     /// need a while to report the address as stale again. The URL should not change meanwhile, because each change alters the label
     /// `instance`.
     static let memory: Duration = .seconds(60)
+    /// How long a stored name must be reported as stale before the URL leaves it. Its DNS record may return, and the machine's host name
+    /// may resolve nowhere. A stored IP address needs no wait, because it is reported only by members that reach the host name.
+    static let waitForName: Duration = .seconds(120)
 
     /// - Parameter status: the node's status at its start. The URL in its Raft configuration shows what the previous process had chosen.
     init(configured: String, status: RaftStatus, at now: MonotonicInstant) {
@@ -31,7 +36,10 @@ struct OwnURL: Equatable, Sendable {
             return configured
         }
         let hasView: Bool = snapshot.caughtUp && snapshot.status.leader != nil
-        if hasView ? isStale(own, in: snapshot.view) : staleAt != nil { staleAt = now }
+        reportedSince = hasView && isStale(own, in: snapshot.view) ? reportedSince ?? now : nil
+        let needsWait: Bool = staleAt == nil && !AddressRule.isNumeric(AddressRule.host(of: own.address))
+        let isConfirmed: Bool = reportedSince.map { !needsWait || now - $0 >= Self.waitForName } ?? false
+        if hasView ? isConfirmed : staleAt != nil { staleAt = now }
         if let last = staleAt, now - last > Self.memory { staleAt = nil }
         return staleAt == nil ? AddressRule.url(configured, withHostOf: own.address) : configured
     }
