@@ -52,7 +52,7 @@ struct CheckConfig: ParsableCommand {
         let (isJSON, isStrict): (Bool, Bool) = (flags.contains("--json"), flags.contains("--strict"))
         var notes: [String] = []
         var options: [String] = flags.filter { $0 != "--json" && $0 != "--strict" }
-        if options.isEmpty, let arguments = ContainerNode.arguments {
+        if options.isEmpty, let arguments = ContainerNode.enter() {
             options = arguments
             notes.append("checked the flags and variables of this container's node")
         }

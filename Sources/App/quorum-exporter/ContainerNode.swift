@@ -4,22 +4,34 @@ import OperatorCommands
 
 /// The node of a container, as a command sees it that `docker exec` or `kubectl exec` has started there.
 enum ContainerNode {
-    /// The flags of `serve`. Nil unless the first process of this PID namespace is a node, or has started one for `docker run --init`.
+    /// Gives this process the node's variables and working directory, which an entrypoint script may have set.
     ///
-    /// Also nil if this command was given other options in its variables, because the node's flags would override those.
-    static var arguments: [String]? {
+    /// - Returns: the flags of `serve`. Nil unless the first process of this PID namespace is a node of the same user, or has started one
+    ///   for `docker run --init`. Also nil if this command was given other options in its variables, because the node's flags would
+    ///   override those.
+    static func enter() -> [String]? {
+        guard let arguments, let variables else { return nil }
+        let own: [String: String] = ProcessInfo.processInfo.environment
+        guard InstalledService.options(in: own).allSatisfy({ variables[$0] == own[$0] }),
+            FileManager.default.changeCurrentDirectoryPath("/proc/1/cwd")
+        else { return nil }
+        for (name, value) in variables { _ = unsafe setenv(name, value, 1) }
+        return arguments
+    }
+
+    private static var arguments: [String]? {
         guard var command = words(in: "cmdline") else { return nil }
         if command.dropFirst().first == "--" { command.removeFirst(2) }
-        guard command.first?.split(separator: "/").last == "quorum-exporter", hasSameOptions else { return nil }
+        guard command.first?.split(separator: "/").last == "quorum-exporter" else { return nil }
         let routed: [String] = CommandRouting.withCommand(Array(command.dropFirst()))
         return routed.first == "serve" ? Array(routed.dropFirst()) : nil
     }
 
-    /// Only the node's own user may read its variables. For another user, they count as the same.
-    private static var hasSameOptions: Bool {
-        guard let variables = words(in: "environ") else { return true }
-        let own: [String: String] = ProcessInfo.processInfo.environment
-        return InstalledService.options(in: own).allSatisfy { variables.contains("\($0)=\(own[$0] ?? "")") }
+    /// Only the node's own user may read them.
+    private static var variables: [String: String]? {
+        words(in: "environ")?.reduce(into: [:]) { variables, word in
+            if let equals = word.firstIndex(of: "=") { variables[String(word[..<equals])] = String(word[equals...].dropFirst()) }
+        }
     }
 
     private static func words(in file: String) -> [String]? {

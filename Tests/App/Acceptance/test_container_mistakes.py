@@ -104,26 +104,44 @@ def test_the_variables_of_a_kubernetes_service_get_no_warning(binary, tmp_path):
     assert status == 0 and "variable" not in text
 
 
-@pytest.mark.parametrize("init", [[], ["xargs", "--"]], ids=["alone", "behind an init"])
-def test_check_config_takes_the_flags_of_the_containers_node_unless_a_variable_names_another_file(cleanup, binary, tmp_path, init):
+@pytest.fixture
+def start_container(cleanup, binary, tmp_path):
+    """Starts a node after the words of an entrypoint, and returns the command for `check-config` in its container."""
     need_mounts()
     (tmp_path / "good.yml").write_text(LIST)
-    (tmp_path / "bad.yml").write_text("[")
-    program, storage = tmp_path / "quorum-exporter", str(tmp_path / "data")
+    program = tmp_path / "quorum-exporter"
     program.symlink_to(binary)
-    container = cleanup.enter_context(subprocess.Popen(
-        ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", *init, program, "serve", "--cluster.member=inside",
-         f"--watch.file={tmp_path}/good.yml", "--web.listen-address=127.0.0.1:0"],
-        stdin=subprocess.DEVNULL, env=os.environ | {"QUORUM_STORAGE_PATH": storage}))
-    cleanup.callback(container.kill)
-    eventually((tmp_path / "data/admin.sock").stat)
-    first = Path(f"/proc/{container.pid}/task/{container.pid}/children").read_text().strip()
-    check = ["nsenter", "--target", first, "--pid", "--mount", program, "check-config"]
+
+    def start(entrypoint, *flags):
+        container = cleanup.enter_context(subprocess.Popen(
+            ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", *entrypoint, program, "serve", *flags,
+             "--web.listen-address=127.0.0.1:0"],
+            stdin=subprocess.DEVNULL, env=os.environ | {"QUORUM_STORAGE_PATH": str(tmp_path / "data")}))
+        cleanup.callback(container.kill)
+        eventually((tmp_path / "data/admin.sock").stat)
+        first = Path(f"/proc/{container.pid}/task/{container.pid}/children").read_text().strip()
+        return ["nsenter", "--target", first, "--pid", "--mount", program, "check-config"]
+    return start
+
+
+@pytest.mark.parametrize("init", [[], ["xargs", "--"]], ids=["alone", "behind an init"])
+def test_check_config_takes_the_flags_of_the_containers_node_unless_a_variable_names_another_file(start_container, tmp_path, init):
+    (tmp_path / "bad.yml").write_text("[")
+    check, storage = start_container(init, "--cluster.member=inside", f"--watch.file={tmp_path}/good.yml"), str(tmp_path / "data")
 
     status, text = said(*check, QUORUM_STORAGE_PATH=storage)
     assert status == 0 and "ok: member inside" in text
     status, text = said(*check, QUORUM_STORAGE_PATH=storage, QUORUM_WATCH_FILE=f"{tmp_path}/bad.yml")
     assert status == 2 and "bad.yml" in text
+
+
+def test_check_config_takes_the_variables_and_the_directory_that_an_entrypoint_has_set(start_container, tmp_path):
+    check = start_container(["env", f"--chdir={tmp_path}", "QUORUM_CLUSTER_MEMBER=inside"], "--watch.file=good.yml")
+    status, text = said(*check)
+    assert status == 0 and "ok: member inside" in text
+    (tmp_path / "good.yml").write_text("[")
+    status, text = said(*check)
+    assert status == 2 and "good.yml" in text
 
 
 @pytest.fixture
