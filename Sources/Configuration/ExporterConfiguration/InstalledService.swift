@@ -11,7 +11,7 @@ public struct InstalledService: Sendable {
 
     private static let name: String = "quorum-exporter"
     /// The first that has a file wins.
-    private static let directories: [String] = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"]
+    private static let directories: [String] = ["/etc", "/run", "/usr/lib", "/lib"].map { $0 + "/systemd/system" }
     private static let packagedFile: String = "/etc/quorum-exporter/config.yml"
     /// For a machine that has the packaged configuration and another service manager.
     private static let packagedUnit: String = """
@@ -30,7 +30,9 @@ public struct InstalledService: Sendable {
             guard !matching(Self.packagedFile).isEmpty else { return nil }
             add(unit: Self.packagedUnit)
         }
-        let dropIns: [(name: Substring, path: String)] = Self.directories.flatMap { matching("\($0)/\(Self.name).service.d/*.conf") }
+        // The drop-ins in `service.d` apply to all services. LXC turns their sandboxes off with one.
+        let dropIns: [(name: Substring, path: String)] = ["\(Self.name).service.d", "service.d"]
+            .flatMap { folder in Self.directories.flatMap { matching("\($0)/\(folder)/*.conf") } }
             .map { ($0.split(separator: "/").last ?? "", $0) }
         for (_, path) in Dictionary(dropIns, uniquingKeysWith: { first, _ in first }).sorted(by: { $0.key < $1.key }) {
             add(unit: try read(path, files))

@@ -69,6 +69,14 @@ import Testing
         #expect(((try? found.checkInputs(of: listing)) != nil) == reads)
     }
 
+    @Test(arguments: ["/run/systemd/system/quorum-exporter.service.d", "/run/systemd/system/service.d", "/etc/systemd/system/service.d"])
+    func aDropInAtRunTimeOrForAllServicesCountsUnlessTheServicesOwnHasItsName(folder: String) throws {
+        var all: [String: String] = unit.merging([folder + "/z.conf": "User=general"]) { $1 }
+        #expect(try service(all)?.user == "general")
+        all["/etc/systemd/system/quorum-exporter.service.d/z.conf"] = "User=own"
+        #expect(try service(all)?.user == "own")
+    }
+
     @Test func anyWordsSurviveQuotingAndAnyTextIsRead() {
         let signs: [Character] = Array("a= \n\"'\\#$")
         var state: UInt64 = 1
