@@ -148,7 +148,7 @@ public enum OptionTable {
         parse: ValueParsers.boolean)
     static let watchResetConnections: ConfigurationOption<Bool> = ConfigurationOption(
         "watch.reset-connections", "", .boolean, default: "true",
-        help: "Ends a successful probe's connection with a reset, so that firewalls forget the connection sooner.",
+        help: "Ends most successful probes with a TCP reset, so that firewalls forget their connections sooner.",
         parse: ValueParsers.boolean)
     static let watchInterval = ConfigurationOption(
         "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a target.",

@@ -24,12 +24,12 @@ final class SocketCloser {
         case trial(ProbeRequest)
     }
 
-    /// How a server treats a client that sends nothing.
-    enum Lesson {
-        /// It closes when the client does, and sends nothing.
-        case quiet
-        /// It has sent a greeting, or has not closed in time. The trial is repeated, because the server may only have been busy.
-        case notQuiet(until: Int64)
+    /// What a trial has shown about a server.
+    struct Lesson {
+        /// Whether it has closed in time after the client, without a greeting.
+        let isQuiet: Bool
+        /// When the trial is repeated, because the server may only have been busy, or another one may have taken its place.
+        let until: Int64
     }
 
     /// A server that closes by itself does so right after its response.
@@ -44,11 +44,8 @@ final class SocketCloser {
 
     /// For a connection on which neither side has sent anything.
     func mannerOfUnusedConnection(of request: ProbeRequest) -> Manner {
-        switch request.lessons.withLock({ $0.closing }) {
-        case .quiet: .reset
-        case .notQuiet(let until) where loop.now < until: .orderly
-        case .notQuiet, nil: budget.isPlentiful ? .trial(request) : .orderly
-        }
+        if let lesson = request.lessons.withLock({ $0.closing }), loop.now < lesson.until { return lesson.isQuiet ? .reset : .orderly }
+        return budget.isPlentiful ? .trial(request) : .orderly
     }
 
     func close(_ descriptor: Int32, _ manner: Manner) {
@@ -87,7 +84,7 @@ final class SocketCloser {
         func end() {
             var byte: UInt8 = 0
             let isQuiet: Bool = unsafe recv(descriptor, &byte, 1, Int32(MSG_PEEK)) == 0
-            let lesson: Lesson = isQuiet ? .quiet : .notQuiet(until: loop.now + SocketCloser.betweenTrials)
+            let lesson: Lesson = Lesson(isQuiet: isQuiet, until: loop.now + SocketCloser.betweenTrials)
             request.lessons.withLock { $0.closing = lesson }
             loop.cancel(waiting.removeValue(forKey: descriptor))
             close(descriptor, .orderly)
