@@ -109,6 +109,23 @@ import WireFormat
         #expect(node.node.missesStoredAddress(of: NodeID(9)) == isMember)
     }
 
+    @Test(arguments: [true, false]) func aTakenAddressIsDialledAgainOnlyIfItsOccupantHasRestarted(hasRestarted: Bool) throws {
+        var node: TestedNode = try follower(provesNames: true, storing: "10.0.0.4:1")
+        var hello: Hello = Guests.hello("d", incarnation: 9, clusterID: TestedNode.clusterID)
+        (hello.listenAddress, hello.isAddressGuessed) = ("d:1", true)
+        node.take(.network(.greeted(ConnectionID(96), Guests.inbound(hello))))
+        let guess: PeerEndpoint = PeerEndpoint(id: NodeID(9), name: "d", address: "d:1")
+        node.take(.network(.greeted(ConnectionID(97), Greeting(hello: hello, dialled: guess, host: "10.0.0.5"))))
+        var occupant: Hello = Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID)
+        let former: PeerEndpoint = PeerEndpoint(id: NodeID(9), name: "d", address: "10.0.0.4:1")
+        node.take(.network(.greeted(ConnectionID(98), Greeting(hello: occupant, dialled: former, host: "10.0.0.4"))))
+        if hasRestarted { occupant.boot = BootID(55) }
+        let own: PeerEndpoint = PeerEndpoint(id: NodeID(2), name: "b", address: "b:1")
+        node.take(.network(.greeted(ConnectionID(99), Greeting(hello: occupant, dialled: own, host: "10.0.0.6"))))
+        #expect(node.dials.contains(former.address) == hasRestarted)
+        #expect(node.node.missesStoredAddress(of: NodeID(9)))
+    }
+
     /// What d knows, when these of the members a and b report its stored address as stale.
     private func snapshot(reporters: [String], down: [String] = [], storedURL: String = "http://d.example:80") throws -> ReplicaSnapshot {
         let members: [Membership.Member] = [

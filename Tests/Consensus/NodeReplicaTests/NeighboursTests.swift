@@ -36,6 +36,31 @@ import WireFormat
         #expect(cause("y", 9) == nil)
     }
 
+    /// Member b has responded at the stored address of c. Then the configuration changes.
+    @Test(arguments: [
+        (stored: "10.0.0.4:1", b: "member", isDialled: false), (stored: "10.0.0.4:1", b: "leaving", isDialled: false),
+        (stored: "10.0.0.4:1", b: "gone", isDialled: true), (stored: "10.0.0.7:1", b: "member", isDialled: true),
+    ])
+    func aStoredAddressIsDialledAgainOnceItOrItsOccupantHasChanged(stored: String, b: String, isDialled: Bool) {
+        var neighbours = neighbours()
+        let clusterID = ClusterID(high: 1, low: 1)
+        func configure(storing address: String, b state: String) {
+            let c = Membership.Member(id: NodeID(3), name: "c", role: .voter, address: address, webURL: "")
+            let members = [member(1, "a")] + (state == "member" ? [member(2, "b")] : []) + [c]
+            neighbours.connect(state == "gone" ? [c] : [member(2, "b"), c], governing: Membership(clusterID: clusterID, members: members))
+        }
+        configure(storing: "10.0.0.4:1", b: "member")
+        var hello = Guests.hello("c", incarnation: 3, clusterID: clusterID)
+        hello.isAddressGuessed = true
+        _ = neighbours.accept(ConnectionID(1), Guests.inbound(hello), at: now)
+        let guess = PeerEndpoint(id: NodeID(3), name: "c", address: "c:1")
+        _ = neighbours.accept(ConnectionID(2), Greeting(hello: hello, dialled: guess, host: "10.0.0.5"), at: now)
+        let taken = PeerEndpoint(id: NodeID(3), name: "c", address: "10.0.0.4:1")
+        _ = neighbours.refused(Greeting(hello: Guests.hello("b", incarnation: 2, clusterID: clusterID), dialled: taken, host: "10.0.0.4"))
+        configure(storing: stored, b: b)
+        #expect(neighbours.endpoints(looks: []).contains { $0.address == stored } == isDialled)
+    }
+
     @Test func twoProcessesWithCopiesOfOneStoreAreNamed() {
         var neighbours = neighbours()
         let boots = [Guests.hello("b", incarnation: 2, boot: 20), Guests.hello("b", incarnation: 2, boot: 21)]

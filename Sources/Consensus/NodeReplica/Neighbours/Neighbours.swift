@@ -36,15 +36,16 @@ struct Neighbours: Equatable, Sendable {
         var isTrusted: Bool
         /// How often dialling the member's stored address has failed while this connection was provisional (see `isProvisional`).
         var failuresAtStoredAddress: Int = 0
-        /// Whether another member has responded at the stored address while this connection was provisional. The address is then not
-        /// dialled again, because each dial would replace this node's working connection to that other member.
-        var isStoredAddressTaken: Bool = false
+        /// The greeting of another member that has responded at the stored address while this connection was provisional. The address is
+        /// not dialled until that member restarts, because each dial would replace this node's working connection to it.
+        var occupant: Greeting?
 
         var id: NodeID { greeting.hello.incarnation }
         var name: String { greeting.hello.memberName }
-        /// Whether the stored address counts as failed. That takes two failed dials, because the first may have begun before the member's
-        /// process had started.
-        var hasStoredAddressFailed: Bool { failuresAtStoredAddress >= 2 || isStoredAddressTaken }
+        var hasStoredAddressFailed: Bool { failuresAtStoredAddress >= Self.enoughFailures }
+
+        /// One failed dial proves nothing, because it may have begun before the member's process had started.
+        static let enoughFailures: Int = 2
     }
 
     /// - Parameters:
@@ -111,7 +112,7 @@ struct Neighbours: Equatable, Sendable {
         let peers = candidates.filter { peer in
             // A member that has moved is dialled at its old and at its new address until one of them answers.
             let reached = connections.first { neighbour in
-                neighbour.id == peer.id && (!isProvisional(neighbour) || neighbour.isStoredAddressTaken)
+                neighbour.id == peer.id && (!isProvisional(neighbour) || neighbour.occupant != nil)
                     && candidates.contains { $0.id == peer.id && $0.address == neighbour.greeting.dialled?.address }
             }
             return reached == nil || reached?.greeting.dialled?.address == peer.address
@@ -131,7 +132,7 @@ struct Neighbours: Equatable, Sendable {
     }
 
     /// Whether a connection is provisional: it has reached a member at an address that the member has only guessed, and this node still
-    /// dials the member's stored address too.
+    /// waits for the member's stored address to work. It dials that address too, unless there is an `occupant`.
     ///
     /// If `AddressRule` allows the guess to replace the stored address, the connection is provisional until dials to the stored address
     /// have failed.
@@ -243,6 +244,7 @@ struct Neighbours: Equatable, Sendable {
         connections.removeAll { old in news.replaced.contains { $0.connection == old.connection } }
         connections.append(Neighbour(connection: connection, greeting: greeting, isTrusted: news.isTrusted))
         guard greeting.direction == .inbound else {
+            forgetOccupants(restartedAs: hello)
             news.hasNewPeers = true
             return news
         }
@@ -280,8 +282,19 @@ struct Neighbours: Equatable, Sendable {
     mutating func refused(_ greeting: Greeting) -> Bool {
         guard let address = greeting.dialled?.address, policy.governing?.member(greeting.hello.incarnation) != nil else { return false }
         let waiting: [Int] = provisionalConnections(storedAs: address).filter { connections[$0].id != greeting.hello.incarnation }
-        for position in waiting { connections[position].isStoredAddressTaken = true }
+        for position in waiting {
+            connections[position].occupant = greeting
+            connections[position].failuresAtStoredAddress += Neighbour.enoughFailures
+        }
         return !waiting.isEmpty
+    }
+
+    /// A new connection of the same process does not count, because a dial to a taken address causes one.
+    private mutating func forgetOccupants(restartedAs hello: Hello) {
+        for position in connections.indices {
+            guard let former = connections[position].occupant?.hello else { continue }
+            if former.incarnation == hello.incarnation && former.boot != hello.boot { connections[position].occupant = nil }
+        }
     }
 
     private func provisionalConnections(storedAs address: String) -> [Int] {
@@ -339,6 +352,12 @@ struct Neighbours: Equatable, Sendable {
         hasMembership = true
         outgoing = members.filter { membership.member($0.id) == nil }
         policy.connect(members, governing: membership)
+        for (position, neighbour) in connections.enumerated() {
+            guard let occupant = neighbour.occupant else { continue }
+            let hasMoved: Bool = membership.member(neighbour.id)?.address != occupant.dialled?.address
+            let isOccupantGone: Bool = !(membership.members + outgoing).contains { $0.id == occupant.hello.incarnation }
+            if hasMoved || isOccupantGone { connections[position].occupant = nil }
+        }
     }
 
     /// Updates what the hello of new connections says about this node's cluster.

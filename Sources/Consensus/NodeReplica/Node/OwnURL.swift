@@ -11,7 +11,8 @@ struct OwnURL: Equatable, Sendable {
     /// When the stored address last counted as stale. Nil if it never has, or once `memory` has passed since then. Also nil for the only
     /// member.
     private var staleAt: MonotonicInstant?
-    /// Since when the other members have reported the stored address as stale without a break.
+    /// Since when the other members have reported the stored address as stale without a break. A time without a leader is a break, because
+    /// the first view after it may still have outdated reports.
     private var reportedSince: MonotonicInstant?
 
     /// How long the default URL stays after the stored address last counted as stale. This bridges a restart, after which the other members
