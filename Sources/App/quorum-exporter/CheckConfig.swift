@@ -13,14 +13,14 @@ struct CheckConfig: ParsableCommand {
         usage: "quorum-exporter check-config [--strict] [--json] [--flag=value …]",
         discussion: """
             Without options, it checks what the installed service would read: its flags, its variables and its configuration file. \
-            Run by root, it reads them as the service's user. Inside a node's container, it checks that node's flags and variables.
+            Run by root, it reads them as the service's user. Inside a node's container, it checks that node's flags and variables. \
+            To check another configuration, pass the same flags, variables and configuration file as to 'serve'.
 
-            To check another configuration, give it the same flags, variables and configuration file as 'serve'. It also checks the \
-            certificates, the store, the module file, the target lists and the maintenance file, and prints the next three \
-            occurrences of each window.
+            The check includes the certificates, the store, the module file, the target lists and the maintenance file. It prints the \
+            next three occurrences of each maintenance window.
 
-            Prints every error, and then exits with 2. It does not check whether the ports are free, and can be used beside a \
-            running node.
+            If it finds errors, it prints them all and exits with 2. It does not check whether the ports are free, and can be used \
+            beside a running node.
             With --strict, it also exits with 2 when something in these files has no effect. Advice never changes the exit status. On a \
             machine that is not a node, --strict ignores what only a node would have, such as addresses, certificates and password files.
             """)
@@ -52,10 +52,7 @@ struct CheckConfig: ParsableCommand {
         let (isJSON, isStrict): (Bool, Bool) = (flags.contains("--json"), flags.contains("--strict"))
         var notes: [String] = []
         var options: [String] = flags.filter { $0 != "--json" && $0 != "--strict" }
-        if options.isEmpty, let arguments = ContainerNode.enter() {
-            options = arguments
-            notes.append("checked the flags and variables of this container's node")
-        }
+        if options.isEmpty, let arguments = ContainerNode.enter(notes: &notes) { options = arguments }
         let report: CheckReport = check(options, isStrict: isStrict, notes: &notes)
         let errors: [String] = isStrict ? report.strictErrors : report.errors
         let summary: String? = errors.isEmpty ? ([report.summary] + notes).joined(separator: "\n") : nil

@@ -6,16 +6,22 @@ import OperatorCommands
 enum ContainerNode {
     /// Gives this process the node's variables and working directory, which an entrypoint script may have set.
     ///
+    /// - Parameter notes: gets a line that says whether the node is checked.
     /// - Returns: the flags of `serve`. Nil unless the first process of this PID namespace is a node of the same user, or has started one
     ///   for `docker run --init`. Also nil if this command was given other options in its variables, because the node's flags would
     ///   override those.
-    static func enter() -> [String]? {
-        guard let arguments, let variables else { return nil }
+    static func enter(notes: inout [String]) -> [String]? {
+        guard let arguments else { return nil }
+        guard let variables else {
+            notes.append("warning: this container's node was not checked, because it runs as another user")
+            return nil
+        }
         let own: [String: String] = ProcessInfo.processInfo.environment
         guard InstalledService.options(in: own).allSatisfy({ variables[$0] == own[$0] }),
             FileManager.default.changeCurrentDirectoryPath("/proc/1/cwd")
         else { return nil }
         for (name, value) in variables { _ = unsafe setenv(name, value, 1) }
+        notes.append("checked the flags and variables of this container's node")
         return arguments
     }
 

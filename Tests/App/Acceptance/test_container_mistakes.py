@@ -144,6 +144,13 @@ def test_check_config_takes_the_variables_and_the_directory_that_an_entrypoint_h
     assert status == 2 and "good.yml" in text
 
 
+def test_check_config_warns_if_it_may_not_read_the_variables_of_the_containers_node(start_container, tmp_path):
+    *enter, program, command = start_container([], "--cluster.member=inside")
+    # Like the root of a container, it lacks the capability to look into processes that have more rights.
+    status, text = said(*enter, "setpriv", "--bounding-set=-sys_ptrace", program, command, QUORUM_STORAGE_PATH=str(tmp_path / "data"))
+    assert status == 0 and "warning: this container's node was not checked" in text
+
+
 @pytest.fixture
 def as_user(binary, tmp_path):
     """Runs the program as the image's user, with `tmp_path` at /mnt and without a network."""
