@@ -146,8 +146,9 @@ def test_check_config_takes_the_variables_and_the_directory_that_an_entrypoint_h
 
 def test_check_config_warns_if_it_may_not_read_the_variables_of_the_containers_node(start_container, tmp_path):
     *enter, program, command = start_container([], "--cluster.member=inside")
-    # Like the root of a container, it lacks the capability to look into processes that have more rights.
-    status, text = said(*enter, "setpriv", "--bounding-set=-sys_ptrace", program, command, QUORUM_STORAGE_PATH=str(tmp_path / "data"))
+    # Like the root of a container, it lacks the capabilities to look into processes that have more rights.
+    enter += ["setpriv", "--bounding-set=-sys_ptrace,-sys_admin,-perfmon"]
+    status, text = said(*enter, program, command, QUORUM_STORAGE_PATH=str(tmp_path / "data"))
     assert status == 0 and "warning: this container's node was not checked" in text
 
 
