@@ -256,7 +256,7 @@ def test_a_survivor_that_has_restarted_is_recovered(site):
     site.apply()
     eventually(lambda: site.get(f"pvc data-{pod(3)}"), pause=1)
     output = site.run(SURVIVOR)
-    assert "Warning" not in output and len(re.findall(r"voter(, leads)? +up ", output)) == 3, output
+    assert "Warning" not in output and len(re.findall(r"(?m)^\S+ +voter(, leads)? +up ", output)) == 3, output
     site.check_whole({FIRST: "maintenance"})
     assert [name for name, _ in site.identities("pvc").items() & claims.items()] == [f"data-{pod(1)}"]
     assert sorted(site.identities("pvc")) == [f"data-{pod(number)}" for number in range(3)]
