@@ -3,7 +3,7 @@ import CCommit
 /// What this program is.
 public enum BuildInfo {
     /// The version without the commit.
-    public static let release = "1.3.0"
+    public static let release = "1.4.0"
 
     /// Such as `ace37b2`, or `ace37b2.dirty` with uncommitted changes. Empty when the build did not know it.
     public static let commit = unsafe String(cString: quorum_commit())
