@@ -37,12 +37,13 @@ groups:
     rules:
       # --- Where the runbooks are: the node that has run longest. For a page of your own, write `expr: vector(1)` and, below it,
       # `labels: {url: "https://wiki.example/quorum"}`. A link adds `#` and the alert's name in lower case.
+      # If the scrape job drops process_start_time_seconds, this rule and job:quorum_page:info take any node that responds.
       - record: quorum:runbooks:info
         expr: |
           bottomk(1, max by (url) (
             label_replace(label_replace(quorum_web_info, "url", "$1", "exported_url", "(.+)"), "url", "$1/runbooks", "url", "(.*?)/?")
             * on (cluster, job, instance) group_left ()
-            max by (cluster, job, instance) (process_start_time_seconds)
+            max by (cluster, job, instance) (process_start_time_seconds or quorum_web_info)
             unless on (cluster, job, instance) instance:quorum_node:outdated
           ))
 
@@ -61,7 +62,7 @@ groups:
               or on (cluster, job) quorum_web_info,
               "url", "$1", "exported_url", "(.+)"), "url", "$1", "url", "(.*?)/?")
             * on (cluster, job, instance) group_left ()
-            max by (cluster, job, instance) (process_start_time_seconds)
+            max by (cluster, job, instance) (process_start_time_seconds or quorum_web_info)
             unless on (cluster, job, instance) instance:quorum_node:outdated
           ))
 
