@@ -25,7 +25,7 @@ test-prometheus3-pages: test-tools $(NEWEST) test-bundle
 	$(WITH_NEWEST) $(RUN_TESTS) '/ServerNotifications/'
 
 # The rules keep their real times.
-## tests rules and dashboards behind remote write, federation and VictoriaMetrics
+## tests rules and dashboards behind relabelling and in other stores
 test-stores: $(CHECK_READY) $(NEWEST) .build-victoria/usr/bin/vmalert
 	PATH="$(abspath .build-victoria/usr/bin):$$PATH"; $(WITH_NEWEST) PYTHONPATH=Tests/Metrics/DashboardTests \
 		$(CHECK) --numprocesses=2 --dist=worksteal Tests/Metrics/Stores/check_*.py

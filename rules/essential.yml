@@ -71,22 +71,25 @@ groups:
           page_url: "{{ $labels.quorum_url }}/?target={{ or (and (match `=` $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}"
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
-      # No leader can report the next two alerts. `up == 1` leaves out a dead node's last samples, which federation keeps.
-      # Prometheus 3 can add __type__ and __unit__ to all series but `up`.
+      # No leader can report the next two alerts. They read `up` to leave out a dead node's last samples, which federation keeps.
+      # Prometheus 3 can add __type__ and __unit__ to all series but `up`. metric_relabel_configs do not apply to `up` either.
+      # So a rule that matches all labels of `up` drops the dead nodes with `unless`, because `and` could find no live one.
       - alert: QuorumNoLeader
         # It starts when no node's log has grown between two scrapes, and stays until a node has a leader. It links to a node that responds.
         # `up` must be recent, because it stays 1 for five minutes when a node's agent dies with the node.
         # Behind federation, a sample can be as old as two scrape intervals.
         expr: |
           (
-            max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m]))
-              and ignoring (__type__, __unit__) up * last_over_time(up[135s]) == 1) == 0
-            unless on (cluster, job) (quorum_alerts_delivering == 1 and ignoring (__type__, __unit__) last_over_time(up[135s]) == 1)
+            max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m])) and ignoring (__type__, __unit__) quorum_raft_applied_index
+              unless ignoring (__type__, __unit__) (up unless last_over_time(up[135s]) == 1)) == 0
+            unless on (cluster, job) (quorum_alerts_delivering == 1
+              unless ignoring (__type__, __unit__) (up unless last_over_time(up[135s]) == 1))
             or max by (cluster, job) (ALERTS{alertname="QuorumNoLeader", alertstate="firing"})
           )
           * on (cluster, job) group_left (url, exported_url)
             topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) last_over_time(up[135s]) == 1 or up)
-          unless on (cluster, job) (quorum_raft_has_leader == 1 and ignoring (__type__, __unit__) last_over_time(up[135s]) == 1)
+          unless on (cluster, job) (quorum_raft_has_leader == 1
+            unless ignoring (__type__, __unit__) (up unless last_over_time(up[135s]) == 1))
         for: 20s
         labels: {severity: critical, url: "", exported_url: ""}
         annotations:
@@ -117,6 +120,8 @@ groups:
           description: |-
             No node of {{ with or $labels.cluster $labels.job }}cluster {{ . }}{{ else }}any cluster{{ end }} responds to Prometheus.
             Either all nodes are down, or their scrapes fail, or Prometheus has no scrape job for them.
+            If the scrapes succeed, check that the job's `metric_relabel_configs` do not change `cluster`, `job` or `instance`.
+            Such a change can hide a lost quorum, so make it in `relabel_configs` instead.
             If you have removed one of your clusters, this alert ends after an hour.
 
       - alert: QuorumWatchdog
@@ -162,10 +167,10 @@ groups:
         # A node knew a leader in the last 90 s, but the latest scrapes have no view, or it is more than 75 s old.
         expr: |
           max by (cluster, job) ((max_over_time(quorum_raft_has_leader[90s]) or quorum_raft_has_leader) == 1
-            and ignoring (__type__, __unit__) up == 1)
+            unless ignoring (__type__, __unit__) up == 0)
           * on (cluster, job) group_left (url, exported_url)
             topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) up == 1 or up)
-          unless on (cluster, job) (quorum_view_term and last_over_time(quorum_view_term[75s]) and ignoring (__type__, __unit__) up == 1)
+          unless on (cluster, job) (quorum_view_term and last_over_time(quorum_view_term[75s]) unless ignoring (__type__, __unit__) up == 0)
         for: 2m
         keep_firing_for: 1m
         labels: {severity: critical, url: "", exported_url: ""}
@@ -194,8 +199,8 @@ groups:
 
       - alert: QuorumLeaderTooOld
         expr: |
-          max by (cluster, job) (quorum_view_term and ignoring (__type__, __unit__) up == 1)
-          unless on (cluster, job) (quorum_view_cluster_time_seconds and ignoring (__type__, __unit__) up == 1)
+          max by (cluster, job) (quorum_view_term unless ignoring (__type__, __unit__) up == 0)
+          unless on (cluster, job) (quorum_view_cluster_time_seconds unless ignoring (__type__, __unit__) up == 0)
         for: 1m
         keep_firing_for: 2m
         labels: {severity: critical}

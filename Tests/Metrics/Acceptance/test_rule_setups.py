@@ -10,6 +10,8 @@ from programs import ROOT, bundled
 STEP, END = 15, 600
 ESSENTIAL = "rules/essential.yml"
 OUTAGES = ["QuorumNodeDown", "QuorumServerDown"]
+# Prometheus applies `metric_relabel_configs` to all series but `up`.
+relabelling = pytest.mark.parametrize(("of_up", "of_others"), [({}, {"env": "prod"}), ({"env": "prod"}, {})], ids=["adds", "drops"])
 
 
 def series(name, value=1, start=0, end=END, every=STEP, ends_stale=True, gap=(), **labels):
@@ -144,6 +146,42 @@ def test_type_and_unit_labels_change_no_alert(evaluate):
               series("quorum_raft_has_leader", lambda second: int(not 300 <= second < 420), **gauge)]
     evaluate(inputs, firing(0, 'severity="critical"', 0, 300) + firing(1, 'alertname="QuorumNoLeader"', 360, 420)
              + firing(0, 'alertname="QuorumNoLeader"', 420, 600) + firing(1, 'alertname="QuorumNoView"', 570, 600))
+
+
+@relabelling
+@pytest.mark.parametrize("posts_itself", [False, True])
+@pytest.mark.parametrize(("ends_stale", "seconds"), [(True, 45), (False, 345)], ids=["scraped directly", "behind federation"])
+def test_a_lost_quorum_pages_behind_a_job_that_relabels(evaluate, of_up, of_others, posts_itself, ends_stale, seconds):
+    survivor = {"quorum_raft_applied_index": lambda second: min(second, 120), "quorum_raft_has_leader": lambda second: int(second < 120),
+                "quorum_alerts_delivering": int(posts_itself)}
+    inputs = [series("up", **of_up), *(series(name, value, **of_others) for name, value in survivor.items())]
+    for node in "bc":
+        inputs.append(series("up", lambda second: int(second < 120), instance=node, **of_up))
+        inputs += [series(name, value, end=120, ends_stale=ends_stale, instance=node, **of_others)
+                   for name, value in (survivor | {"quorum_alerts_delivering": 1}).items()]
+    alert = 'alertname="QuorumNoLeader"'
+    evaluate(inputs, firing(0, alert, 0, 120) + firing(int(not posts_itself), alert, 120 + seconds, 600))
+
+
+@relabelling
+@pytest.mark.parametrize(("missing", "alert"), [
+    ("quorum_view_term", "QuorumNoView"), ("quorum_view_cluster_time_seconds", "QuorumLeaderTooOld")])
+def test_a_useless_view_pages_behind_a_job_that_relabels(evaluate, of_up, of_others, missing, alert):
+    names = ["quorum_build_info", "quorum_raft_has_leader", "quorum_view_term", "quorum_view_cluster_time_seconds"]
+    inputs = [series("up", **of_up), *(series(name, end=300 if name == missing else END, **of_others) for name in names)]
+    evaluate(inputs, firing(0, 'severity="critical"', 0, 300) + firing(1, f'alertname="{alert}"', 450, 600))
+
+
+@pytest.mark.parametrize(("started", "down", "node"), [({"a": 30, "b": 20, "c": 10}, "c", "b"), ({}, "ab", "c")])
+@pytest.mark.parametrize(("record", "path"), [("quorum:runbooks:info", "/runbooks"), ("job:quorum_page:info", "")])
+def test_the_full_rules_link_to_the_oldest_node_or_without_start_times_to_any_that_responds(evaluate, record, path, started, down, node):
+    inputs = [series("process_start_time_seconds", second, instance=name) for name, second in started.items()]
+    for name in "abc":
+        inputs += [series("up", int(name not in down), instance=name), series("quorum_raft_has_leader", instance=name),
+                   series("quorum_web_info", instance=name, url=f"http://{name}")]
+    check = {"expr": f"count by (url) ({record})", "eval_time": "30s",
+             "exp_samples": [{"labels": f'{{url="http://{node}{path}"}}', "value": 1}]}
+    evaluate(inputs, [check], bundled("rules/quorum.rules.yml", {}))
 
 
 @pytest.mark.parametrize("alert", OUTAGES)

@@ -4,18 +4,9 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from alertmanagers import Target, watch
+from outlines import outline
 from programs import Cluster, Prometheus, eventually
 from screen import DASHBOARD, TARGETS, Screen
-
-
-def outline(screen: Screen, title: str) -> object:
-    """What two servers agree on, although they scrape at different moments."""
-    shown = screen[title]
-    if isinstance(shown, dict):
-        return {name for name, value in shown.items() if value is not None}
-    if screen.panels[title]["type"] == "table":
-        return shown if isinstance(shown, str) else (len(shown), set(shown[0]))
-    return sorted(cell.colour for cell in (shown if isinstance(shown, list) else [shown]))
 
 
 def test_each_panel_shows_the_same_as_without_those_labels(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:

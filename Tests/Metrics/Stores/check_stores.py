@@ -10,10 +10,8 @@ from pathlib import Path
 from alertmanagers import HURRIED, Alertmanager, Target, Webhook, watch
 from programs import Cluster, Prometheus, eventually, start
 from screen import TARGETS, Screen
-from stores import INTERVAL, start_stores
+from stores import INTERVAL, PATIENCE, start_stores
 
-# Less than the five minutes after which an old sample vanishes by itself.
-PATIENCE: int = 200
 # Only the full rules have it.
 MOST: str = "QuorumMostServersDown"
 

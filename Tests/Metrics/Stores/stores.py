@@ -10,6 +10,8 @@ from programs import ROOT, Prometheus, eventually, fetch, free_addresses, start
 
 RULES: dict[str, str] = {"essential": "rules/essential.yml", "full": "rules/quorum.rules.yml"}
 INTERVAL: int = 5
+# Less than the five minutes after which an old sample vanishes by itself.
+PATIENCE: int = 200
 
 
 class VictoriaMetrics(Prometheus):
