@@ -6,12 +6,14 @@ import StatusDocuments
 /// `quorum-exporter backup`.
 public struct BackupCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
-        commandName: "backup", abstract: "Writes a consistent copy of the cluster's data, from a running node.",
-        discussion: "Run this on any node. 'quorum-exporter recover --from FILE' starts a cluster from the copy.")
+        commandName: "backup", abstract: "Writes a consistent copy of the cluster's data.",
+        discussion: "Run this on any running node. 'quorum-exporter recover --from FILE' starts a cluster from the copy.")
 
     @Argument(help: "The file to write, or - for standard output. An earlier backup is replaced once the new one is complete.") var file:
         String
-    @Flag(name: "stored", help: "Also works on a node that has had no leader since its start. The copy then has that node's whole log.")
+    @Flag(
+        name: "stored",
+        help: "Also works on a node that is stopped, or has had no leader since its start. The copy then has that node's whole log.")
     var takesStored: Bool = false
     @OptionGroup var options: NodeOptions
     @OptionGroup var limit: TimeLimit
@@ -27,16 +29,7 @@ public struct BackupCommand: ParsableCommand {
 
     public func run() throws {
         guard file == "-" || mayReplace else { throw CommandFailure(description: "\(file) exists already, and is no backup") }
-        let node = try options.node()
-        var request = node.request("/api/v1/backup" + (takesStored ? "?stored=true" : ""))
-        request.responseLimit = BackupFile.maximumBytes
-        let bytes = try Administration.body(HTTPFetch.all([request], within: limit.timeout)[0], of: node)
-        let state: SavedState
-        do {
-            state = try BackupFile.decode(bytes)
-        } catch {
-            throw CommandFailure(description: "\(node.name): the response \(error)")
-        }
+        let (bytes, state): ([UInt8], SavedState) = try copy(of: try options.node())
         let written: String = "\(file == "-" ? "standard output" : file), \(Words.number(bytes.count)) bytes"
         let summary: String = TextColumns.lines(state.summary + [["written", written]]).joined(separator: "\n")
         if file == "-" {
@@ -47,6 +40,33 @@ public struct BackupCommand: ParsableCommand {
         } else {
             try PrivateFiles.write(bytes, to: file, mode: 0o600)
             print(summary)
+        }
+    }
+
+    private func copy(of node: AskedNode) throws -> (bytes: [UInt8], state: SavedState) {
+        var request: HTTPRequest = node.request("/api/v1/backup" + (takesStored ? "?stored=true" : ""))
+        request.responseLimit = BackupFile.maximumBytes
+        let outcome: HTTPOutcome = HTTPFetch.all([request], within: limit.timeout)[0]
+        if takesStored, outcome.foundNoListener, let state = try readStore() {
+            WatchCommand.warn("the node does not run, so this copy is from its store")
+            if !node.hint.isEmpty { WatchCommand.warn(node.hint) }
+            return (BackupFile.encode(state), state)
+        }
+        let bytes: [UInt8] = try Administration.body(outcome, of: node)
+        do {
+            return (bytes, try BackupFile.decode(bytes))
+        } catch {
+            throw CommandFailure(description: "\(node.name): the response \(error)")
+        }
+    }
+
+    /// Nil when there is no store, or when only a socket is named.
+    private func readStore() throws -> SavedState? {
+        guard let path = options.storage() else { return nil }
+        do {
+            return try SavedState(storagePath: path)
+        } catch let error as RecoveryError {
+            throw CommandFailure(description: "\(path): \(error)")
         }
     }
 

@@ -9,6 +9,14 @@ struct NoTargetList: Error, CustomStringConvertible {
     let description: String
 }
 
+extension HTTPOutcome {
+    /// Whether the socket is missing, or was left by a node that has exited.
+    var foundNoListener: Bool {
+        guard case .failed(let reason) = self else { return false }
+        return [ENOENT, ECONNREFUSED].contains { SystemCalls.reason($0) == reason }
+    }
+}
+
 // The three places from which a command gets the cluster's data.
 extension SavedState {
     /// - Parameter path: `-` is standard input.
@@ -25,7 +33,7 @@ extension SavedState {
         var request: HTTPRequest = node.request("/api/v1/backup?stored=true")
         request.responseLimit = BackupFile.maximumBytes
         let outcome: HTTPOutcome = HTTPFetch.all([request], within: seconds)[0]
-        if case .failed(let reason) = outcome, [ENOENT, ECONNREFUSED].map({ SystemCalls.reason($0) }).contains(reason) { return nil }
+        if outcome.foundNoListener { return nil }
         if case .answered(503, _) = outcome {
             throw NoTargetList(description: "this node knows no target list yet, because it has not caught up with its cluster")
         }

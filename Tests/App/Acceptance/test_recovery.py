@@ -212,6 +212,32 @@ def test_a_backup_goes_through_pipes(start_cluster, binary, tmp_path):
     cluster.wait_for(dict.fromkeys(RACK, "maintenance"))
 
 
+def back_up(binary, path, *flags):
+    return subprocess.run([binary, "backup", "copy", "--storage.path", path.name, *flags], cwd=path.parent, capture_output=True, text=True,
+                          timeout=150)
+
+
+def test_a_stopped_node_is_backed_up_only_with_stored(saved, binary, tmp_path, start_cluster):
+    path = shutil.copytree(saved / "a", tmp_path / "stopped")
+    assert "no node listens" in back_up(binary, path).stderr and not (tmp_path / "copy").exists()
+    result = back_up(binary, path, "--stored")
+    assert result.returncode == 0 and "from its store" in result.stderr, result.stderr
+    assert recover(binary, tmp_path / "a", "--from", tmp_path / "copy", "--yes").returncode == 0
+    start_cluster(names="a").wait_for(dict.fromkeys(RACK, "maintenance"))
+
+
+def test_a_missing_damaged_or_locked_store_replaces_no_backup(saved, binary, tmp_path, start_cluster):
+    shutil.copy(saved / "backup", tmp_path / "copy")
+    (tmp_path / "broken").mkdir()
+    (tmp_path / "broken/quorum.sqlite").write_text("no store")
+    # This node's socket is outside its storage path.
+    eventually(start_cluster(names="a").leader)
+    for name, error in [("missing", "no node listens"), ("broken", "damaged"), ("a", "another process")]:
+        result = back_up(binary, tmp_path / name, "--stored")
+        assert result.returncode == 1 and error in result.stderr, result.stderr
+    assert (tmp_path / "copy").read_bytes() == (saved / "backup").read_bytes() and not (tmp_path / "missing").exists()
+
+
 def test_a_damaged_backup_is_refused(saved, binary, tmp_path):
     whole = (saved / "backup").read_bytes()
     places = [0, 26, len(whole) - 1, *random.Random(1).sample(range(len(whole)), 5)]
