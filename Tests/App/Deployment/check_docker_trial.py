@@ -27,13 +27,6 @@ def wait_for_alert(host):
     return eventually(check, seconds=PAGE_SECONDS, pause=1)
 
 
-def wait_until_new_node_is_reached(host):
-    """`up --detach` returns before the node listens. And a dial from before the container's start still takes 2 s to fail."""
-    def check():
-        assert "address=c:10311 direction=outbound reason=incarnation" in host.sh(f"{COMPOSE} logs a")
-    eventually(check, pause=1)
-
-
 def start_trial(start_host, clone):
     host = start_host("a", images_of("compose.yaml"))
     (_, start), (_, stop_grafana) = blocks("The Compose trial")
@@ -51,7 +44,6 @@ def test_the_trial_alerts_is_scraped_and_replaces_a_lost_volume(start_host, clon
 
     cluster = wait_until_whole(host)
     host.sh(f"{COMPOSE} rm --stop --force c; docker volume rm quorum_data-c; docker compose up --detach --no-deps c")
-    wait_until_new_node_is_reached(host)
     (_, replace), (_, promote) = blocks("A lost volume in the trial")
     host.sh(f"cd clone; {replace}")
     eventually(lambda: host.sh(f"cd clone; {promote}"), pause=1)

@@ -21,7 +21,7 @@ import WireFormat
 
     @Test func whatHappensElsewhereSaysNothing() {
         let elsewhere = PeerEndpoint(name: "d", address: "x:1")
-        #expect(lookup.finding(in: .dialFailed(elsewhere, problem: "", isRefused: true)) == nil)
+        #expect(lookup.finding(in: .refusedByPeer(elsewhere, Rejection(reason: .otherCluster, text: ""))) == nil)
         #expect(lookup.finding(in: .contact(ConnectionID(9), roundTrip: nil)) == nil)
     }
 
@@ -41,11 +41,23 @@ import WireFormat
         #expect(reason.contains("belongs to cluster"))
     }
 
-    @Test func anEmptyAddressIsSaid() {
+    @Test(arguments: [(1, 1), (60, 5)]) func anEmptyAddressIsDialledUntilTheTimeout(given: Int, seconds: Int) throws {
+        var tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])])
+        func findings() -> [NodeLookup.Finding] {
+            tested.effects.compactMap { if case .answerLookup(_, let finding) = $0 { finding } else { nil } }
+        }
+        tested.take(.lookup(NodeLookup(name: "d", address: "d:1", within: .seconds(given)), replacing: nil, ticket: 1))
+        for (address, isRefused) in [("d:1", false), ("d:1", true), ("x:1", false)] {
+            tested.take(.network(.dialFailed(PeerEndpoint(name: "d", address: address), problem: "no route", isRefused: isRefused)))
+        }
+        tested.pass(.seconds(seconds) - .milliseconds(1))
+        #expect(findings() == [] && tested.dials == ["d:1"])
+        tested.pass(.milliseconds(1))
+        #expect(findings() == [.nothing("connection refused: no process listens there")] && tested.dials == [])
+    }
+
+    @Test func aRejectionEndsTheLookup() {
         let there = PeerEndpoint(name: nil, address: "d:1")
-        let refused = NetworkEvent.dialFailed(there, problem: "connection refused", isRefused: true)
-        #expect(lookup.finding(in: refused) == .nothing("connection refused: no process listens there"))
-        #expect(lookup.finding(in: .dialFailed(there, problem: "no route", isRefused: false)) == .nothing("no route"))
         let refusal = Rejection(reason: .certificateMismatch, text: "another")
         #expect(lookup.finding(in: .refusedByPeer(there, refusal)) == .nothing("it refuses: another"))
     }

@@ -54,7 +54,7 @@ struct AdminRoutes: Sendable {
         guard let name = request.queryValue("member"), let address = request.queryValue("address"), !name.isEmpty, !address.isEmpty else {
             return try refused(refusal(400, "bad_request", "the name of a member or its address is missing"))
         }
-        switch await newcomer(name, at: address, replacing: nil) {
+        switch await newcomer(name, at: address, replacing: nil, for: request) {
         case .failure(let refusal): return try refused(refusal)
         case .success(let newcomer):
             let outcome = await driver.request(.changeMembership(.add(newcomer)), within: budget(of: request))
@@ -80,7 +80,7 @@ struct AdminRoutes: Sendable {
         var joined: Membership.Member? { name == old.name ? nil : listed }
         let successor: Membership.Member
         do {
-            if let joined { successor = joined } else { successor = try await newcomer(name, at: address, replacing: old).get() }
+            successor = if let joined { joined } else { try await newcomer(name, at: address, replacing: old, for: request).get() }
         } catch {
             return try refused(error)
         }
@@ -96,7 +96,7 @@ struct AdminRoutes: Sendable {
         return try answer(outcome, done: "\(old.name) is removed, \(name) at \(address) is \(role)")
     }
 
-    private func newcomer(_ name: String, at address: String, replacing old: Membership.Member?) async -> Result<
+    private func newcomer(_ name: String, at address: String, replacing old: Membership.Member?, for request: WebRequest) async -> Result<
         Membership.Member, HTTPError
     > {
         guard !address.contains("@") else {
@@ -114,7 +114,7 @@ struct AdminRoutes: Sendable {
             return .failure(refusal(409, "refused", "\(address) is where \(other.name) is dialled, which is a member already"))
         }
         let replaced = old?.address == address ? old?.id : nil
-        switch await driver.look(NodeLookup(name: name, address: address), replacing: replaced) {
+        switch await driver.look(NodeLookup(name: name, address: address, within: budget(of: request)), replacing: replaced) {
         case .node(let member): return .success(member)
         case .nothing(let reason):
             return .failure(

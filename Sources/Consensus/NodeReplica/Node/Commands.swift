@@ -25,8 +25,6 @@ struct Commands: Equatable, Sendable {
     /// normally proves that the list has arrived, but pings overtake the list while it is being encoded. So only a ping that was sent at
     /// least this long after the list counts as proof.
     static let longestEncoding: Duration = .seconds(5)
-    /// The time within which the node at a looked-up address must respond.
-    static let lookupBudget = Duration.seconds(3)
 
     /// Who is waiting for a request's outcome.
     enum Asker: Equatable, Sendable {
@@ -75,6 +73,8 @@ struct Commands: Equatable, Sendable {
     struct Lookup: Equatable, Sendable {
         let ticket: UInt64
         let lookup: NodeLookup
+        /// What the operator is told if the lookup times out.
+        var problem: String = "no response from there"
     }
 
     /// A number that no other request of this process has.
@@ -128,6 +128,12 @@ struct Commands: Equatable, Sendable {
     }
 
     mutating func add(_ lookup: Lookup) { lookups.append(lookup) }
+
+    /// Records why a dial has failed. The lookups of that address continue, because the new node may still be starting, or the dial may
+    /// have begun before the node started.
+    mutating func dialFailed(at address: String, problem: String) {
+        for position in lookups.indices where lookups[position].lookup.address == address { lookups[position].problem = problem }
+    }
 
     mutating func takeLookup(_ ticket: UInt64) -> Lookup? {
         guard let position = lookups.firstIndex(where: { $0.ticket == ticket }) else { return nil }

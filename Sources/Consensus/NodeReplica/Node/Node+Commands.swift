@@ -192,7 +192,7 @@ extension Node {
             return emit(.answerLookup(ticket: ticket, lookup.finding(hello, refusal: nil, members: published.status.membership)))
         }
         commands.add(Commands.Lookup(ticket: ticket, lookup: lookup))
-        timers.set(.lookup(ticket), at: now + Commands.lookupBudget)
+        timers.set(.lookup(ticket), at: now + lookup.timeout)
         refreshPeers()
         if let replacing { emit(.probe(replacing)) }
     }
@@ -204,7 +204,11 @@ extension Node {
         }
     }
 
-    mutating func end(_ ticket: UInt64, _ finding: NodeLookup.Finding) {
+    mutating func giveUpLookup(_ ticket: UInt64) {
+        if let pending = commands.lookups.first(where: { $0.ticket == ticket }) { end(ticket, .nothing(pending.problem)) }
+    }
+
+    private mutating func end(_ ticket: UInt64, _ finding: NodeLookup.Finding) {
         guard commands.takeLookup(ticket) != nil else { return }
         timers.cancel(.lookup(ticket))
         refreshPeers()

@@ -32,7 +32,8 @@ extension Node {
             hand(.receiving(from: hello.incarnation))
             giveTurn(to: hello.incarnation, for: UploadTurn.afterProgress)
             if let part { watchLeadersLink(part, from: hello.incarnation, on: connection) }
-        case .dialFailed(let peer, _, let isRefused):
+        case .dialFailed(let peer, let problem, let isRefused):
+            commands.dialFailed(at: peer.address, problem: isRefused ? "connection refused: no process listens there" : problem)
             if isRefused, let id = peer.id { hand(.dialRefused(id)) }
             if neighbours.failed(at: peer.address) { refreshPeers() }
         case .refusedByPeer(let peer, let rejection): refused(by: peer, rejection)

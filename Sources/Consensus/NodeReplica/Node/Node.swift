@@ -209,7 +209,7 @@ public struct Node: Sendable {
             finish(ticket, nil)
         case .retry(let ticket): retry(ticket)
         case .commandForwarded(let sequence): giveUp(sequence)
-        case .lookup(let ticket): end(ticket, .nothing("no response from there"))
+        case .lookup(let ticket): giveUpLookup(ticket)
         case .transfers: followTransfers()
         case .checkAddresses: checkAddresses()
         case .passOnMoves: passOnMoves()

@@ -5,10 +5,16 @@ import WireFormat
 public struct NodeLookup: Equatable, Sendable {
     public let name: String
     public let address: String
+    /// How long the address is dialled before the lookup fails.
+    let timeout: Duration
 
-    public init(name: String, address: String) {
+    /// This outlasts an earlier dial that times out, the backoff after it, and a new dial.
+    public static let longestTimeout: Duration = .seconds(5)
+
+    public init(name: String, address: String, within timeout: Duration = longestTimeout) {
         self.name = name
         self.address = address
+        self.timeout = min(timeout, Self.longestTimeout)
     }
 
     /// The lookup's result: the node, which is waiting or is already a member, or a one-line reason why no suitable node was found.
@@ -17,7 +23,7 @@ public struct NodeLookup: Equatable, Sendable {
         case nothing(String)
     }
 
-    /// The lookup's result if the event is a failed or refused dial of its address. Otherwise nil.
+    /// The lookup's result if the event is a rejection by the node at its address. Otherwise nil.
     func finding(in event: NetworkEvent) -> Finding? {
         switch event {
         case .refusedByPeer(let peer, let rejection) where peer.address == address:
@@ -25,8 +31,6 @@ public struct NodeLookup: Equatable, Sendable {
             // came from `recover`, and could tell the operator to wipe this cluster's members.
             guard rejection.reason == .otherCluster else { return .nothing("it refuses: \(rejection.text)") }
             return .nothing("it belongs to another cluster, or has another --cluster.name")
-        case .dialFailed(let peer, let problem, let isRefused) where peer.address == address:
-            return .nothing(isRefused ? "connection refused: no process listens there" : problem)
         case .greeted, .closed, .frame, .pinged, .contact, .progress, .dialFailed, .refusedByPeer: return nil
         }
     }

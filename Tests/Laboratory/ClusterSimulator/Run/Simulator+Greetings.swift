@@ -146,15 +146,17 @@ extension Simulator {
         impostor.memberName = "other"
         belonging.clusterID = machines[slot].hello?.clusterID
         let greetings = [fresh, impostor, belonging].map { Greeting(hello: $0, dialled: endpoint, host: "guest") }
-        for (greeting, expected) in [(greetings[0], member), (greetings[1], nil), (greetings[2], nil), (nil, nil)] {
+        for (greeting, expected) in [(greetings[0], member), (greetings[1], nil), (greetings[2], nil)] {
             lastTicket += 1
             lookupAnswer = nil
             try feed(.lookup(lookup, replacing: nil, ticket: lastTicket), to: slot)
+            // The node does not listen yet at the first dial.
+            try feed(.network(refused), to: slot)
             guard machines[slot].endpoints.contains(endpoint), lookupAnswer == nil else {
                 throw Violation("lookup", "\(machines[slot].name) does not dial \(lookup.address), which an operator has named")
             }
             let connection = strangeConnection()
-            if let greeting { _ = try greet(slot, greeting, on: connection) } else { try feed(.network(refused), to: slot) }
+            _ = try greet(slot, greeting, on: connection)
             let answer = lookupAnswer?.ticket == lastTicket ? lookupAnswer?.finding : nil
             let isRight =
                 switch answer {
@@ -168,7 +170,7 @@ extension Simulator {
                     "\(machines[slot].name) finds \(String(describing: answer)) at \(lookup.address), not "
                         + "\(String(describing: expected)); it dials \(machines[slot].endpoints.map(\.address))")
             }
-            if greeting != nil { try feed(.network(.closed(connection)), to: slot) }
+            try feed(.network(.closed(connection)), to: slot)
         }
     }
 
