@@ -105,6 +105,10 @@ struct CheckConfig: ParsableCommand {
             if flags.isEmpty, !variables.contains("QUORUM_CONFIG_FILE"), InstalledService.exists {
                 notes.append("warning: the installed service was not checked, because this shell sets \(variables.joined(separator: ", "))")
             }
+            // A node that `ContainerNode` has not found may run below a shell, unless this command is the container's first process.
+            if flags.isEmpty, notes.isEmpty, !InstalledService.exists, ProcessInfo.processInfo.processIdentifier != 1 {
+                notes.append("warning: the node's flags are unknown, and were not checked. If it has any, pass them to this command")
+            }
             return try Exporter.readToCheck(arguments: flags, environment: environment)
         }
         guard let service = try InstalledService.onThisMachine() else {

@@ -12,14 +12,13 @@ enum ContainerNode {
     ///   override those.
     static func enter(notes: inout [String]) -> [String]? {
         guard let arguments else { return nil }
-        guard let variables else {
+        let own: [String: String] = ProcessInfo.processInfo.environment
+        if let variables, InstalledService.options(in: own).contains(where: { variables[$0] != own[$0] }) { return nil }
+        // With CAP_SYS_ADMIN alone, another user may read the variables, but may not enter the directory.
+        guard let variables, FileManager.default.changeCurrentDirectoryPath("/proc/1/cwd") else {
             notes.append("warning: this container's node was not checked, because it runs as another user")
             return nil
         }
-        let own: [String: String] = ProcessInfo.processInfo.environment
-        guard InstalledService.options(in: own).allSatisfy({ variables[$0] == own[$0] }),
-            FileManager.default.changeCurrentDirectoryPath("/proc/1/cwd")
-        else { return nil }
         for (name, value) in variables { _ = unsafe setenv(name, value, 1) }
         notes.append("checked the flags and variables of this container's node")
         return arguments
@@ -33,7 +32,7 @@ enum ContainerNode {
         return routed.first == "serve" ? Array(routed.dropFirst()) : nil
     }
 
-    /// Only the node's own user may read them.
+    /// Nil if this process may not read them.
     private static var variables: [String: String]? {
         words(in: "environ")?.reduce(into: [:]) { variables, word in
             if let equals = word.firstIndex(of: "=") { variables[String(word[..<equals])] = String(word[equals...].dropFirst()) }

@@ -144,10 +144,23 @@ def test_check_config_takes_the_variables_and_the_directory_that_an_entrypoint_h
     assert status == 2 and "good.yml" in text
 
 
-def test_check_config_warns_if_it_may_not_read_the_variables_of_the_containers_node(start_container, tmp_path):
+@pytest.mark.parametrize("script, is_found", [('"$@"; exit', False), ('exec "$@"', True)], ids=["below a shell", "in its place"])
+def test_check_config_warns_unless_it_finds_the_containers_node(start_container, tmp_path, script, is_found):
+    (tmp_path / "modules.yml").write_text(MODULES)
+    flag, storage = f"--probe.config-file={tmp_path}/modules.yml", str(tmp_path / "data")
+    check = start_container(["sh", "-c", script, "-"], flag)
+    (tmp_path / "modules.yml").write_text("[")
+    status, text = said(*check, QUORUM_STORAGE_PATH=storage)
+    assert (status, "warning: the node's flags are unknown" in text) == ((2, False) if is_found else (0, True))
+    status, text = said(*check, flag, QUORUM_STORAGE_PATH=storage)
+    assert status == 2 and "modules.yml" in text and "flags are unknown" not in text
+
+
+@pytest.mark.parametrize("lacking", ["-sys_ptrace,-sys_admin,-perfmon", "-sys_ptrace"])
+def test_check_config_warns_if_it_may_not_look_into_the_containers_node(start_container, tmp_path, lacking):
     *enter, program, command = start_container([], "--cluster.member=inside")
     # Like the root of a container, it lacks the capabilities to look into processes that have more rights.
-    enter += ["setpriv", "--bounding-set=-sys_ptrace,-sys_admin,-perfmon"]
+    enter += ["setpriv", f"--bounding-set={lacking}"]
     status, text = said(*enter, program, command, QUORUM_STORAGE_PATH=str(tmp_path / "data"))
     assert status == 0 and "warning: this container's node was not checked" in text
 
