@@ -6,6 +6,8 @@ struct FileSelection {
     let paths: [String]
     /// For the groups that name none.
     let module: String?
+    /// The value without `MODULE=`.
+    let pattern: String
 
     /// Waits for the disk. A path may have `=` in it, so files that match the whole value come first.
     init(_ value: String) {
@@ -13,8 +15,10 @@ struct FileSelection {
         let name = value.prefix { $0 != "=" && $0 != "/" }
         guard whole.isEmpty, !name.isEmpty, value[name.endIndex...].hasPrefix("=") else {
             (paths, module) = (whole, nil)
+            pattern = value
             return
         }
-        (paths, module) = (FilePattern.matches(String(value[name.endIndex...].dropFirst())), String(name))
+        pattern = String(value[name.endIndex...].dropFirst())
+        (paths, module) = (FilePattern.matches(pattern), String(name))
     }
 }

@@ -19,13 +19,16 @@ struct ListMerger {
     /// An editor may have taken away a file that it is about to write, so a name without a file does not end the watch of its targets.
     /// The files of a pattern come and go.
     ///
-    /// - Parameter isOnlyHope: whether the other patterns have no file either.
-    mutating func isMissing(_ pattern: String, isOnlyHope: Bool) {
+    /// - Parameters:
+    ///   - denial: why this process may not look for the files, if it may not.
+    ///   - isOnlyHope: whether the other patterns have no file either.
+    mutating func isMissing(_ pattern: String, denial: String?, isOnlyHope: Bool) {
         let shown: Remark.Place = Remark.Place(Redaction.invalidValue(pattern))
         if isOnlyHope || !pattern.contains(where: "*?[".contains) {
-            mistakes.add(.finding, shown, "no file has this name; allowed: a file with groups of targets, or with [] for an empty list")
+            let absence: String = "no file has this name; allowed: a file with groups of targets, or with [] for an empty list"
+            mistakes.add(.finding, shown, denial ?? absence)
         } else {
-            warnings.add(.advice, shown, "no file has this name")
+            warnings.add(.advice, shown, denial ?? "no file has this name")
         }
     }
 

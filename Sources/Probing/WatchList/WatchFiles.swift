@@ -1,4 +1,5 @@
 public import ClusterHealth
+import DocumentFiles
 public import Remarks
 
 /// The files that list the watched servers, in the format of Prometheus's `file_sd_configs`.
@@ -22,7 +23,7 @@ public struct WatchFiles: Equatable, Sendable {
         var merger = ListMerger()
         let selections = patterns.map(FileSelection.init)
         for (pattern, selection) in zip(patterns, selections) where selection.paths.isEmpty {
-            merger.isMissing(pattern, isOnlyHope: selections.allSatisfy(\.paths.isEmpty))
+            merger.isMissing(pattern, denial: FilePattern.denial(of: selection.pattern), isOnlyHope: selections.allSatisfy(\.paths.isEmpty))
         }
         var seen: Set<[String?]> = []
         for selection in selections {

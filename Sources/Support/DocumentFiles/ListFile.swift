@@ -121,4 +121,17 @@ public enum FilePattern {
             unsafe path.map { unsafe String(cString: $0) }
         }
     }
+
+    /// For a pattern without a match: why its files may be hidden from this process. Nil if no directory on their path denies access.
+    public static func denial(of pattern: String) -> String? {
+        var directory: String = pattern.hasPrefix("/") ? "/" : "./"
+        for name in pattern.split(separator: "/") {
+            let needed: Int32 = name.contains(where: "*?[".contains) ? R_OK | X_OK : X_OK
+            for path in matches(directory) where unsafe access(path + "/", needed) != 0 && errno == EACCES {
+                return "a directory on this path cannot be read: \(fileReason(EACCES))"
+            }
+            directory += directory.hasSuffix("/") ? String(name) : "/\(name)"
+        }
+        return nil
+    }
 }

@@ -193,6 +193,20 @@ def test_a_denied_file_names_the_user(as_user, tmp_path, command):
     assert status != 0 and "Permission denied for uid 65532" in text
 
 
+@pytest.mark.parametrize("value, is_denied", [
+    ("closed/in/list.yml", True), ("/mnt/closed/in/*.yml", True), ("tcp_connect=closed/in/list.yml", True), ("clo*/in/list.yml", True),
+    ("link/list.yml", True), ("unlisted/*.yml", True), ("unlisted/absent.yml", False), ("own/*.yml", False), ("absent/list.yml", False)])
+def test_a_list_below_a_denied_directory_is_not_called_missing(as_user, tmp_path, value, is_denied):
+    for name, mode in {"closed": 0o700, "closed/in": 0o755, "unlisted": 0o711, "own": 0o755}.items():
+        (tmp_path / name).mkdir(mode)
+    os.chown(tmp_path / "own", 65532, 65532)
+    (tmp_path / "link").symlink_to("closed/in")
+    for name in ["closed/in/list.yml", "unlisted/list.yml"]:
+        (tmp_path / name).write_text(LIST)
+    status, text = as_user("check-config", "--storage.path=own", f"--watch.file={value}")
+    assert (status, "Permission denied for uid 65532" in text, "no file has this name" in text) == (2, is_denied, not is_denied), text
+
+
 def test_a_missing_route_is_blamed_on_ipv6_only_for_an_ipv6_address(as_user):
     assert "this node has no IPv6 route" in as_user("probe", "[2001:db8::1]:80")[1]
     text = as_user("probe", "192.0.2.1:80")[1]
