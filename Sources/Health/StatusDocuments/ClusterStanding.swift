@@ -42,8 +42,13 @@ public struct ClusterStanding: Sendable {
     /// The explanation for a member whose store was rolled back, and that waits to heal while the cluster has a leader.
     public var healingText: String {
         let awaited: [String] = unreached.filter(\.isVoter).map(\.name)
-        let state: String = awaited.isEmpty ? "has not healed" : "cannot heal without \(Words.list(awaited))"
-        return "It runs, but its store went back, and \(state). Its own status and log say what to do."
+        guard awaited.isEmpty else {
+            return "It runs, but its store went back, and cannot heal without \(Words.list(awaited)). "
+                + "Its own status and log say what to do."
+        }
+        // The member follows no leader while it waits, so it never learns that an awaited voter was removed or replaced.
+        return "It runs, but its store went back, and has not healed, although no voter is missing. "
+            + "If this lasts for a minute, give it a new store: see \"A lost disk\" in docs/recovery.md."
     }
 
     /// How many more voters must respond before this node reaches a majority.

@@ -130,6 +130,25 @@ def test_the_advice_works_if_the_awaited_voter_is_lost_beside_a_leader(unhurried
     cluster.wait_for(dict.fromkeys(cluster.listed, "down"), "b")
 
 
+@pytest.mark.parametrize("is_replaced", [False, True], ids=["removed", "replaced"])
+def test_the_leader_advises_a_new_store_once_the_awaited_voter_is_no_member(unhurried, is_replaced):
+    cluster = unhurried(names="abcde")
+    cluster.apply()
+    cluster.back_up("b")
+    cluster.restore("b", stopping="be")
+    cluster.start("b")
+    cluster.says("a", "cannot heal without e. Its own status")
+    cluster.succeed("members", "remove", "e")
+    if is_replaced:
+        cluster.join_empty("e")
+    cluster.says("a", "no voter is missing. If this lasts for a minute, give it a new store")
+    cluster.says("b", "Do that also if e was removed or replaced")
+    cluster.kill("b")
+    cluster.succeed("members", "remove", "b")
+    cluster.join_empty("b")
+    cluster.wait_for(dict.fromkeys(cluster.listed, "down"), "b")
+
+
 def test_an_old_copy_exits_beside_a_leader(cluster):
     cluster.back_up("b")
     cluster.apply()
