@@ -1,6 +1,7 @@
 import EventLoops
 import Glibc
 import NodeReplica
+import StatusDocuments
 import TLS
 
 /// Why an address cannot be listened on, in plain words.
@@ -25,10 +26,17 @@ func connectionProblem(_ error: SystemError) -> String {
     }
 }
 
+/// How `tlsProblem` begins if this node's clock may be behind.
+let notYetValidProblem: String = "the other side's certificate is not valid yet"
+
+/// Today's date in UTC. It has no time of day, because a problem is logged again whenever its text changes.
+private var today: Substring { Timestamp(milliseconds: Int64(time(nil)) * 1_000).description.prefix { $0 != "T" } }
+
 /// Why TLS failed, in plain words if the reason is a usual one.
 func tlsProblem(_ error: TLSError) -> String {
     switch error.cause {
     case .untrustedCertificate: "the other side's certificate has expired or does not come from this node's CA"
+    case .certificateNotYetValid: "\(notYetValidProblem) by this node's clock, which says \(today)"
     case .alert(.unknownCA): "the other side does not know the CA of this node's certificate"
     case .alert(.certificateExpired): "the other side says that this node's certificate has expired"
     case .alert(.certificateRequired): "the other side wants a certificate, and this node has shown none"

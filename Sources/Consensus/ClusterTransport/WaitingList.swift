@@ -87,6 +87,13 @@ package struct WaitingList {
             + "If the others have not moved, start them."
     }
 
+    /// A machine without a battery for its clock can boot with a date from before the certificates were issued.
+    private func clockAdvice(about peer: TransportStatistics.Peer) -> String? {
+        guard !peer.outboundOpen, peer.problem?.contains(notYetValidProblem) == true else { return nil }
+        return "Set the clock of \(own.name), and the node connects by itself. If that clock is right, correct the clock of the machine "
+            + "that issued the certificates, and issue them again."
+    }
+
     /// Advice for the case that this node or the peer cannot be dialled because it listens on the wrong address. A common cause is that
     /// Debian and Ubuntu resolve a machine's own name to 127.0.1.1.
     private func listeningAdvice(about peer: TransportStatistics.Peer, _ name: String) -> String? {
@@ -119,7 +126,7 @@ package struct WaitingList {
         let isPending: Bool = known?.problem == nil || known?.outboundOpen == true
         let state: String = known?.isNameTaken == true ? "name_taken" : isPending ? "pending" : "unreachable"
         var waiting: WaitingDocument = WaitingDocument(member: name, address: endpoint.address, reason: reason + back, state: state)
-        waiting.advice = known.flatMap { listeningAdvice(about: $0, name) }
+        waiting.advice = known.flatMap { clockAdvice(about: $0) ?? listeningAdvice(about: $0, name) }
         return waiting
     }
 

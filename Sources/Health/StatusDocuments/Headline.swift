@@ -81,13 +81,13 @@ public struct Headline {
             level: "unknown", title: "\(own) has started and waits for \(waitedFor ?? "the election of a leader").", detail: waitingAdvice)
     }
 
-    private var addressAdvice: String? { status.waitingFor?.compactMap(\.advice).first }
+    private var connectionAdvice: String? { status.waitingFor?.compactMap(\.advice).first }
 
     /// What to do while the node waits. If a reason for the wait has several sentences, the title has only the first, and the rest is
     /// appended here.
     private var waitingAdvice: String? {
         let rest: String? = status.waitingFor?.compactMap { Words.firstSentence(of: $0.reason).rest }.first
-        let parts: [String] = [addressAdvice, rest].compactMap(\.self)
+        let parts: [String] = [connectionAdvice, rest].compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: " ")
     }
 
@@ -110,7 +110,7 @@ public struct Headline {
         let hasLeader: Bool = healing.hasLeader == true
         return HeadlineDocument(
             level: "critical", title: "\(own) \(hasLeader ? "cannot take part" : "has no leader"): \(healing.cause).",
-            detail: addressAdvice ?? healing.advice, concerns: unreached + restored,
+            detail: connectionAdvice ?? healing.advice, concerns: unreached + restored,
             runbook: hasLeader ? "QuorumNodeDown" : "QuorumNoLeader"
         ).adding(connections)
     }
@@ -128,7 +128,7 @@ public struct Headline {
         if advice == nil || missingConnections.isUndialled, let cause = missingConnections.finding {
             return HeadlineDocument(
                 level: "critical", title: "\(own) has no leader: \(cause.title)",
-                detail: addressAdvice ?? cause.detail.map { $0 + " A member that hangs looks the same." }, concerns: unreached,
+                detail: connectionAdvice ?? cause.detail.map { $0 + " A member that hangs looks the same." }, concerns: unreached,
                 runbook: "QuorumNoLeader")
         }
         guard let advice else {
@@ -164,7 +164,7 @@ public struct Headline {
         let missing: [MemberStanding] = standing.unreached.filter(\.isVoter)
         let needed: Int = standing.shortfall
         guard needed > 0 else { return nil }
-        if let addressAdvice { return addressAdvice }
+        if let connectionAdvice { return connectionAdvice }
         let lastResort: String = "If too few can run again, see 'quorum-exporter recover --help'."
         let check: String = "check the network of \(own), and its firewall for \(status.node.address)."
         if missing.count == 1 { return "Start it, or restart it if it hangs. If it works, \(check) \(lastResort)" }

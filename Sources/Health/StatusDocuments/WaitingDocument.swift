@@ -9,7 +9,7 @@ public struct WaitingDocument: Codable, Equatable, Sendable {
     /// The reason in machine-readable form: `pending`, `unreachable` or `name_taken`. With `pending`, the wait may end by itself. With
     /// `name_taken`, the cluster already has another node with this node's name. Absent before 0.5.0.
     public var state: String?
-    /// What to do, in sentences, if an address is the likely cause.
+    /// What to do, in sentences, if an address or the clock is the likely cause.
     public var advice: String?
 
     enum CodingKeys: String, CodingKey { case member, address, reason, state, advice }

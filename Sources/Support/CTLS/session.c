@@ -76,7 +76,9 @@ int quorum_session_cause(const quorum_session *session) {
     int reason = ERR_GET_LIB(session->error) == ERR_LIB_SSL ? ERR_GET_REASON(session->error) : 0;
     if (reason >= SSL_AD_REASON_OFFSET && reason <= SSL_AD_REASON_OFFSET + UINT8_MAX) return reason - SSL_AD_REASON_OFFSET;
     switch (reason) {
-    case SSL_R_CERTIFICATE_VERIFY_FAILED: return QUORUM_CAUSE_UNTRUSTED_CERTIFICATE;
+    case SSL_R_CERTIFICATE_VERIFY_FAILED:
+        if (SSL_get_verify_result(session->ssl) == X509_V_ERR_CERT_NOT_YET_VALID) return QUORUM_CAUSE_CERTIFICATE_NOT_YET_VALID;
+        return QUORUM_CAUSE_UNTRUSTED_CERTIFICATE;
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE: return QUORUM_CAUSE_MISSING_CERTIFICATE;
     case ERR_R_ASN1_LIB:
     case SSL_R_CERT_LENGTH_MISMATCH: return QUORUM_CAUSE_MALFORMED_CERTIFICATE;

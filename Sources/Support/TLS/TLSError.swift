@@ -9,6 +9,8 @@ public struct TLSError: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Cause: Hashable, Sendable {
         /// This side has refused the peer's chain.
         case untrustedCertificate
+        /// By this side's clock, a certificate of the peer's chain is not valid yet.
+        case certificateNotYetValid
         case missingCertificate
         case malformedCertificate
         /// The key usage of the peer's certificate forbids this handshake.
@@ -26,6 +28,7 @@ public struct TLSError: Error, Equatable, Sendable, CustomStringConvertible {
             self =
                 switch Int(code) {
                 case QUORUM_CAUSE_UNTRUSTED_CERTIFICATE: .untrustedCertificate
+                case QUORUM_CAUSE_CERTIFICATE_NOT_YET_VALID: .certificateNotYetValid
                 case QUORUM_CAUSE_MISSING_CERTIFICATE: .missingCertificate
                 case QUORUM_CAUSE_MALFORMED_CERTIFICATE: .malformedCertificate
                 case QUORUM_CAUSE_KEY_USAGE: .keyUsage

@@ -67,6 +67,7 @@ enum {
     QUORUM_CAUSE_NOT_TLS = -6,
     QUORUM_CAUSE_UNSUPPORTED_VERSION = -7,
     QUORUM_CAUSE_RENEGOTIATION = -8,
+    QUORUM_CAUSE_CERTIFICATE_NOT_YET_VALID = -9,
 };
 
 /// Why it failed: one of the values above, or the number of the peer's alert.
