@@ -215,6 +215,28 @@ def test_two_machines_move_together_and_one_of_them_leads(machines: Callable, ha
         assert [peer["link_up"] for peer in site.status("b")["peers"]] == [True, False]
 
 
+def test_two_members_swap_their_addresses_by_way_of_a_spare_port(machines: Callable) -> None:
+    site = machines(True)
+    site.join("bc")
+    site.expect_whole()
+    site.hosts["b"], site.hosts["c"] = site.hosts["c"], site.hosts["b"]
+    site.web["b"], site.web["c"] = site.web["c"], site.web["b"]
+
+    def move(port: int, name: str, host: str) -> None:
+        site.listening[name] = f":{port}"
+        site.start(name, f"--cluster.advertise-address={host}:{port}")
+    site.kill("c")
+    move(10311, "b", "c")
+    move(10311, "c", "b")
+    site.says("a", "no leader")
+    move(10312, "b", "c")
+    until(lambda: site.stored("address") == {"a": "a:10311", "b": "c:10312", "c": "b:10311"})
+    site.expect_whole()
+    move(10311, "b", "c")
+    until(lambda: site.stored("address")["b"] == "c:10311")
+    site.expect_whole()
+
+
 def test_a_listen_address_whose_name_is_a_loopback_address(machines: Callable) -> None:
     site = machines(True)
     site.join("bc")
