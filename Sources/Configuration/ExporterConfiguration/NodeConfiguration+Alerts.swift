@@ -75,7 +75,8 @@ extension OptionTable {
         "alert.alertmanager-config-file", "FILE",
         help: "File with TLS and authentication for the Alertmanagers, in Prometheus's HTTP client format.", parse: ValueParsers.path)
     fileprivate static let alertFor: ConfigurationOption<Duration> = ConfigurationOption(
-        "alert.for", "DURATION", default: "30s", help: "How long a target or a member is down before its alert fires.",
+        "alert.for", "DURATION", default: "30s",
+        help: "How long a target or a member is down before its alert fires. The full rules ignore it, and wait 30 s.",
         parse: ValueParsers.duration(.zero, .seconds(86_400)))
     fileprivate static let alertStoppedFor: ConfigurationOption<Duration> = ConfigurationOption(
         "alert.stopped-for", "DURATION", default: "0s",

@@ -9,11 +9,13 @@ import WireFormat
 ///     // Carry out the effects in order, then hand in the next event:
 ///     effects = node.handle(.deadline, at: later)
 ///
-/// It is made of four parts:
+/// Its main parts are these:
 /// - `Replica`: consensus and the view.
 /// - `Neighbours`: the endpoints to dial, the nodes to refuse, and the removed ones.
 /// - `Admission`: bootstrapping a cluster, joining one, and adding other nodes.
 /// - `Commands`: requests of operators, done here or forwarded to the leader.
+///
+/// It also offers this node's target list and imports to the leader, tells the prober what to probe, and chooses its own web URL.
 ///
 /// It reads no clock and draws no random numbers, so a simulator runs exactly the node that production runs.
 public struct Node: Sendable {
