@@ -1,4 +1,4 @@
-"""A real node on the store of release 1.2.0. It needs no root, unlike test_released_stores.py, which restarts a whole cluster."""
+"""A real node on the store of release 1.3.0. It needs no root, unlike test_released_stores.py, which restarts a whole cluster."""
 
 import base64
 import gzip
@@ -9,7 +9,7 @@ from pathlib import Path
 
 from programs import ROOT, eventually, fetch, free_addresses, start
 
-STORE: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures/store-06b0a91f.gz.txt"
+STORE: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures/store-5b0d5d96.gz.txt"
 
 
 def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(tmp_path: Path, cleanup: ExitStack, binary: Path) -> None:

@@ -119,6 +119,14 @@ import WireFormat
         #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
     }
 
+    /// Release 1.3.0 made it with `backup --stored`.
+    @Test func aReleasedBackupOpensFromANodeWithoutAQuorum() throws {
+        let state = try BackupFile.decode(try Self.fixture("backup-5b0d5d96.txt"))
+        let view: ClusterHealthView = state.view
+        #expect(state.position.index == LogIndex(171))
+        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

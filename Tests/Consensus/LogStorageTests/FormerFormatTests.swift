@@ -245,6 +245,14 @@ import Zlib
         try store.close()
     }
 
+    /// Release 1.3.0 wrote it, and `ClusterRecoveryTests` has its backup.
+    @Test func aStoreOpensAfterItHasHealedBesideALeader() throws {
+        let view: ClusterHealthView = try lastView(in: "store-5b0d5d96.gz.txt")
+        #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
+        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

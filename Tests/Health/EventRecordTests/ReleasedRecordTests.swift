@@ -78,6 +78,14 @@ struct ReleasedRecordTests {
         #expect(events.contains { $0.summary.contains("the store of a has healed") })
     }
 
+    /// Release 1.3.0 wrote it.
+    @Test func `a released record opens with a store that healed beside a leader`() throws {
+        let events: [RecordedEvent] = try events(of: "5b0d5d96", at: 1_798_992_080_000)
+        #expect(events.filter { $0.kind == .down }.flatMap(\.subjects).sorted() == ["a", "c", "dead", "returned"])
+        #expect(events.contains { $0.summary.contains("the store of a needs an election to heal") })
+        #expect(events.contains { $0.summary.contains("not reached by a") })
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
