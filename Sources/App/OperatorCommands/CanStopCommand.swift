@@ -1,5 +1,5 @@
+import ClusterHealth
 import CommandParsing
-import DocumentFiles
 import Glibc
 import StatusDocuments
 

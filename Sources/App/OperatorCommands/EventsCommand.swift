@@ -1,3 +1,4 @@
+import ClusterHealth
 public import CommandParsing
 import DocumentFiles
 import EventRecord

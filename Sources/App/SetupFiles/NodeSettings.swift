@@ -1,3 +1,4 @@
+import ClusterHealth
 import DocumentFiles
 import ExporterConfiguration
 

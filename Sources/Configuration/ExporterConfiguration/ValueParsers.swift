@@ -1,3 +1,4 @@
+import ClusterHealth
 import DocumentFiles
 
 /// How an option's text becomes a value.

@@ -1,5 +1,4 @@
 public import ClusterHealth
-import DocumentFiles
 
 /// A threshold of a warning, as a flag or a target's label gives it.
 public enum WarningSetting: String, CaseIterable, Sendable {

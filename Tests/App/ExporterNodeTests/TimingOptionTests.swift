@@ -1,6 +1,5 @@
 import ClusterHealth
 import ClusterTransport
-import DocumentFiles
 import ExporterConfiguration
 import NodeReplica
 import RaftCore

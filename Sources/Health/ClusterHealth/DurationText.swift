@@ -1,4 +1,6 @@
 /// Durations as Prometheus writes them: `100ms`, `1s`, `1m30s`, `2w`. Fractions such as `1.5s` are read too.
+///
+/// Each replica reads the label `quorum_alert_for` with `parse`, so a change of what it accepts needs a new `FeatureLevel`.
 public enum DurationText {
     /// The units, the greatest first, in milliseconds.
     private static let units: [(name: String, milliseconds: Int64)] = [
