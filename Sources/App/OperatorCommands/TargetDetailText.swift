@@ -40,7 +40,7 @@ struct TargetDetailText {
             ("Name", target.title.map { _ in target.name }), ("Since", since), ("Address", target.address), ("Module", detail.module),
             ("Labels", target.labels.text), ("Probers", target.labels.labels.first { $0.name == "quorum_probers" }?.value),
             ("Checks", detail.checks?.joined(separator: "; ")), ("Certificate", certificate), ("Traffic", detail.traffic?.summary),
-            ("Maintenance", target.maintenance.map { "until \($0.until): \($0.reason)" }),
+            ("Hold", detail.hold), ("Maintenance", target.maintenance.map { "until \($0.until): \($0.reason)" }),
         ]
         return TextColumns.lines(facts.map { [$0, $1?.printable ?? ""] }.filter { !$0[1].isEmpty })
     }

@@ -31,7 +31,7 @@ package struct TargetAudit {
         var advice: [(name: String, text: String)] = targets.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
         advice += targets.flatMap { target in misfits(of: target).map { (target.name, $0) } }
         advice += unread.flatMap { target in target.labels.compactMap(SettingLabel.advice).map { (target.name, $0) } }
-        advice += parentsThatNeverPage
+        advice += parentsThatNeverPage + parentsThatPageLate
         return [
             Finding(.labelIgnored, lines: Self.lines(causes), count: names.count, names: names),
             Finding(.labelIgnored, lines: PublicSelection(targets).warnings),
@@ -88,6 +88,23 @@ package struct TargetAudit {
             guard let parent = dependencies.parent(of: position).map({ targets[$0] }), !parent.isCritical else { return nil }
             let cause: String = "the parent \(parent.name.quoted) does not page, because of its label severity"
             return (targets[position].name, "\(cause), so the targets that depend on it page as usual")
+        }
+    }
+
+    private var parentsThatPageLate: [(name: String, text: String)] {
+        let holds = OwnHolds(targets)
+        guard !holds.isEmpty else { return [] }
+        let dependencies = Dependencies(targets)
+        func hold(_ position: Int) -> String {
+            DurationText.format(.milliseconds(holds.milliseconds(at: position) ?? thresholds.holds.usualMilliseconds))
+        }
+        return targets.indices.compactMap { position in
+            guard let parent = dependencies.parent(of: position), targets[parent].isCritical,
+                holds.doesParent(parent, outlast: position, usual: thresholds.holds)
+            else { return nil }
+            let cause: String = "the hold is \(hold(position)), but that of the parent \(targets[parent].name.quoted) is \(hold(parent))"
+            let advice: String = "Set \(OwnHolds.label) so that the parent's hold is less than a minute longer"
+            return (targets[position].name, "\(cause), so the target can page before its parent. \(advice)")
         }
     }
 

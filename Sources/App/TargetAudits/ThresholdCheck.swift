@@ -8,6 +8,8 @@ import WatchList
 package struct ThresholdCheck: Sendable {
     let timing: RosterTiming
     let thresholds: WarningThresholds
+    /// The node's holds, with which `TargetAudit` compares those of the targets.
+    private(set) var holds: PageHolds = PageHolds()
 
     private static let maximumLines: Int = 20
 
@@ -46,7 +48,9 @@ package struct ThresholdCheck: Sendable {
 }
 
 extension ThresholdCheck {
-    package init(_ watch: NodeConfiguration.Watch) throws(HealthConfigurationError) {
+    package init(_ configuration: NodeConfiguration) throws(HealthConfigurationError) {
+        let watch: NodeConfiguration.Watch = configuration.watch
         self.init(timing: try RosterTiming(interval: watch.interval, timeout: watch.timeout), thresholds: watch.thresholds)
+        holds = configuration.holds
     }
 }

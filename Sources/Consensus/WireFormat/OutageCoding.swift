@@ -7,6 +7,7 @@ func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
     (wire.holdMilliseconds, wire.stoppedHoldMilliseconds) = (round.holds.usualMilliseconds, round.holds.stoppedMilliseconds)
     wire.intervalMilliseconds = round.holds.intervalMilliseconds
     wire.restsOnProbes = round.restsOnProbes
+    wire.appliesOwnHolds = round.appliesOwnHolds
     wire.answered = round.answered.map(\.rawValue)
     wire.independent = round.independent.map(\.rawValue)
     wire.notes = round.notes.map { note in
@@ -36,6 +37,7 @@ func readOutageRound(_ wire: WireOutageRound, _ field: String) throws(WireFormat
             usual: .milliseconds(wire.holdMilliseconds), stopped: .milliseconds(wire.stoppedHoldMilliseconds),
             interval: .milliseconds(wire.intervalMilliseconds)), notes: notes)
     round.restsOnProbes = wire.restsOnProbes
+    round.appliesOwnHolds = wire.appliesOwnHolds
     round.answered = wire.answered.map { TargetID($0) }
     round.independent = wire.independent.map { TargetID($0) }
     return round

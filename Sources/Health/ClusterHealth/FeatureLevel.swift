@@ -49,8 +49,12 @@ public enum FeatureLevel {
     /// entry requires this level, so a downgrade stays possible.
     public static let waits: UInt32 = 9
 
+    /// From this level on, a target's label `quorum_alert_for` replaces `--alert.for`. No log entry requires this level, so a downgrade
+    /// stays possible.
+    public static let ownHolds: UInt32 = 10
+
     /// The level of this program. Programs that predate feature levels report 0.
-    public static let own: UInt32 = waits
+    public static let own: UInt32 = ownHolds
 }
 
 extension RosterCommand {

@@ -35,7 +35,7 @@ struct PageWaits: Sendable {
     func events(since former: PageWaits, in view: ClusterHealthView, at time: Int64) -> [RecordedEvent] {
         func name(_ id: TargetID) -> String { view.roster.position(of: id).map { view.roster.targets[$0].name } ?? "" }
         return waits.filter { former.waits[$0.key] != $0.value }.sorted { $0.key < $1.key }.map { id, wait in
-            let own: String = wait.reason == .flapping ? "a flapping target waits five minutes" : "the former name alerts"
+            let own: String = wait.reason == .flapping ? "a flapping target waits at least five minutes" : "the former name alerts"
             let state: String = wait.isParentInMaintenance ? "in maintenance" : "down"
             return RecordedEvent(
                 .wait, of: [name(id)], wait.parent == nil ? "no page yet, because \(own)" : "no page yet, because a parent is \(state)",

@@ -279,7 +279,7 @@ extension Finding {
         case .labelsWaiting:
             FindingRow(
                 scope: .cluster, title: "Labels such as \(Words.list(names)) have no effect yet.",
-                advice: "Their targets are probed without them until every member is upgraded.", alert: nil)
+                advice: "They are ignored until every member is upgraded.", alert: nil)
         case .advice: FindingRow(scope: .member, level: .advice, title: "Something may not be meant as it is written.", alert: nil)
         }
     }

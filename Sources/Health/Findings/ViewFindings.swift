@@ -57,6 +57,7 @@ extension ClusterHealthView {
     private var waitingLabels: [Finding] {
         let labels: [String] =
             (roster.hasWaitingProbers ? [Target.probersLabel] : []) + (roster.hasWaitingChecks ? [Target.Check.status.rawValue] : [])
+            + (roster.ownHolds.isEmpty || appliesOwnHolds ? [] : [OwnHolds.label])
         return labels.isEmpty ? [] : [Finding(.labelsWaiting, names: labels)]
     }
 }

@@ -22,13 +22,15 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var checks: [String]?
     /// A hint that says which of `checks` have no effect, or suggests the label `quorum_probers` for a target that seems to be private.
     public var hint: String?
+    /// The hold that the target gets by its label `quorum_alert_for`, in words. Absent without the label.
+    public var hold: String?
     /// The uptime history. Absent until all members support it.
     public var history: HistoryDocument?
     /// The next plan or recurring window that will cover the target or node.
     public var planned: PlannedMaintenanceDocument?
 
     enum CodingKeys: String, CodingKey {
-        case kind, target, module, probers, traffic, checks, hint, history, planned, fallback
+        case kind, target, module, probers, traffic, checks, hint, hold, history, planned, fallback
         case ageSeconds = "age_seconds"
         case isStale = "stale"
         case isBlind = "blind"

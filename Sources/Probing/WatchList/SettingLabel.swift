@@ -8,7 +8,7 @@ public enum SettingLabel {
     private static let prefix: String = "quorum_"
     private static let names: [String] =
         (WarningSetting.allCases.map(\.rawValue) + ["quorum_group", "quorum_key", "quorum_title", publication, Target.probersLabel]
-        + [Dependencies.label] + Target.Check.allCases.map(\.rawValue)).sorted()
+        + [Dependencies.label, OwnHolds.label] + Target.Check.allCases.map(\.rawValue)).sorted()
 
     /// Why a check has a bad value; nil for any other label. It is an error, because a target without its check would look healthy.
     public static func error(in label: Target.Label) -> String? { label.check == nil ? nil : TargetChecks([label]).errors.first }
@@ -46,6 +46,10 @@ public enum SettingLabel {
         if label.name == publication { return ["true", "false"].contains(label.value.lowercased()) ? nil : "true, false" }
         if label.name == Target.probersLabel {
             return Target.proberNames(in: label.value) == nil ? #"names of voters, such as "a,b""# : nil
+        }
+        if label.name == OwnHolds.label {
+            guard OwnHolds.milliseconds(in: label.value) == nil else { return nil }
+            return "a duration such as 90s or 10m, from 0s to \(DurationText.format(OwnHolds.longest))"
         }
         return WarningSetting(rawValue: label.name).flatMap { $0.accepts(label.value) ? nil : $0.allowed }
     }

@@ -16,6 +16,7 @@ extension Documents {
         detail.module = detail.target.module
         detail.history = history(of: UInt64(view.roster.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
         detail.planned = nextPlan(in: view) { $0.covers(view.roster.targets[position]) }
+        detail.hold = view.hold(ofTargetAt: position)
         let target: Target = view.roster.targets[position]
         if target.hasChecks {
             detail.checks = target.checkLabels.map { "\($0.name): \($0.value)" }

@@ -13,7 +13,8 @@ extension Documents {
 
     func page(ofTargetAt position: Int, _ view: ClusterHealthView, _ titles: TargetTitles, dependents: Int? = nil) -> PageDocument? {
         var document: PageDocument? = page(
-            of: view.outage(ofTargetAt: position), parent: view.roster.dependencies.parent(of: position).map { titles.all[$0] })
+            of: view.outage(ofTargetAt: position), parent: view.roster.dependencies.parent(of: position).map { titles.all[$0] },
+            ownHold: view.roster.rows[position].isUp == true ? nil : view.activeOwnHolds.text(at: position))
         guard let dependents else { return document }
         document?.waitingTargets = dependents
         document?.text = "\(Words.number(dependents)) \(dependents == 1 ? "target waits" : "targets wait") behind it."
@@ -21,14 +22,15 @@ extension Documents {
     }
 
     /// Nil without an outage, and while the history has no decision.
-    func page(of outage: Outage.Details?, parent: String? = nil) -> PageDocument? {
+    func page(of outage: Outage.Details?, parent: String? = nil, ownHold: String? = nil) -> PageDocument? {
         guard let wait = outage?.wait else { return outage?.page.map { PageDocument(dueSince: timestamp($0.dueAt)) } }
+        let holdNote: String = ownHold.map { " (its hold is \($0))" } ?? ""
         let why: String? =
             switch wait {
             case .maintenance, .noData: nil
             case .hold where outage?.isUnconfirmed == true: "it is being probed after its maintenance"
-            case .hold: "it has not been down for long enough"
-            case .flapping: "a flapping target waits five minutes"
+            case .hold: "it has not been down for long enough" + holdNote
+            case .flapping: "a flapping target waits at least five minutes" + holdNote
             case .recovering: "it is recovering"
             case .dependency: "it depends on \(parent ?? "another target")"
             case .stopped: "after a clean shutdown, a member gets time to return"
@@ -44,7 +46,18 @@ extension Documents {
     }
 }
 
+extension OwnHolds {
+    fileprivate func text(at position: Int) -> String? { milliseconds(at: position).map { DurationText.format(.milliseconds($0)) } }
+}
+
 extension ClusterHealthView {
+    /// The hold that a target gets by its label `quorum_alert_for`, in words. Nil without the label.
+    func hold(ofTargetAt position: Int) -> String? {
+        guard roster.targets[position].label(OwnHolds.label) != nil else { return nil }
+        guard let own = roster.ownHolds.text(at: position) else { return "--alert.for, because the label \(OwnHolds.label) is invalid" }
+        return appliesOwnHolds ? "\(own) before it pages" : "--alert.for until every member is upgraded, and then \(own)"
+    }
+
     /// The start and the first cause of a target that is down. One that has failed in maintenance has no outage, and only its row.
     func failure(ofTargetAt position: Int) -> (since: WallTime, reason: String)? {
         guard let problem = roster.rows[position].problem else { return nil }

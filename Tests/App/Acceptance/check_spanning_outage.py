@@ -2,11 +2,13 @@
 
 import json
 import os
+import subprocess
 import time
 from collections import Counter
 from contextlib import ExitStack
 from pathlib import Path
 
+import pytest
 from alertmanagers import Alertmanager, Target, Webhook, watch
 from programs import Cluster, eventually
 
@@ -133,3 +135,65 @@ def test_a_sites_outage_loses_no_page_and_repeats_none(cleanup: ExitStack, tmp_p
     for name in expected:
         webhook.wait_for("resolved", PAGE, name)
     expect()
+
+
+def test_replicas_agree_on_the_pages_of_targets_with_their_own_hold(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
+    former, webhook = Path(os.environ["FORMER_BINARY"]).resolve(), Webhook(cleanup)
+    if "quorum_alert_for" in subprocess.check_output([former, "serve", "--help"], text=True):
+        pytest.skip("the former program already knows the label")
+    alertmanager = Alertmanager(cleanup, tmp_path / "am", webhook)
+    holds = {"old": "1h", "mixed": "1h", "printer": "1h", "shop": "0s", "usual": "", "again": "1h", "last": ""}
+    targets = {name: Target(cleanup) for name in [*holds, *(f"healthy{number}" for number in range(8))]}
+    (tmp_path / "targets.json").write_text(json.dumps(
+        [{"targets": [one.address], "labels": {"member": name, "quorum_alert_for": holds.get(name, "")}} for name, one in targets.items()]))
+    # Without snapshots, a node that restarts applies all rounds again, by the rule of its present version.
+    cluster = Cluster(cleanup, tmp_path, former, "--watch.file=tcp=targets.json", "--watch.interval=1s", "--alert.for=4s",
+                      f"--alert.alertmanager={alertmanager.url}")
+    states = dict.fromkeys(targets, "up")
+    cluster.wait_for(states)
+    due: dict[str, str] = {}
+
+    def fail(*names: str) -> None:
+        for name in names:
+            targets[name].kill()
+            states[name] = "down"
+            cluster.wait_for(states)
+
+    def expect(*names: str) -> None:
+        """These page too. Every replica has the same pages, and no earlier page has changed."""
+        def agreed() -> dict[str, str]:
+            a, b, c = ({name: one["page"]["due_since"] for name, one in cluster.targets(node).items() if "due_since" in one.get("page", {})}
+                       for node in "abc")
+            assert a == b == c and set(a) == {*due, *names} and due.items() <= a.items()
+            assert pages(webhook) == dict.fromkeys(a, 1)
+            return a
+        due.update(eventually(agreed))
+
+    def install(program: Path, names: str, *paging: str) -> None:
+        cluster.command[0] = program
+        for name in names:
+            cluster.kill(name)
+            cluster.start(name)
+            lead(cluster, alertmanager, name)
+            expect(*paging)
+
+    def expect_remark(is_shown: bool) -> None:
+        assert ("quorum_alert_for have no effect yet" in " ".join(cluster.run("status").stdout.split())) == is_shown
+
+    fail("old")
+    expect("old")
+    install(binary, "ab")
+    fail("mixed")
+    expect("mixed")
+    eventually(lambda: expect_remark(True))
+    assert "until every member is upgraded" in cluster.succeed("watch", "show", "printer")
+    install(binary, "c")
+    eventually(lambda: expect_remark(False))
+    fail("printer", "shop", "usual")
+    expect("shop", "usual")
+    lead(cluster, alertmanager, "a")
+    expect()
+    install(former, "abc", "printer")
+    install(binary, "abc")
+    fail("again", "last")
+    expect("last")

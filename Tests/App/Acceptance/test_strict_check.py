@@ -32,6 +32,8 @@ def check(binary, tmp_path):
 @pytest.mark.parametrize(("targets", "flags", "kind", "position"), [
     (group("member: api") + group("member: api", "http://other.example/"), [], "entry_ignored", "targets.yml:3:13"),
     (group("quorum_jsn: body.ok"), [], "entry_ignored", "targets.yml:2:12"),
+    (group("quorum_alert_for: 10"), [], "entry_ignored", "targets.yml:2:12"),
+    (group("quorum_alert_for: 25h"), [], "entry_ignored", "targets.yml:2:12"),
     (group("module: htp_2xx"), [], "entry_ignored", "targets.yml:2:12"),
     (group("quorum_status: 200", "db.example:5432"), [], "label_ignored", None),
     (group("module: privat"), ["--probe.config-file=modules.yml"], "targets_unknown", None),
@@ -92,6 +94,17 @@ def test_what_cannot_work_with_its_module_gets_advice(check: Callable, tmp_path:
     (tmp_path / "own.yml").write_text(f"modules:\n  own: {{prober: {module}}}")
     status, output = check(group(f"module: own, {label}", "db.example:53"), "--probe.config-file=own.yml", "--strict")
     assert status == 0 and [(one["level"], words in one["text"]) for one in output["findings"]] == ([("advice", True)] if words else [])
+
+
+@pytest.mark.parametrize(("parent", "child", "usual", "warns"), [
+    ("quorum_alert_for: 90s", "", "30s", True), ("quorum_alert_for: 89s", "", "30s", False), ("quorum_alert_for: 10m", "", "10m", False),
+    ("quorum_alert_for: 1d", "quorum_alert_for: 24h", "30s", False), ("", "quorum_alert_for: 0s", "5m", True),
+    ("", "quorum_alert_for: 0s", "30s", False),
+])
+def test_a_parent_that_would_page_after_its_targets_gets_advice(check: Callable, parent: str, child: str, usual: str, warns: bool) -> None:
+    children = "".join(group(f"module: http_2xx, quorum_depends_on: gateway, {child}", f"http://shop.example/{n}") for n in range(50))
+    status, output = check(group(f"module: http_2xx, member: gateway, {parent}") + children, f"--alert.for={usual}", "--strict")
+    assert status == 0 and ["can page before its parent" in one["text"] for one in output["findings"]] == [True] * warns
 
 
 def test_much_advice_hides_no_entry_without_effect(check: Callable) -> None:

@@ -79,6 +79,7 @@ import WireFormat
     @Test(arguments: [true, false]) func theEvidenceOfDependenciesIsKept(restsOnProbes: Bool) throws {
         var outages = OutageRound(holds: PageHolds())
         outages.restsOnProbes = restsOnProbes
+        outages.appliesOwnHolds = !restsOnProbes
         outages.answered = [TargetID(1), TargetID(4)]
         outages.independent = [TargetID(2)]
         var round = Examples.round

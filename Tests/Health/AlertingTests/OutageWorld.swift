@@ -13,6 +13,8 @@ struct OutageWorld {
     var holds: PageHolds? = PageHolds()
     /// False beside version 0.6.0.
     var restsOnProbes = true
+    /// False beside version 1.3.
+    var appliesOwnHolds: Bool = true
     /// Whether the probers confirm each state as soon as a page asks for that.
     var answers = true
     private var now: Int64 = 0
@@ -61,6 +63,7 @@ struct OutageWorld {
             settings: VerdictSettings())
         round.outages = holds.map { OutageRound(holds: $0) }
         round.outages?.restsOnProbes = restsOnProbes
+        round.outages?.appliesOwnHolds = appliesOwnHolds
         if answers {
             let asking = OpenOutages(undecided: view).targets.filter(\.details.awaitsProbes)
             round.outages?.answered = asking.map { view.roster.rows[$0.position].id }

@@ -9,7 +9,7 @@ import Testing
     @Test(arguments: [
         ("quorum_slow_abvoe: 10s", "did you mean quorum_slow_above?"), ("quorum_slow: 10s", "did you mean quorum_slow_above?"),
         ("quorum_prober: a", "did you mean quorum_probers?"), ("qourum_title: A", "did you mean quorum_title?"),
-        ("QUORUM_PUBLIC: true", "did you mean quorum_public?"), ("quorum_colour: red", "known are quorum_body, "),
+        ("QUORUM_PUBLIC: true", "did you mean quorum_public?"), ("quorum_colour: red", "known are quorum_alert_for, "),
         ("quorum_: a", "known are "), ("quorum_public: maybe", "allowed: true, false"), ("quorum_slow_above: 10", "such as 1.5s"),
     ])
     func aSettingWithoutEffectGetsAWarning(label: String, words: String) throws {

@@ -64,7 +64,7 @@ extension Exporter {
         var (report, store): (CheckReport, StoreCheck) = (CheckReport(), .absent)
         var files: FileCheck = FileCheck([], moduleFile: nil)
         func checkFiles(_ configuration: NodeConfiguration) throws {
-            files = FileCheck(configuration, thresholds: try ThresholdCheck(configuration.watch))
+            files = FileCheck(configuration, thresholds: try ThresholdCheck(configuration))
             guard files.errors.isEmpty else { throw ConfigurationMistakes(lines: files.errors) }
         }
         do throws(ConfigurationMistakes) {
@@ -93,7 +93,7 @@ extension Exporter {
     public static func reportOnFiles(of configuration: NodeConfiguration, voters: [String]? = nil) -> CheckReport {
         var report: CheckReport = CheckReport()
         do {
-            let files: FileCheck = FileCheck(configuration, thresholds: try ThresholdCheck(configuration.watch))
+            let files: FileCheck = FileCheck(configuration, thresholds: try ThresholdCheck(configuration))
             let strangers: Finding? = Finding(.proberUnknown, lines: voters.flatMap { files.targets?.strangeProbers(besides: $0) } ?? [])
             let unused: Finding? = Finding(.advice, remarks: configuration.remarks.filter { $0.level == .ineffective })
             (report.errors, report.findings) = (files.errors, files.findings + [strangers, unused].compactMap(\.self))

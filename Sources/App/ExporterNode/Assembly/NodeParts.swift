@@ -74,7 +74,7 @@ struct NodeParts {
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
             exportsLatency: configuration.watch.exportsLatency, polledSources: configuration.prometheus.servers,
             silences: silences?.board, holds: configuration.holds)
-        thresholds = try ThresholdCheck(configuration.watch)
+        thresholds = try ThresholdCheck(configuration)
 
         record = driver.events.map { [documents, findings] inbox in
             EventRecorder(configuration, inbox: inbox, documents: documents, logger: logger) { problem in

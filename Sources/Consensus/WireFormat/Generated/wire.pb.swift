@@ -3294,6 +3294,7 @@ struct WireOutageRound: ProtobufMessage {
     var restsOnProbes: Bool = false
     var answered: [UInt32] = []
     var independent: [UInt32] = []
+    var appliesOwnHolds: Bool = false
     var unknownFields: [UInt8] = []
 
     struct Note: ProtobufMessage {
@@ -3329,6 +3330,7 @@ struct WireOutageRound: ProtobufMessage {
             case 50: try reader.packed(&answered) { reader throws(MalformedProtobuf) in try reader.uint32() }
             case 56: independent.append(try reader.uint32())
             case 58: try reader.packed(&independent) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 64: appliesOwnHolds = try reader.bool()
             default: return false
         }
         return true
@@ -3341,5 +3343,6 @@ struct WireOutageRound: ProtobufMessage {
         if restsOnProbes != false { writer.tag(40); writer.bool(restsOnProbes) }
         if !answered.isEmpty { writer.tag(50); writer.packed(answered) { $0.uint32($1) } }
         if !independent.isEmpty { writer.tag(58); writer.packed(independent) { $0.uint32($1) } }
+        if appliesOwnHolds != false { writer.tag(64); writer.bool(appliesOwnHolds) }
     }
 }

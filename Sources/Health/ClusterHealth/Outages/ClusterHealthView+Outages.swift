@@ -56,7 +56,7 @@ extension ClusterHealthView {
         var open: OpenOutages = decidesTargets ? OpenOutages(undecided: self) : OpenOutages(membersOf: self)
         let paged: Int = open.targets.count { $0.details.page != nil }
         if round.roster?.change?.changesTargets == true { open.followEdit(of: roster, wall: round.wallTime) }
-        open.decide(self, outages.holds, restsOnProbes: outages.restsOnProbes)
+        open.decide(self, outages.holds, outages.appliesOwnHolds ? roster.ownHolds : OwnHolds([]), restsOnProbes: outages.restsOnProbes)
         store(open)
         let alerting: [OpenOutages.Item] = open.targets.filter { $0.details.page != nil }
         guard haveTargetsChanged || alerting.count != paged else { return }

@@ -38,13 +38,15 @@ extension OpenOutages {
     }
 
     /// The state of a target's parent, as `PageRule` needs it. Call this only after the rule has run for the parent's outage.
-    func parent(of item: Item, in roster: Roster, _ rule: PageRule) -> PageRule.Parent {
+    func parent(of item: Item, in roster: Roster, _ rule: PageRule, _ ownHolds: OwnHolds) -> PageRule.Parent {
         guard let position = roster.dependencies.parent(of: item.position), roster.targets[position].isCritical else { return .none }
         guard roster.isDown(at: position) else { return .notDown }
         guard roster.maintenance(of: roster.rows[position].id, at: rule.time) == nil else { return rule.restsOnProbes ? .covers : .none }
         guard let parent = details(at: position) else { return .notDown }
         if !rule.restsOnProbes, item.details.verdictAt.millisecondsSince(parent.verdictAt) > PageRule.dependentMilliseconds { return .none }
         if parent.page != nil || parent.isCovered { return .covers }
+        // The parent's wait can last for its whole hold while nobody is paged, so a target with a much shorter hold does not share it.
+        if ownHolds.doesParent(position, outlast: item.position, usual: rule.holds) { return .down }
         return rule.restsOnProbes && parent.wait == .dependency ? .waits : .down
     }
 }

@@ -19,7 +19,7 @@ public struct OpenOutages: Equatable, Sendable {
     /// - Complexity: O(open outages × log targets), and O(targets) without details.
     public init(_ view: ClusterHealthView, holds: PageHolds) {
         self.init(undecided: view)
-        if !view.keepsOutageDetails { decide(view, holds, restsOnProbes: false) }
+        if !view.keepsOutageDetails { decide(view, holds, OwnHolds([]), restsOnProbes: false) }
     }
 
     /// Collects the outages with the decisions that the history has stored, without running `PageRule`.
@@ -44,7 +44,7 @@ public struct OpenOutages: Equatable, Sendable {
     public func details(at position: Int) -> Outage.Details? { index(of: position).map { targets[$0].details } }
 
     /// Runs the `PageRule` for each outage, as of the view's last round.
-    mutating func decide(_ view: ClusterHealthView, _ holds: PageHolds, restsOnProbes: Bool) {
+    mutating func decide(_ view: ClusterHealthView, _ holds: PageHolds, _ ownHolds: OwnHolds, restsOnProbes: Bool) {
         guard let time = view.clusterTime, let wall = view.wallTime else { return }
         let rule: PageRule = PageRule(holds: holds, restsOnProbes: restsOnProbes, time: time)
         func decide(_ outage: inout Outage.Details, _ situation: PageRule.Situation, of subject: Target, since: () -> WallTime) {
@@ -71,7 +71,7 @@ public struct OpenOutages: Equatable, Sendable {
         for index in parentsFirst(in: view.roster) {
             let item: Item = targets[index]
             var outage: Outage.Details = item.details
-            decide(&outage, situation(of: item, in: view, rule), of: view.roster.targets[item.position]) {
+            decide(&outage, situation(of: item, in: view, rule, ownHolds), of: view.roster.targets[item.position]) {
                 isMost = isMost ?? RosterOverview(view.roster, at: time).isMostDown(alerting: targets.filter { $0.details.page != nil })
                 // Choose the value of the alert's label `since`. In a mass failure, it is the incident's start. But if the target has
                 // recovered and failed again within the incident, use the new outage's start, so that the second alert differs from the
@@ -104,19 +104,20 @@ public struct OpenOutages: Equatable, Sendable {
         }
     }
 
-    private func situation(of item: Item, in view: ClusterHealthView, _ rule: PageRule) -> PageRule.Situation {
+    private func situation(of item: Item, in view: ClusterHealthView, _ rule: PageRule, _ ownHolds: OwnHolds) -> PageRule.Situation {
         let roster: Roster = view.roster
         let time: ClusterTime = rule.time
         let row: TargetRow = roster.rows[item.position]
         var situation: PageRule.Situation = PageRule.Situation(
             isInMaintenance: roster.maintenance(of: row.id, at: time) != nil, hasData: roster.isDown(at: item.position),
-            isFlapping: row.isFlapping(at: time), intervalMilliseconds: roster.targets[item.position].intervalMilliseconds)
+            isFlapping: row.isFlapping(at: time), intervalMilliseconds: roster.targets[item.position].intervalMilliseconds,
+            ownHoldMilliseconds: ownHolds.milliseconds(at: item.position))
         if let twin = item.details.twin.flatMap({ roster.position(of: TargetID(UInt32(truncatingIfNeeded: $0))) }) {
             situation.doesTwinAlert =
                 roster.targets[twin].hasSameProbe(as: roster.targets[item.position])
                 && details(at: twin)?.page?.subject.routingLabels == roster.targets[item.position].routingLabels
         }
-        situation.parent = parent(of: item, in: roster, rule)
+        situation.parent = parent(of: item, in: roster, rule, ownHolds)
         if item.details.followsMaintenance, situation.parent.isDown, let ledger = view.uptime?.targets {
             situation.wasLatelyInMaintenance =
                 ledger.totals(of: UInt64(row.id.rawValue), last: Int64(PageRule.warningMilliseconds)).maintenance > 0

@@ -28,6 +28,7 @@ extension OutageRound {
         guard view.member(below: FeatureLevel.outages) == nil, view.rows.values.contains(where: { $0.sample != nil }) else { return nil }
         self.init(holds: holds)
         restsOnProbes = view.member(below: FeatureLevel.waits) == nil
+        appliesOwnHolds = view.appliesOwnHolds
         guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.roster.isBlind else { return }
         let all: ProberSet = ProberSet(names: nil, in: view.membership)
         let ready: [TargetReport] = reports.filter { $0.isReady && all.voters.contains($0.observer) }

@@ -13,6 +13,8 @@ public struct OutageRound: Equatable, Sendable {
     /// Whether pages wait for new probes (see `Inquiry`), which they do if all members have `FeatureLevel.waits`. Otherwise each replica
     /// decides about pages as version 0.6.0 does, and `answered` and `independent` are empty.
     public var restsOnProbes: Bool = true
+    /// Whether the targets' `OwnHolds` apply, which they do if all members have `FeatureLevel.ownHolds`.
+    public var appliesOwnHolds: Bool = true
     /// The targets whose `Inquiry` most probers have answered, ascending.
     public var answered: [TargetID] = []
     /// The targets that have responded to most probers while the target's parent was down, sorted by ID.

@@ -50,6 +50,8 @@ struct PageRule {
         var isFlapping: Bool = false
         /// The target's own probe interval, or 0 for the default.
         var intervalMilliseconds: UInt32 = 0
+        /// The target's own hold, which replaces `--alert.for`.
+        var ownHoldMilliseconds: UInt32?
         /// How much of `--alert.stopped-for` is left for this outage of a member that was shut down cleanly.
         var excusedMilliseconds: UInt64 = 0
         var doesTwinAlert: Bool = false
@@ -86,7 +88,7 @@ struct PageRule {
     /// The timeout for new probes after a parent or twin has stopped holding back a page. If the hold is longer, the hold is the timeout.
     static let releasedMilliseconds: UInt64 = 120_000
     /// If a page still waits for a parent this long after the target's "down" verdict, a warning is raised
-    /// (`Outage.Details.hasWaitedLong`). If `--alert.for` is longer, the warning is raised after that time instead.
+    /// (`Outage.Details.hasWaitedLong`). If the target's hold is longer, the warning is raised after that time instead.
     static let warningMilliseconds: UInt64 = 300_000
 
     /// Sets the outage's `wait`, which is nil when its page is due.
@@ -104,7 +106,7 @@ struct PageRule {
         if !restsOnProbes { outage.forgetEvidence() }
         outage.wait = wait(of: outage, situation)
         guard mayWait, outage.wait != nil else { return outage.stopWaiting() }
-        let isLate: Bool = time.millisecondsSince(outage.verdictAt) >= max(Self.warningMilliseconds, UInt64(holds.usualMilliseconds))
+        let isLate: Bool = time.millisecondsSince(outage.verdictAt) >= max(Self.warningMilliseconds, configuredHold(situation))
         let waitsBehindParent: Bool = outage.isBehind && outage.wait == .dependency
         if isLate, waitsBehindParent, !situation.wasLatelyInMaintenance { outage.hasWaitedLong = true }
     }
@@ -113,7 +115,7 @@ struct PageRule {
         let released: UInt64 =
             restsOnProbes ? Self.afterMaintenanceMilliseconds : releaseHold(intervalMilliseconds: situation.intervalMilliseconds)
         return max(
-            UInt64(holds.usualMilliseconds), situation.isFlapping ? Self.flappingMilliseconds : 0,
+            configuredHold(situation), situation.isFlapping ? Self.flappingMilliseconds : 0,
             outage.followsMaintenance ? Self.afterMaintenanceMilliseconds : 0, outage.isReleased ? released : 0,
             outage.isUnconfirmed ? Self.unconfirmedMilliseconds : 0)
     }
@@ -129,6 +131,8 @@ struct PageRule {
         let forAncestors: UInt64 = outage.inquiry?.subject == .ancestors ? inquiryTimeout(of: outage, hold: hold) : hold
         return time.millisecondsSince(outage.heldSince) >= max(forParent, forAncestors)
     }
+
+    private func configuredHold(_ situation: Situation) -> UInt64 { UInt64(situation.ownHoldMilliseconds ?? holds.usualMilliseconds) }
 
     private func inquiryTimeout(of outage: Outage.Details, hold: UInt64) -> UInt64 {
         outage.isReleased ? max(hold, Self.releasedMilliseconds) : hold + Self.parentMilliseconds

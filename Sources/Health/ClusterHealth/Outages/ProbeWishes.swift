@@ -27,6 +27,7 @@ extension ClusterHealthView {
         guard let ledger = uptime?.targets, !ledger.open.isEmpty, let time = clusterTime else { return [] }
         let later = ClusterTime(milliseconds: time.milliseconds &+ milliseconds)
         let rule = PageRule(holds: holds, restsOnProbes: member(below: FeatureLevel.waits) == nil, time: later)
+        let ownHolds: OwnHolds = activeOwnHolds
         return ledger.open.compactMap { index in
             let id = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
             guard let details = ledger.tracks[index].details, details.page == nil, !details.isCovered, details.wait != .maintenance,
@@ -34,7 +35,8 @@ extension ClusterHealthView {
             else { return nil }
             let situation = PageRule.Situation(
                 isInMaintenance: false, hasData: true, isFlapping: roster.rows[position].isFlapping(at: later),
-                intervalMilliseconds: roster.targets[position].intervalMilliseconds)
+                intervalMilliseconds: roster.targets[position].intervalMilliseconds,
+                ownHoldMilliseconds: ownHolds.milliseconds(at: position))
             return rule.mayPageWithoutNewProbe(details, situation) ? id : nil
         }
     }

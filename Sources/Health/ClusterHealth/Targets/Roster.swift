@@ -36,6 +36,7 @@ public struct Roster: Equatable, Sendable {
     public private(set) var requiredLevel: UInt32 = 0
     private(set) var groupsByProbers: ProberGroups = ProberGroups()
     public private(set) var dependencies: Dependencies = Dependencies([])
+    public private(set) var ownHolds: OwnHolds = OwnHolds([])
     /// Whether some targets have `Target.Check` labels that probers ignore for now, because `requiredLevel` is below `FeatureLevel.checks`.
     public private(set) var hasWaitingChecks: Bool = false
 
@@ -158,6 +159,7 @@ public struct Roster: Equatable, Sendable {
     private mutating func readSettings() {
         groupsByProbers = ProberGroups(targets, isSetting: requiredLevel >= FeatureLevel.probers)
         dependencies = Dependencies(targets)
+        ownHolds = OwnHolds(targets)
         hasWaitingChecks = requiredLevel < FeatureLevel.checks && targets.contains(where: \.hasChecks)
     }
 

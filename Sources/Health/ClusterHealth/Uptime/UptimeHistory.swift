@@ -22,7 +22,7 @@ public struct UptimeHistory: Equatable, Sendable {
     /// rounds while it was downgraded falls behind, and fetches another replica's history.
     ///
     /// A round with `OutageRound.restsOnProbes` counts twice. Version 0.6.0 applies such a round differently, and counts it only once. So a
-    /// replica of that version falls behind too.
+    /// replica of that version falls behind too. `OutageRound.appliesOwnHolds` adds a third count, which does the same for version 1.3.
     private var detailedRounds: Int64 = 0
     /// The recent mass failures, oldest first. Only the last one can still be ongoing.
     public private(set) var massFailures: [MassFailure] = []
@@ -206,7 +206,8 @@ public struct UptimeHistory: Equatable, Sendable {
     }
 
     mutating func take(_ round: OutageRound, at time: ClusterTime) {
-        (keepsDetails, detailedRounds) = (true, (detailedRounds + (round.restsOnProbes ? 2 : 1)).packable)
+        let weight: Int64 = 1 + (round.restsOnProbes ? 1 : 0) + (round.appliesOwnHolds ? 1 : 0)
+        (keepsDetails, detailedRounds) = (true, (detailedRounds + weight).packable)
         for note in round.notes { targets.take(note) }
         targets.takeEvidence(of: round, at: time)
     }

@@ -112,7 +112,7 @@ function recentProbes(recent, slowest) {
 const lastFailure = ({ reason, detail, age_seconds: age }) =>
   el("p", "quiet failure", `Last failure ${ago(1000 * age)}: ${detail || reasonText(reason)}`);
 
-function facts({ target, module, checks, planned, traffic, certificate_expires: expires, certificate_note: note }, now) {
+function facts({ target, module, checks, hold, planned, traffic, certificate_expires: expires, certificate_note: note }, now) {
   const left = Date.parse(expires) - now;
   const labels = shownLabels(target).map(([name, value]) =>
     Object.assign(el("a", "", `${name} ${value}`), { href: `?${new URLSearchParams({ label: `${name}:${value}` })}` }));
@@ -120,7 +120,7 @@ function facts({ target, module, checks, planned, traffic, certificate_expires: 
     ["Name", target.title && target.name], ["Address", target.address], ["Module", module], ["Labels", labels.length > 0 && el("span", "labels", ...labels)],
     ["Checks", checks && el("span", "", ...checks.map(check => el("div", "", check)))], ["Probers", target.labels.quorum_probers],
     ["Certificate", expires && `${left > 0 ? `Expires in ${span(left)}` : `Expired ${ago(-left)}`} (${moment(expires, now)})${note ? `; ${note}` : ""}`],
-    ["Traffic", traffic && sentence(traffic.summary)],
+    ["Traffic", traffic && sentence(traffic.summary)], ["Hold", hold],
     ["Maintenance", maintenance(target) || "None"], ["Planned", planned && `${plannedTime(planned, now)}: ${planned.reason}`],
   ];
 }
