@@ -38,7 +38,7 @@ groups:
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
       - alert: QuorumServerDown
-        # Add no `for` here either. Change the nodes' --alert.for instead.
+        # Add no `for` here either. Change the nodes' --alert.for instead, or give the target the label quorum_alert_for.
         expr: |
           topk by (cluster, job, member, since) (1, last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[75s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[1h]) and on (cluster)

@@ -1677,6 +1677,10 @@ groups:
             (
               timestamp(quorum_page_waiting{reason=~"recovering|dependency"})
               or timestamp(quorum_page_waiting{exported_reason=~"recovering|dependency"})
+              or
+              # The cluster's hold counts only for a target that has one of its own.
+              (timestamp(quorum_page_waiting{reason=~"hold|flapping"}) or timestamp(quorum_page_waiting{exported_reason=~"hold|flapping"}))
+              and on (cluster, job, member) server:quorum_server_down:newest{quorum_alert_for!=""}
             )
             >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
             or
@@ -1879,7 +1883,7 @@ groups:
           (
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
-              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers, quorum_depends_on,
+              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers, quorum_depends_on, quorum_alert_for,
               quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within, quorum_fallback_warning
             )
             topk by (cluster, job, member) (1, server:quorum_server_down:lasting)
@@ -2111,7 +2115,7 @@ groups:
           (
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
-              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers, quorum_depends_on,
+              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers, quorum_depends_on, quorum_alert_for,
               quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within, quorum_fallback_warning
             )
             topk by (cluster, job, member) (1, server:quorum_server_warning:labels)
