@@ -11,14 +11,15 @@ extension DeliverySimulation {
             // People edit most while something is down.
             guard chance(once: target.isInMaintenance ? 15 : target.awaitsPage ? 12 : target.downSince != nil ? 70 : 400) else { continue }
             switch target.isInMaintenance && chance(once: 2)
-                ? "maintain" : pick(["move", "move", "move", "rename", "rename", "team", "maintain"])
+                ? "maintain" : pick(["move", "move", "move", "rename", "rename", "team", "hold", "maintain"])
             {
             case "move": (target.moves, target.decidedAt) = (target.moves + 1, now + pick([1_000, 4_000]))
             case "rename": (target.renames, target.decidedAt) = (target.renames + 1, now + pick([1_000, 4_000]))
             case "team": (target.teams, target.interruptedAt) = (target.teams + 1, now)
+            case "hold": target.ownHold = pick([nil, 4_000, 25_000, 80_000])
             default:
                 target.isInMaintenance.toggle()
-                if target.isInMaintenance { target.interruptedAt = now }
+                if target.isInMaintenance { target.interruptedAt = now } else { target.resumedAt = now }
                 if target.isDownUnseen { (target.isDownUnseen, target.downSince, target.changedAt) = (false, now, now) }
             }
             target.editedAt = now
@@ -95,7 +96,10 @@ extension DeliverySimulation {
 
     private func definition(of target: Subject) -> Target {
         let parent = target.parent.flatMap { name in targets.first { $0.name == name } }?.listedName ?? ""
-        let labels = [(Dependencies.label, parent), ("severity", target.isCritical ? "" : "warning"), ("team", target.team)]
+        let labels = [
+            ("quorum_alert_for", target.ownHold.map { "\($0)ms" } ?? ""), (Dependencies.label, parent),
+            ("severity", target.isCritical ? "" : "warning"), ("team", target.team),
+        ]
         return Target(
             name: target.listedName, address: "\(target.name):\(22 + target.moves)",
             labels: labels.filter { !$1.isEmpty }.map { Target.Label(name: $0, value: $1) })

@@ -49,6 +49,8 @@ extension DeliverySimulation {
         var moves = 0
         var teams = 0
         var parent: String?
+        /// The milliseconds of its label `quorum_alert_for`.
+        var ownHold: Int64?
         var isInMaintenance = false
         /// It has failed in maintenance, so its outage has yet to begin.
         var isDownUnseen = false
@@ -58,6 +60,8 @@ extension DeliverySimulation {
         var decidedAt: Int64 = 0
         /// When a maintenance or a new team last gave cause for a resolve.
         var interruptedAt: Int64 = -1
+        /// When its last maintenance ended.
+        var resumedAt: Int64 = -1
         /// Its page in the history. `StoryChecks` compares that with the world, and the other checks follow it to the receivers.
         var page: (member: String, dueAt: Int64)?
         /// The start of its last outage whose page was due.
@@ -71,6 +75,7 @@ extension DeliverySimulation {
         var rebooting: (away: Int64, running: Int64)?
 
         var listedName: String { renames == 0 ? name : "\(name).\(renames)" }
+        var hold: Int64 { ownHold ?? DeliverySimulation.hold }
         var team: String { teams == 0 ? "" : "\(teams)" }
         /// It is down, and a resolve of an earlier page waits to tell how that ends.
         var awaitsPage: Bool { downSince != nil && page == nil }

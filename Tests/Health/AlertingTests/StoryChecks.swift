@@ -6,7 +6,7 @@ import RaftCore
 struct StoryChecks {
     enum Premise: CaseIterable {
         case movedInHold, renamedWhilePaged, renamedWhileSilenced, pagedAfterMaintenance, waitedBehindParent, pagedAfterParent
-        case massFailure, resolvedWithLength
+        case massFailure, resolvedWithLength, pagedAfterShortHold, pagedAfterLongHold, holdRaisedWhilePaged
     }
 
     struct TrueOutage {
@@ -108,6 +108,7 @@ struct StoryChecks {
             return expect(subject.page == nil, "\(name) pages in maintenance", world)
         }
         if let page = before.page {
+            if subject.hold > before.hold { reached.insert(.holdRaisedWhilePaged) }
             if subject.renames > before.renames { reached.insert(silenced[name] == [start] ? .renamedWhileSilenced : .renamedWhilePaged) }
             return expect(subject.page?.member == page.member, "the page of \(name) does not last", world)
         }
@@ -119,10 +120,15 @@ struct StoryChecks {
             if excused > start { reached.insert(subject.interruptedAt > start ? .pagedAfterMaintenance : .pagedAfterParent) }
             let isBehindParent: Bool = parent.map { Self.verdict(of: $0, world) != nil && ($0.page != nil || $0.isInMaintenance) } ?? false
             let isNeedless: Bool = isBehindParent && outlived <= 60_000 && before.interruptedAt < 0 && parent?.editedAt ?? 0 < start
-            return expect(world.now - start >= DeliverySimulation.hold && !isNeedless, "\(name) pages without need", world)
+            if world.now - start < DeliverySimulation.hold { reached.insert(.pagedAfterShortHold) }
+            if subject.hold > DeliverySimulation.hold { reached.insert(.pagedAfterLongHold) }
+            // In the second of an edit, a round comes before the edit too.
+            return expect(world.now - start >= min(before.hold, subject.hold) && !isNeedless, "\(name) pages without need", world)
         }
         if subject.moves > before.moves { reached.insert(.movedInHold) }
-        var limit: Int64 = Self.hold(of: subject, world)
+        // After a maintenance or a parent's outage, the hold is at least 10 s.
+        let mayHaveRestarted: Bool = subject.parent != nil || subject.resumedAt >= start
+        var limit: Int64 = max(Self.hold(of: subject, world), mayHaveRestarted ? 10_000 : 0)
         var decidedAt: Int64 = subject.decidedAt
         if let parent {
             // It waits for a probe of its ancestors, and then for one of itself.
@@ -131,7 +137,7 @@ struct StoryChecks {
             let parentWaits: Bool = world.now < waitsUntil[parent.name] ?? 0
             // Its hold begins again when the parent recovers, and only once both have data.
             if isBehind, parent.page != nil || parent.isInMaintenance || parentWaits {
-                if world.now - start > DeliverySimulation.hold { reached.insert(.waitedBehindParent) }
+                if world.now - start > subject.hold { reached.insert(.waitedBehindParent) }
                 excusedAt[name] = world.now + 4_000
             } else if !isBehind, behind.contains(name) {
                 excusedAt[name] = world.now + 4_000
@@ -156,7 +162,7 @@ struct StoryChecks {
 
     private static func hold(of subject: DeliverySimulation.Subject, _ world: DeliverySimulation) -> Int64 {
         let isFlapping = world.position(of: subject).map { world.recorder.roster.rows[$0].isFlapping(at: world.time(world.now)) } ?? false
-        return isFlapping ? 300_000 : DeliverySimulation.hold
+        return isFlapping ? 300_000 : subject.hold
     }
 
     private mutating func lookAtSilences(_ world: DeliverySimulation) {

@@ -15,6 +15,8 @@ struct TargetPlan: Sendable {
     /// How each server is probed; empty when all are plain TCP targets.
     private(set) var kinds: [Kind] = []
     private(set) var probers: ProberChoice = .all
+    /// Whether the lists give servers the label `quorum_alert_for`.
+    private(set) var hasOwnHolds: Bool = false
     /// The timeout of the module `slow`, which is twice as long in the module file of one machine.
     private var slowTimeout = Duration.zero
     private var oddMachine = -1
@@ -59,6 +61,7 @@ struct TargetPlan: Sendable {
         let hasSites: Bool = plan.scenario == .privateNetworks
         count = isOn ? random.element(of: hasSites ? [9, 12] : [3, 4, 5, 6, 8, 8, 12, 20]) : 0
         probers = hasSites ? .sites : isOn && plan.scenario == nil && plan.seed % 5 < 2 ? .drawn : .all
+        hasOwnHolds = plan.seed % 7 < 4
         // A rack that dies needs two targets beside the one that some probers cannot reach.
         let killsRack = plan.scenario?.killsRack == true
         racks = 1 + Int(random.number(below: UInt64(max(1, count / (killsRack ? 3 : 2)))))

@@ -75,7 +75,8 @@ struct TargetWorld {
     private func target(_ server: Int, port: Int, isRelabelled: Bool, probers: Target.Label? = nil) -> Target {
         let name = TargetWorld.name(of: server)
         let rack = Target.Label(name: "rack", value: "r\(servers[server].rack)")
-        let label = [isRelabelled ? Target.Label(name: "job", value: "web") : nil, probers, rack].compactMap { $0 }
+        let hold: Target.Label? = plan.hasOwnHolds ? HoldTruth.label(server + (isRelabelled ? lists.count : 0)) : nil
+        let label = [isRelabelled ? Target.Label(name: "job", value: "web") : nil, hold, probers, rack].compactMap { $0 }
         var target = Target(name: name, address: "\(name):\(port)", labels: label)
         let kind = plan.kinds.isEmpty ? TargetPlan.Kind() : plan.kinds[server]
         (target.module, target.intervalMilliseconds) = (kind.module, kind.intervalMilliseconds)

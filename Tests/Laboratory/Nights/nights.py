@@ -118,8 +118,9 @@ def play_inside(program: Path, name: str, folder: Path, scratch: Path) -> int:
     case = CASES.get(name)
     has_gateways = case.has_gateways if case else int(name) >= plan.FIRST_SEED_WITH_GATEWAYS
     minutely = case.minutely if case else plan.MINUTELY
+    holds = dict(case.holds) if case else plan.holds(int(name))
     with ExitStack() as stack:
-        world = World(stack, program, folder, scratch, has_gateways, minutely.split())
+        world = World(stack, program, folder, scratch, has_gateways, minutely.split(), holds)
         world.play(case.steps if case else plan.schedule(int(name)), case.calm_seconds if case else CALM_SECONDS)
     return 0
 

@@ -80,6 +80,13 @@ def test_a_page_counts_for_the_next_failure_only_while_it_is_open() -> None:
     assert broken(*night, *paged("t00", 5, 60, 105)) == {"lost/page"}
 
 
+def test_a_target_pages_after_its_own_hold() -> None:
+    usual, later = ([*down("t00", 0, 400), *paged("t00", 5, time, 405)] for time in (75, 230))
+    assert broken(*usual) == broken(*later, holds={"t00": 200}) == set()
+    assert broken(*usual, holds={"t00": 200}) == {"false/early"}
+    assert broken(*usual, holds={"t00": 15}) == broken(*later) == {"late/page"}
+
+
 def test_a_flapping_target_pages_after_its_longer_hold() -> None:
     blips = [deed for start in (0, 40, 80) for deed in down("t00", start, start + 10)]
     assert broken(*blips, *down("t00", 120, 400)) == set()

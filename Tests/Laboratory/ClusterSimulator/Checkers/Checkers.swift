@@ -45,6 +45,7 @@ struct Checkers {
     var guards: ChangeGuards
     let unwatched: UnwatchedTruth
     var uptime: UptimeTruth
+    var holds: HoldTruth
     /// A replica whose view was changed by hand: what it holds and serves until it notices is not held against it.
     var planted: NodeID?
     /// The wall clock of the process that takes an input.
@@ -75,6 +76,7 @@ struct Checkers {
             hasTrueRates: !plan.faults.contains { [.drift, .suspend].contains($0.kind) },
             hasTrueWalls: !plan.faults.contains { [.wallJump, .wallFreeze].contains($0.kind) },
             tolerance: (leaderChange + 2 * plan.timing.healthInterval) / RunPlan.millisecond)
+        holds = HoldTruth(usualMilliseconds: UInt64(configuration.holds.usualMilliseconds))
         detector = DetectorOracle(
             members: members, settlingTime: plan.settlingTime, detectionBound: plan.detectionBound,
             hearsayBound: plan.hearsayBound)
@@ -175,6 +177,7 @@ struct Checkers {
         try targets.proposed(round, in: entry, by: id, replica, local: local)
         guard planted == nil else { return }
         try uptime.proposed(round, in: entry.term, view, at: now)
+        try holds.look(at: view)
         try FloorTruth.proposed(round, by: id, commit: after.commit, ledger)
         try roundPace.proposed(round, in: entry.term, by: id, view, local: local, at: now)
         let served = scrapes.limit(in: entry.term, usual: serveLimit, commits: 5)

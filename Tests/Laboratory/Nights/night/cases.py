@@ -19,6 +19,7 @@ class Case(NamedTuple):
     steps: list[Step]
     has_gateways: bool = False
     minutely: str = ""  # the targets with the interval 1m
+    holds: tuple[tuple[str, int], ...] = ()  # the targets with the label `quorum_alert_for`, and its seconds
 
     def is_about(self, rule: str) -> bool:
         return bool(re.fullmatch(f"lost/(page|resolve|warning)|{self.rules}", rule))
@@ -45,10 +46,12 @@ CASES = {
 
     # Targets with the interval 1m are repaired within their hold: just after their verdict, just after their host t20 has returned, and
     # as the gateway t00 of a site that was briefly away. Only that host pages, and t08, which stays dead.
-    "holds": Case(".*", "t08 t20", 150, [
+    # Two targets have a longer hold of their own: t26 is repaired within it, and t28 outlasts it.
+    "holds": Case(".*", "t08 t20 t28", 150, [
         *(Step(0, "until_verdict", who, "refused", 15) for who in ("t06", "t07", "t10")), *outage("t08", "refused", 0, 195),
         *outage("t20", "refused", 0, 100), *outage("t21 t22 t23 t24", "refused", 1, 117),
-        *outage("t00 t02 t04", "refused", 150, 167)], has_gateways=True, minutely="t00 t06 t07 t08 t10 t21 t22 t23 t24"),
+        *outage("t00 t02 t04", "refused", 150, 167), *outage("t26", "refused", 0, 130), *outage("t28", "refused", 0, 195)],
+        has_gateways=True, minutely="t00 t06 t07 t08 t10 t21 t22 t23 t24", holds=(("t26", 150), ("t28", 90))),
 
     # A machine returns with an old state.
     "cut-off-returns": Case(STALE, "t00", 95, [

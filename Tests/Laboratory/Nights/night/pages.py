@@ -90,8 +90,9 @@ def page_due(night: Night, outage: Outage, wait: float = GROUP_INTERVAL) -> floa
     posted = after(outage.down_by, night.hold(outage), hidden)
     if night.parent(outage.who):
         # The page also waits for probes. Those may be lost with a machine, and then only the bounds of that wait hold.
-        longest = 120 if touch(behind, outage.start, posted) else HOLD + 60
-        seconds = longest if touch(night.absences, outage.start, posted) else HOLD + PARENT_PAUSE
+        hold = night.configured_hold(outage.who)
+        longest = max(hold, 120) if touch(behind, outage.start, posted) else hold + 60
+        seconds = longest if touch(night.absences, outage.start, posted) else max(hold, HOLD) + PARENT_PAUSE
         probed = after(outage.down_by, seconds, night.excused(outage.who) + behind)
         posted = max(posted, probed + sum(gap.end - gap.start for gap in night.blind if touch([gap], probed - seconds, probed)))
     return after(posted, wait + PEER_WAITS, hidden + widened(night.spans("silence", outage.who), 12, 0)
@@ -161,10 +162,11 @@ def earliest_end_of_hold(night: Night, page: Mention, outage: Outage) -> float:
     At a long interval, the world alone leaves a minute for the verdict. So its time is the page's, which `false/since` checks.
     """
     verdict = max(outage.start, page.since(night))
-    restarts = [span.end - SLACK for span in night.spans("maintenance", outage.who) if span.start < verdict + HOLD]
+    hold = night.configured_hold(outage.who)
+    restarts = [span.end - SLACK for span in night.spans("maintenance", outage.who) if span.start < verdict + hold]
     restarts += [parent.end for parent in night.covers(outage)
                  if parent.down_by < parent.end and not outage.flaps and night.has_failed_with(outage, parent, page.time)]
-    return max([verdict, *(time for time in restarts if time < page.time)]) + HOLD
+    return max([verdict, *(time for time in restarts if time < page.time)]) + hold
 
 
 def holds(night: Night) -> Iterator[Violation]:
@@ -174,7 +176,8 @@ def holds(night: Night) -> Iterator[Violation]:
         end = earliest_end_of_hold(night, page, outage)
         repair = max((span.end for span in outage.causes if span.start < page.time), default=outage.end)
         noticed_by = repair + REPAIR_MARGIN if outage.who in TARGETS else outage.up_by
-        if noticed_by <= end:
+        # A hold under 30 s may end before the probers have confirmed a repair (outages.md).
+        if noticed_by <= end and night.configured_hold(outage.who) >= HOLD:
             yield page.breaks("false/repaired", f"it was repaired at {repair:.0f}, and its hold lasted until {end:.0f}")
         elif page.time < end - 1:  # The verdict's time may be rounded up.
             yield page.breaks("false/early", f"its hold lasts until {end:.0f}")

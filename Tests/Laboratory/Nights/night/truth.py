@@ -119,6 +119,7 @@ class Night:
         self.deeds = self.all("did")
         self.has_gateways: bool = self.all("begin")[0]["has_gateways"]
         self.minutely: list[str] = self.all("begin")[0].get("minutely", [])
+        self.holds: dict[str, int] = self.all("begin")[0].get("holds", {})
 
     def all(self, kind: str, **fields: object) -> list[Record]:
         return [r for r in self.records if r["kind"] == kind and all(r.get(key) == value for key, value in fields.items())]
@@ -176,10 +177,13 @@ class Night:
     def behind_gateway(self, outage: Outage) -> list[Span]:
         return [Span(parent.start, parent.up_by) for parent in self.covers(outage)]
 
+    def configured_hold(self, who: str) -> float:
+        return self.holds.get(who, HOLD)
+
     def hold(self, outage: Outage) -> float:
         """A member that was shut down cleanly has what its recent times away have left of `alert.stopped-for` (outages.md, Reboots)."""
         if not outage.is_clean:
-            return FLAPPING_HOLD if outage.may_count_as_flapping else HOLD
+            return max(self.configured_hold(outage.who), FLAPPING_HOLD * outage.may_count_as_flapping)
         parts = re.findall(r"([\d.]+)(ms|[smh]?)", self.all("begin")[0]["stopped_for"])
         left = sum(float(number) * {"ms": 0.001, "m": 60, "h": 3600}.get(unit, 1) for number, unit in parts)
         following = outage

@@ -34,9 +34,11 @@ def in_background(work: Callable[..., object], *arguments: object) -> None:
 
 
 class World:
-    def __init__(self, stack: ExitStack, program: Path, folder: Path, scratch: Path, has_gateways: bool, minutely: list[str]) -> None:
+    def __init__(self, stack: ExitStack, program: Path, folder: Path, scratch: Path, has_gateways: bool, minutely: list[str],
+                 holds: dict[str, int]) -> None:
         self.program, self.has_gateways = program, has_gateways
         self.minutely = minutely
+        self.holds = holds
         self.recording = gzip.open(folder / "recording.jsonl.gz", "wt", compresslevel=1)
         self.writing, self.changing, self.operating = threading.Lock(), threading.Lock(), threading.Lock()
         self.is_over = threading.Event()
@@ -85,6 +87,7 @@ class World:
                       "quorum_title": self.name(key),
                       "module": "http_2xx" if target.is_http else "ssh_banner" if "module" in edits else "tcp_connect"}
             labels |= {"quorum_depends_on": self.name(target.parent)} if self.has_gateways and target.parent else {}
+            labels |= {"quorum_alert_for": f"{self.holds[key]}s"} if key in self.holds else {}
             labels |= {"ticket": "4711"} if "label" in edits else {}
             labels |= {"__watch_interval__": "1m"} if key in self.minutely else {}
             labels |= {"__watch_interval__": "10s"} if "interval" in edits else {}
@@ -275,7 +278,7 @@ class World:
         settings = (self.machines[0].files / "etc/quorum-exporter/config.yml").read_text()
         self.record("begin", steps=steps, version=subprocess.check_output([self.program, "--version"], text=True),
                     stopped_for="".join(re.findall(r"(?m)^alert.stopped-for: (.*)", settings)), has_gateways=self.has_gateways,
-                    minutely=self.minutely)
+                    minutely=self.minutely, holds=self.holds)
         begin = time.time()
         in_background(self.watch_load)
         for machine in self.machines:
