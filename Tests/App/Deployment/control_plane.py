@@ -13,8 +13,9 @@ from programs import ROOT, eventually, start
 NAMESPACE: str = "quorum"
 # `kubectl exec` needs a real kubelet. This kubectl runs the file `containers/POD` instead.
 KUBECTL: str = """#!/bin/sh
-[ "$3" != auth ] || [ ! -e exec-is-forbidden ] || {{ echo no; exit 1; }}
-[ "$3" = exec ] || exec {real} "$@"
+[ "$5" != auth ] || [ ! -e exec-is-forbidden ] || {{ echo no; exit 1; }}
+[ "$5" = exec ] || exec {real} "$@"
+[ "$1 $2" = "--context test" ] && shift 2
 [ "$1 $2 $5 $6" = "--namespace quorum -- quorum-exporter" ] && [ -e "containers/$4" ] || exit 1
 pod=$4; shift 6; exec sh "containers/$pod" "$@"
 """
