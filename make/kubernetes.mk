@@ -16,4 +16,4 @@ $(KUBE_TOOLS)/ready: Tests/App/Deployment/Kubernetes/cluster
 ## runs the commands of docs/kubernetes.md on real kubelets (root, Debian 12, cgroup v1)
 test-kubernetes: servers $(PROGRAM_READY) former-program kubernetes kubernetes-tools $(PYTHON_READY)
 	KUBE_TOOLS=$(abspath $(KUBE_TOOLS)) FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK_DEPLOYMENT) --numprocesses=2 --dist=worksteal \
-		Tests/App/Deployment/Kubernetes/check_kubernetes.py
+		Tests/App/Deployment/Kubernetes/check_kubernetes{,_safeguards}.py

@@ -7,56 +7,18 @@ import shutil
 import subprocess
 import time
 
-import pytest
-from installation import KUBECTL, Installation, Kubernetes, blocks, pod
+from installation import BACKUP, DEAD, FIRST, KUBECTL, SECOND, SURVIVOR, THIRD, blocks, containers, install, pod, put_into_maintenance
 from programs import ROOT, eventually
+
+pytest_plugins = ["kubernetes_fixtures"]
 
 # The last release whose manifests had the tag `latest`, and were applied by the client.
 RELEASE_1_2_0 = "06b0a91f"
-TAG = re.search(r"newTag: (.*)", (ROOT / "packaging/kubernetes/kustomization.yaml").read_text())[1]
-# These addresses respond to pings. The last one has no route.
-FIRST, SECOND, THIRD, DEAD = "10.200.0.1", "10.200.0.2", "10.200.0.3", "10.201.0.1"
-SURVIVOR, BACKUP = blocks("Recovering from a surviving pod")[0], blocks("Recovering from a backup")[0]
-
-
-@pytest.fixture(scope="module")
-def kubernetes(stack, tmp_path_factory, binary):
-    kubernetes = Kubernetes(stack, tmp_path_factory.mktemp("kubernetes"))
-    kubernetes.push(TAG, binary)
-    return kubernetes
-
-
-@pytest.fixture
-def site(kubernetes, tmp_path, binary, request):
-    kubernetes.run("kubectl delete namespace quorum --ignore-not-found --timeout 5m")
-    kubernetes.have_workers(3)
-    site, failures = Installation(kubernetes, tmp_path, binary), request.session.testsfailed
-    yield site
-    if request.session.testsfailed > failures:
-        print(site.describe())
-
-
-def install(site):
-    site.list_targets(FIRST)
-    site.install()
-    # From here on, Kubernetes refuses any pod that the standard does not allow, also those of the script `recover`.
-    site.run("kubectl label namespace quorum --warnings-as-errors pod-security.kubernetes.io/{enforce,warn}=restricted")
-    return site.wait_until_whole({FIRST: "up"})
-
-
-def put_into_maintenance(site, target):
-    site.execute(0, f"maintenance on {target} --for 1h --reason kept")
 
 
 def add_300_kib_to_the_list(site):
     with open(site.manifests / "targets.yml", "a") as file:
         file.write("\n" + ("#" * 99 + "\n") * 3072)
-
-
-def containers(site):
-    """Changes with any restart."""
-    return {name: [container.get("containerID") for container in one["status"].get("containerStatuses", [])]
-            for name, one in site.pods().items()}
 
 
 def test_the_first_steps_edits_and_renewals_need_no_restart(site):
@@ -212,7 +174,7 @@ def test_a_backup_is_restored_while_two_workers_are_dead(site, kubernetes):
     refusal = site.run(BACKUP, status=1, answer="y\n")
     assert "must be off" in refusal and everything() == before
     (command,) = re.findall(r"(?m)^    (kubectl .*)", refusal)
-    assert command == f"kubectl delete node {' '.join(dead)}"
+    assert command == f"kubectl --context test delete node {' '.join(dead)}"
     site.run(command)
 
     backup = (site.directory / "quorum.backup").read_bytes()
@@ -222,7 +184,8 @@ def test_a_backup_is_restored_while_two_workers_are_dead(site, kubernetes):
     question = site.run(BACKUP, status=1, answer="n\n")
     assert re.search(r"The backup is .* old", question) and re.search(rf"store of {pod(1)} is .* old", question)
     assert f"store of {pod(0)} cannot be reached" in question and f"Warning: the store of {pod(1)} is newer" in question
-    assert re.findall(r"(?m)^    data-(.*)", question) == list(map(pod, range(3))) and everything() == before
+    assert re.findall(r"(?m)^    data-(.*)", question) == [f"{pod(0)} (not saved)", pod(1), f"{pod(2)} (not saved)"]
+    assert everything() == before
 
     # One worker is left, so only the first pod can run, and it monitors alone.
     site.interrupt(BACKUP, f"Waiting for {pod(1)}")
@@ -284,7 +247,8 @@ def test_a_backup_replaces_the_empty_cluster_that_follows_the_loss_of_all_volume
     site.edit("base/statefulset.yaml", "whenScaled: Delete", "whenScaled: Retain")
     site.apply()
 
-    site.run(BACKUP.strip() + " --yes")
+    output = site.run(BACKUP.strip() + " --yes")
+    assert "belongs to another cluster" in output and "3 of the 3 stores are intact" in output
     site.wait_until_whole({FIRST: "maintenance"})
     site.run(f"{KUBECTL} create --dry-run=server --validate=strict --warnings-as-errors --filename packaging/kubernetes/recover.yaml")
 
@@ -319,6 +283,8 @@ def test_five_nodes_are_recovered_from_the_last_pod_and_from_a_backup(site, kube
     site.run(f"{KUBECTL} delete " + " ".join(f"pvc/data-{pod(number)}" for number in range(3)))
     site.run(f"{KUBECTL} scale statefulset quorum-exporter --replicas 3")
     site.wait_until_whole({FIRST: "up"})
+    refusal = site.run(recover, status=1, answer="y\n")
+    assert "reports a leader, but some stores belong to another cluster" in refusal and "needs no recovery" not in refusal
     site.run(stop)
     question = site.run(recover, status=1, answer="n\n")
     assert "belong to different clusters" in question and f"--survivor {pod(0)}" not in question

@@ -7,6 +7,7 @@ import shutil
 import signal
 import subprocess
 import textwrap
+from contextlib import contextmanager
 from pathlib import Path
 
 from programs import ROOT, eventually
@@ -14,6 +15,9 @@ from programs import ROOT, eventually
 CLUSTER = Path(__file__).with_name("cluster")
 # The page's commands, and everything else, go to this namespace.
 KUBECTL = "kubectl --namespace quorum"
+TAG = re.search(r"newTag: (.*)", (ROOT / "packaging/kubernetes/kustomization.yaml").read_text())[1]
+# These addresses respond to pings. The last one has no route.
+FIRST, SECOND, THIRD, DEAD = "10.200.0.1", "10.200.0.2", "10.200.0.3", "10.201.0.1"
 
 
 def blocks(heading, page=None):
@@ -29,6 +33,9 @@ def blocks(heading, page=None):
         else:
             found += map(textwrap.dedent, re.findall(r"(?m)(?:^    .*\n)+", part))
     return found
+
+
+SURVIVOR, BACKUP = blocks("Recovering from a surviving pod")[0], blocks("Recovering from a backup")[0]
 
 
 def pod(number):
@@ -95,6 +102,8 @@ class Installation:
         self.manifests = shutil.copytree(ROOT / "packaging/kubernetes", directory / "packaging/kubernetes")
         (directory / "bin").mkdir()
         (directory / "bin/quorum-exporter").symlink_to(program)
+        if bash := os.environ.get("SCRIPT_BASH"):
+            (directory / "bin/bash").symlink_to(bash)
 
     def run(self, script, **options):
         return self.kubernetes.run(f'PATH="$PWD/bin:$PATH"\n{script}', self.directory, **options)
@@ -184,19 +193,58 @@ class Installation:
         """The claim stays bound to a path that does not exist."""
         self.run(f"umount --lazy {self.volume(number)}; rmdir {self.volume(number)}; {KUBECTL} delete pod {pod(number)}")
 
-    def interrupt(self, script, line, answer="y\n"):
-        """Kills a script and all its processes once it has printed this line."""
-        output = ""
-        with self.kubernetes.start(script, self.directory, stdin=subprocess.PIPE) as process:
-            process.stdin.write(answer)
-            process.stdin.close()
-            for printed in process.stdout:
-                output += printed
-                if re.search(line, printed):
+    @contextmanager
+    def paused(self, script, line, answer=""):
+        """Yields a script's process once it has printed this line, and then kills what is left of it."""
+        with self.kubernetes.start(f'PATH="$PWD/bin:$PATH"\n{script}', self.directory, stdin=subprocess.PIPE) as process:
+            try:
+                process.stdin.write(answer)
+                process.stdin.flush()
+                for printed in process.stdout:
+                    print(printed, end="")
+                    if re.search(line, printed):
+                        break
+                else:
+                    raise AssertionError(f"no line has {line}")
+                yield process
+            finally:
+                if process.poll() is None:
                     os.killpg(process.pid, signal.SIGKILL)
-                    return output
-        raise AssertionError(f"no line has {line}:\n{output}")
+
+    def interrupt(self, script, line, keep_lock=False):
+        """Kills `recover` and all its processes once it has printed this line. Without its lock, the next run need not wait."""
+        with self.paused(script, line, "y\n"):
+            pass
+        if not keep_lock:
+            self.run(f"{KUBECTL} annotate statefulset quorum-exporter quorum-exporter-recovery-lock-")
+
+    @contextmanager
+    def wrapped_kubectl(self, lines):
+        """The user's kubectl first runs these lines, in which `kubectl` is the real one."""
+        wrapper = self.directory / "bin/kubectl"
+        wrapper.write_text(f'#!/bin/bash\nPATH=${{PATH#*:}}\n{lines}\nexec kubectl "$@"\n')
+        wrapper.chmod(0o755)
+        yield
+        wrapper.unlink()
 
     def describe(self):
         return self.run(f"{KUBECTL} get pods,pvc,nodes,events --output wide; {KUBECTL} logs --prefix --tail 25 --ignore-errors "
                         "--request-timeout 20s --selector app.kubernetes.io/name=quorum-exporter || true")
+
+
+def install(site):
+    site.list_targets(FIRST)
+    site.install()
+    # From here on, Kubernetes refuses any pod that the standard does not allow, also those of the script `recover`.
+    site.run("kubectl label namespace quorum --warnings-as-errors pod-security.kubernetes.io/{enforce,warn}=restricted")
+    return site.wait_until_whole({FIRST: "up"})
+
+
+def put_into_maintenance(site, target):
+    site.execute(0, f"maintenance on {target} --for 1h --reason kept")
+
+
+def containers(site):
+    """Changes with any restart."""
+    return {name: [container.get("containerID") for container in one["status"].get("containerStatuses", [])]
+            for name, one in site.pods().items()}

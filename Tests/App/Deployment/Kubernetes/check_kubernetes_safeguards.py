@@ -1,0 +1,200 @@
+"""The scripts `recover` and `update` lose no data when their user or kubectl goes wrong. For `make test-kubernetes`."""
+
+import os
+import re
+import subprocess
+from pathlib import Path
+
+from installation import BACKUP, FIRST, KUBECTL, SURVIVOR, TAG, blocks, containers, install, pod, put_into_maintenance
+from programs import eventually
+
+pytest_plugins = ["kubernetes_fixtures"]
+
+KEPT = {FIRST: "maintenance"}
+QUESTION = "These volume claims are deleted"
+UPDATE = f"{KUBECTL} rollout restart statefulset quorum-exporter\nSETTLE=1 packaging/kubernetes/update quorum"
+STOP = (f"{KUBECTL} scale statefulset quorum-exporter --replicas 0\n"
+        f"{KUBECTL} wait --for delete pods --selector app.kubernetes.io/name=quorum-exporter --timeout 2m")
+CUT_BACKUP = 'if [[ $* = *"quorum-exporter backup"* ]]; then kubectl "$@" | head --bytes -1; exit 0; fi'
+# This kubectl prints notices, and asks before it deletes. After its first request, another terminal switches the context.
+AWKWARD_KUBECTL = """
+export KUBECONFIG=$PWD/kubeconfig KUBERC=${KUBERC:-$PWD/kuberc}
+echo "A new version of the plugin is available." >&2
+kubectl "$@"
+status=$?
+echo "Your token expires soon." >&2
+[ "$1" = config ] || sed -i 's/^current-context: .*/current-context: another/' kubeconfig
+exit $status
+"""
+KUBERC = """
+apiVersion: kubectl.config.k8s.io/v1beta1
+kind: Preference
+defaults: [{command: delete, options: [{name: interactive, default: "true"}]}]
+"""
+
+
+def install_with_data(site):
+    """No manifest has the maintenance, so it shows that the data was kept."""
+    install(site)
+    put_into_maintenance(site, FIRST)
+    site.wait_until_whole(KEPT)
+
+
+def state(site):
+    return site.identities("pvc"), site.get("statefulset quorum-exporter")["metadata"]["generation"]
+
+
+def saved(output):
+    return {Path(path): Path(path).read_bytes() for path in re.findall("Saved as (.*)", output)}
+
+
+def crash_pods(site, *numbers):
+    site.edit("blackbox.yml", "prober: tcp", "prober: [tcp")
+    site.apply()
+    site.run(f"{KUBECTL} delete pod {' '.join(map(pod, numbers))}")
+    for number in numbers:
+        eventually(lambda number=number: site.run(f"{KUBECTL} get pod {pod(number)} | grep CrashLoopBackOff"), seconds=300, pause=2)
+
+
+def correct_modules(site):
+    site.edit("blackbox.yml", "prober: [tcp", "prober: tcp")
+    site.apply()
+
+
+def run_awkwardly(site, script, **options):
+    site.run('cp "$KUBECONFIG" kubeconfig')
+    (site.directory / "kuberc").write_text(KUBERC)
+    with site.wrapped_kubectl(AWKWARD_KUBECTL):
+        return site.run(script, **options)
+
+
+def test_a_survivor_whose_claim_is_being_deleted_keeps_its_data(site):
+    install_with_data(site)
+    crash_pods(site, 0, 2)
+    site.wait_without_leader(1)
+    with site.paused(SURVIVOR, QUESTION) as waiting:
+        site.run(f"{KUBECTL} delete pvc --all --wait=false")
+        assert "the volume claims have changed" in waiting.communicate("y\n", timeout=600)[0]
+    assert "these claims are being deleted" in site.run(UPDATE, status=1)
+    before = state(site), containers(site)[pod(1)]
+    assert "is not saved, and its claim is being deleted" in site.run(SURVIVOR.replace(pod(1), pod(2)), status=1, answer="y\n")
+    with site.wrapped_kubectl(CUT_BACKUP):
+        assert "Only a part of the backup" in site.run(SURVIVOR, status=1, answer="y\n")
+    with site.wrapped_kubectl(CUT_BACKUP.replace("head --bytes -1", "tr p q")):
+        assert "cannot be restored" in site.run(SURVIVOR, status=1, answer="y\n")
+    site.run("mkdir full; mount -t tmpfs -o size=4k none full; head --bytes 4096 /dev/zero >full/other")
+    for directory in ["full", "full/other"]:
+        assert "a backup cannot be written" in site.run(f"BACKUPS={directory} {SURVIVOR}", status=1, answer="y\n")
+    assert site.run("ls full; umount full") == "other\n"
+    assert (state(site), containers(site)[pod(1)]) == before
+
+    site.run(f"{KUBECTL} delete pod {pod(0)} {pod(2)}")
+    correct_modules(site)
+    for number in [0, 2]:
+        site.wait_without_leader(number)
+    site.interrupt(f"BACKUPS='my backups' {SURVIVOR}", "Recovering the store", keep_lock=True)
+    assert not site.identities("pvc").items() & before[0][0].items()
+    output = site.run(SURVIVOR, answer="y\n")
+    assert "Another run has the lock" in output and re.search("A trial has restored .*/my backups/", output)
+    site.wait_until_whole(KEPT)
+    assert not [name for name in site.get("statefulset quorum-exporter")["metadata"].get("annotations", {}) if "recovery" in name]
+
+
+def test_only_one_of_several_runs_acts(site):
+    install_with_data(site)
+    site.run(STOP)
+    claims = site.identities("pvc")
+    with site.paused(SURVIVOR, QUESTION) as first, site.paused(SURVIVOR.replace(pod(1), pod(2)), QUESTION) as second:
+        second.stdin.write("y\n")
+        second.stdin.flush()
+        assert "has taken over" in first.communicate("y\n", timeout=600)[0] and first.returncode == 1
+        assert "another run of this script is active" in site.run(SURVIVOR, status=1, answer="y\n")
+        assert "The cluster has 3 voters" in second.communicate(timeout=1200)[0]
+    site.wait_until_whole(KEPT)
+    assert [name for name, _ in site.identities("pvc").items() & claims.items()] == [f"data-{pod(2)}"]
+
+    # Another run takes the free lock between this run's look and its change, and keeps renewing it.
+    rival = f"{KUBECTL} annotate --overwrite statefulset quorum-exporter quorum-exporter-recovery-lock"
+    with site.wrapped_kubectl(f'[[ $* != *" annotate "* ]] || {rival}=rival >&2\n[ ! -e raced ] || {rival}-renewed=$$ >&2\n'
+                              '[[ $* != *" annotate "* ]] || touch raced'):
+        assert "is active (rival)" in site.run(SURVIVOR, status=1, answer="y\n")
+
+
+def test_a_healthy_cluster_and_its_backup_outlast_a_failing_exec(site):
+    install_with_data(site)
+    backup = site.directory / "quorum.backup"
+    site.run("umask 022; touch quorum.new\n" + blocks("Backup")[0])
+    content, before = backup.read_bytes(), (state(site), containers(site))
+    with site.wrapped_kubectl(CUT_BACKUP):
+        site.follow("Backup", status=1)
+    assert backup.read_bytes() == content and backup.stat().st_mode & 0o777 == 0o600
+
+    for failure in ["echo 'error: unable to upgrade connection' >&2; exit 1", 'kubectl "$@" | head --lines 5; exit 0']:
+        with site.wrapped_kubectl(f'if [[ $* = *"exec quorum-exporter-"[0-9]* ]]; then {failure}; fi'):
+            assert "runs, but cannot be asked" in site.run(f"PATIENCE=5 {BACKUP.strip()} --yes", status=1)
+    # Each command fails once.
+    with site.wrapped_kubectl('[[ $* != *" exec "* ]] || ! mkdir "failed $(cksum <<<"$*")" 2>/dev/null || exit 1'):
+        stores = site.follow("Recovery", status=1)
+    assert len(re.findall("The store of .* old", stores)) == 3 and "needs no recovery" in stores
+    assert not list(site.directory.glob("quorum-backups-*")) and (state(site), containers(site)) == before
+
+    # Stopping these pods would delete their data, so that advice comes only with a backup.
+    site.run(f"{KUBECTL} delete pvc --all --wait=false")
+    assert "--replicas 0" not in site.follow("Recovery", status=1)
+    option, command = re.search(r"(--from \S+):\n    (kubectl .*)", site.run(SURVIVOR, status=1)).groups()
+    site.run(f"{command}\n{KUBECTL} wait --for delete pvc --all --timeout 2m")
+    site.run(f"packaging/kubernetes/recover quorum {option} --yes")
+    site.wait_until_whole(KEPT)
+
+
+def test_crashing_pods_are_saved_and_updated_through_an_awkward_kubectl(site, binary):
+    install_with_data(site)
+    crash_pods(site, 0, 1, 2)
+    question = run_awkwardly(site, f"umask 022; {SURVIVOR}", status=1, answer="n\n")
+    assert "This stops all pods of quorum-exporter in the namespace quorum of the context test" in question
+    files = saved(question)
+    assert Path(re.search(r"3 of the 3 stores are intact.*\n.*\n.*--from (.*)", question)[1]) in files
+    assert [file.stem for file in files] == list(map(pod, range(3)))
+    for file in files:
+        assert (file.stat().st_mode & 0o777, file.parent.stat().st_mode & 0o777) == (0o600, 0o700)
+        command = [binary, "recover", "--storage.path", site.directory / file.stem, "--from", file, "--yes"]
+        assert "1 in maintenance" in subprocess.check_output(command, text=True)
+
+    # The pods keep crashing until they are replaced, because only the new template names the corrected file.
+    site.edit("kustomization.yaml", "disableNameSuffixHash: true", "disableNameSuffixHash: false")
+    correct_modules(site)
+    assert run_awkwardly(site, "packaging/kubernetes/update quorum").count("which is not ready") == 3
+    site.wait_until_whole(KEPT)
+
+    site.run(STOP)
+    again = saved(run_awkwardly(site, SURVIVOR, answer="y\n"))
+    assert len(again) == 3 and not again.keys() & files.keys() and saved(question) == files
+    site.wait_until_whole(KEPT)
+
+
+def test_a_newer_backup_of_another_cluster_gets_a_warning_with_a_way_back(site):
+    install_with_data(site)
+    site.run(f"{STOP}\n{KUBECTL} delete pvc data-{pod(0)} data-{pod(2)}")
+    site.run(f"""
+        quorum-exporter serve --cluster.name production --cluster.member {pod(0)} --storage.path other --admin.socket socket &>other.log &
+        trap 'kill $!' EXIT
+        for _ in $(seq 120); do sleep 1; quorum-exporter backup quorum.backup --admin.socket socket | grep 'old, from' && break; done""")
+    output = site.run(BACKUP.strip() + " --yes")
+    file = re.search(rf"store of {pod(1)} is no newer than the source, but belongs to another cluster.*\n.*--from (.*)", output)[1]
+    assert "stores are intact" not in output
+    site.wait_until_whole({FIRST: "up"})
+    site.run(STOP)
+    site.run(BACKUP.replace("quorum.backup", file), answer="y\n")
+    site.wait_until_whole(KEPT)
+
+
+def test_stopped_stores_that_the_image_cannot_save_are_recovered(site, kubernetes):
+    kubernetes.push("former", os.environ["FORMER_BINARY"])
+    site.edit("kustomization.yaml", f"newTag: {TAG}", "newTag: former")
+    install_with_data(site)
+    site.run(STOP)
+    # Without the flag, any later program refuses as 1.3.0 does with it.
+    with site.wrapped_kubectl('for word; do shift; [ "$word" = --stored ] || set -- "$@" "$word"; done'):
+        output = site.run(SURVIVOR, answer="y\n")
+    assert output.count("Not saved, because an image before 1.4.0") == 3 and "no file to go back to" in output
+    site.wait_until_whole(KEPT)
