@@ -70,6 +70,11 @@ import Testing
             (.up, .down, .stopped, "warning b is down: it was stopped"), (.up, .down, nil, "warning b is down: the reason is unknown"),
             (.up, .degraded, nil, "warning b is degraded"), (.up, .maintenance, nil, "info b is in maintenance"),
             (.up, .unknown, nil, "info the state of b is unknown"),
+            // After a relapse, only another kind of change is logged at once.
+            (.up, .degraded, nil, "warning b is degraded"), (.degraded, .up, nil, "info b is up again"),
+            (.up, .degraded, nil, "warning b is degraded"), (.degraded, .up, nil, nil), (.up, .degraded, nil, nil),
+            (.degraded, .suspect, nil, nil), (.suspect, .degraded, nil, nil), (.degraded, .down, nil, "warning b is down"),
+            (.down, .up, nil, "info b is up again"),
         ]
         let table = changes.map { change in
             let transition = ClusterHealthView.Transition(

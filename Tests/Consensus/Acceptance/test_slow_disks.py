@@ -2,6 +2,7 @@
 
 import json
 import socket
+from contextlib import ExitStack
 
 from programs import HOST, eventually
 from slow_disks import slow_down
@@ -39,3 +40,23 @@ def test_the_leader_stays_and_a_dead_target_is_shown_and_so_is_a_dead_leader(sta
     cluster.kill(leader)
     eventually(lambda: shows(leader, "down"))
     assert term(cluster, cluster.leader()) <= before + 3
+
+
+def test_a_disk_that_is_slow_again_and_again_does_not_fill_the_log(start_cluster, tmp_path):
+    (tmp_path / "targets.json").write_text("[]")
+    cluster = start_cluster(*FLAGS)
+    cluster.succeed("transfer-leadership", "--to=a")
+
+    def shows(state):
+        assert [one["state"] for one in json.loads(cluster.get("/api/v1/view"))["members"] if one["member"] == "c"] == [state]
+    for _ in range(4):
+        with ExitStack() as spell:
+            slow_down(spell, [cluster.running["c"]], DELAY)
+            eventually(lambda: shows("degraded"), pause=0.1)
+        eventually(lambda: shows("up"), pause=0.1)
+    lines = ["the disk is too slow", "the disk keeps up again", "c is degraded"]
+    assert [cluster.log("c").count(line) for line in lines] == [2, 1, 2] and cluster.log("a").count("c is degraded") == 2
+
+    def tells_the_end():
+        assert "the disk keeps up again: the problem has stayed away" in cluster.log("c") and "c is up again: the" in cluster.log("a")
+    eventually(tells_the_end)

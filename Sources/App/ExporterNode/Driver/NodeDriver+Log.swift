@@ -55,12 +55,19 @@ extension NodeDriver {
         case .departed(let peer): logger.debug("\(words(peer)) knows that it was removed")
         case .removed: logger.debug("learned that it was removed")
         case .storageStalled(true):
+            guard relapses.began(.slowDisk) else { return }
             logger.error(
                 "the disk is too slow: one write has taken longer than an election timeout", metadata: ["storage": "\(store.file)"])
-        case .storageStalled(false): logger.info("the disk keeps up again")
+        case .storageStalled(false): logEnd(of: .slowDisk, "the disk keeps up again")
         case .malformedMessage(let peer, let reason): logger.warning("ignores a message from \(words(peer)): \(reason)")
         }
     }
+
+    private func logEnd(of problem: RelapseLog.Subject, _ line: String) {
+        if let due = relapses.ended(problem, line: line, at: SystemClock.moment().monotonic) { logger.info(due) }
+    }
+
+    func logHeldLines() { for line in relapses.takeHeldLines(at: SystemClock.moment().monotonic) { logger.info(line) } }
 
     /// In the log and in the timeline.
     private func tellOfStore(_ news: String, _ detail: String, level: Logger.Level) {
@@ -146,13 +153,17 @@ extension NodeDriver {
     /// Tells how a member changed for the cluster.
     func log(_ transition: ClusterHealthView.Transition) {
         let name = transition.name
+        let degradation: RelapseLog.Subject = .degraded(transition.member)
+        if [.down, .maintenance, .unknown].contains(transition.to) { relapses.forget(degradation) }
         switch transition.to {
+        case .up where relapses.knows(degradation): logEnd(of: degradation, "\(name) is up again")
         case .up where transition.from == .suspect: logger.debug("\(name) is not suspect any more")
         case .up: logger.info("\(name) is up\(transition.from == .unknown ? "" : " again")")
         case .down: logger.warning("\(name) is down: \(transition.reason?.sentence ?? "the reason is unknown")")
         // Most suspicions are over in a moment. The node tells of one that lasts.
         case .suspect: logger.debug("\(name) is suspect")
-        case .degraded: logger.warning("\(name) is degraded: it responds, and reports a problem of its own")
+        case .degraded:
+            if relapses.began(degradation) { logger.warning("\(name) is degraded: it responds, and reports a problem of its own") }
         case .maintenance: logger.info("\(name) is in maintenance")
         case .unknown: logger.info("the state of \(name) is unknown")
         }

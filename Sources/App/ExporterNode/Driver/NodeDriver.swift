@@ -21,6 +21,7 @@ actor NodeDriver {
     let store: LogStore
     private let recorder: FlightRecorder?
     let logger: Logger
+    var relapses: RelapseLog = RelapseLog()
     /// Nil on a node that keeps no record.
     nonisolated let events: EventInbox?
     /// For the `TimelineExchange`, each with the member that has sent it.
@@ -169,6 +170,7 @@ actor NodeDriver {
             case .publish(let snapshot):
                 logCatchingUp(snapshot)
                 logPlans(snapshot)
+                logHeldLines()
                 events?.add(snapshot, after: self.snapshot)
                 published.withLock { $0 = snapshot }
             case .log(let fact): log(fact)
