@@ -42,13 +42,13 @@ extension RaftNode {
     ///   - theirVoters: the voters of the peer's current configuration.
     public mutating func greeted(by peer: NodeID, floor: StoreFloor?, voters theirVoters: [NodeID], now: MonotonicInstant) {
         advance(to: now)
+        defer { checkInvariants() }
         if let floor, isBelow(floor) { noteLoss(below: floor, toldBy: peer) }
         if case .listening(var hearing) = healing {
             hearing.floor = hearing.floor.raised(by: floor)
             healing = .listening(hearing)
             if voters.contains(peer), !theirVoters.isEmpty, theirVoters != voters { giveUp(.otherVoters) }
         }
-        checkInvariants()
     }
 
     /// Whether this node's log or term is behind `floor`, which means that the node has lost something that it had acknowledged.

@@ -17,6 +17,7 @@ extension RaftNode {
     /// replies are queued behind that message.
     public mutating func receiving(from peer: NodeID, now: MonotonicInstant) {
         advance(to: now)
+        defer { checkInvariants() }
         if role.isLeader {
             heard(peer, at: self.now + transferGrace)
         } else if peer == leader, !leaderCrashed {
@@ -28,18 +29,17 @@ extension RaftNode {
             // has abandoned it, and may need these replies to keep its quorum.
             send(.heartbeatReply(HeartbeatReply(round: 0)), to: peer)
         }
-        checkInvariants()
     }
 
     /// Stops following the leader. Call it if a large message from the leader is arriving slowly, and the links to the other voters are
     /// much faster. The node then campaigns, and is free to vote for another voter.
     public mutating func abandonLeader(now: MonotonicInstant) {
         advance(to: now)
+        defer { checkInvariants() }
         guard let leader, !role.isLeader, mayCampaign else { return }
         campaignInTurn(slot: configuration.heartbeatInterval)
         follow(leader: nil)
         abandonedLeader = (leader, term)
-        checkInvariants()
     }
 
     /// On a leader, counts a peer's reply to a heartbeat, an append or a chunk as contact. A heartbeat reply with round 0 is taken to mean

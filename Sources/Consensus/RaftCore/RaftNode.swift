@@ -150,6 +150,7 @@ public struct RaftNode: Sendable {
     /// Handles a message from another node. A malformed message is ignored and reported in `Ready.facts`.
     public mutating func receive(_ message: Message, from sender: NodeID, now: MonotonicInstant) {
         advance(to: now)
+        defer { checkInvariants() }
         guard sender != id else { return reject(from: sender, "a message from this node itself") }
         guard message.term.rawValue <= term.rawValue &+ RaftNode.maximumTermAdvance else {
             return reject(from: sender, "term \(message.term), where this node is in term \(term)")
@@ -179,7 +180,6 @@ public struct RaftNode: Sendable {
         case .snapshotChunk(let chunk): follow(chunk, term: message.term, from: sender)
         case .snapshotReply(let reply): takeSnapshotReply(reply, term: message.term, from: sender)
         }
-        checkInvariants()
     }
 
     /// How far a received term may be ahead of this node's own. No cluster holds so many elections between two messages. Without the limit,
@@ -197,6 +197,7 @@ public struct RaftNode: Sendable {
     /// - Throws: the reason for a refusal, in which case the log is unchanged.
     public mutating func propose(_ command: [UInt8], now: MonotonicInstant) throws(ProposalRefusal) -> LogIndex {
         advance(to: now)
+        defer { checkInvariants() }
         counters.proposals += 1
         if let refusal = refusal(for: command) {
             count(refusal)
@@ -205,7 +206,6 @@ public struct RaftNode: Sendable {
         let index = appendAsLeader(.command(command))
         role.leading?.replicationWanted = true
         commitIfPossible()
-        checkInvariants()
         return index
     }
 
@@ -215,6 +215,7 @@ public struct RaftNode: Sendable {
     /// - Throws: the reason for a refusal, in which case the log is unchanged.
     public mutating func proposeMembership(_ change: MembershipChange, now: MonotonicInstant) throws(MembershipRefusal) -> LogIndex {
         advance(to: now)
+        defer { checkInvariants() }
         counters.proposals += 1
         let membership: Membership
         do {
@@ -226,7 +227,6 @@ public struct RaftNode: Sendable {
         let index = appendAsLeader(.membership(membership))
         role.leading?.replicationWanted = true
         commitIfPossible()
-        checkInvariants()
         return index
     }
 
@@ -238,9 +238,8 @@ public struct RaftNode: Sendable {
     @discardableResult
     public mutating func compact(_ snapshot: Snapshot, now: MonotonicInstant) -> Bool {
         advance(to: now)
-        let isTaken = take(snapshot)
-        checkInvariants()
-        return isTaken
+        defer { checkInvariants() }
+        return take(snapshot)
     }
 
     /// Starts a leadership check (ReadIndex), which passes once a majority acknowledges a heartbeat sent after this call.
@@ -249,6 +248,7 @@ public struct RaftNode: Sendable {
     /// - Throws: `ProofRefusal` if this node does not lead, or too many requests are waiting.
     public mutating func requestProof(now: MonotonicInstant) throws(ProofRefusal) -> ProofID {
         advance(to: now)
+        defer { checkInvariants() }
         return try enqueueProof()
     }
 
@@ -258,8 +258,8 @@ public struct RaftNode: Sendable {
     /// - Throws: `TransferRefusal`; nothing has changed then.
     public mutating func transferLeadership(to target: NodeID?, now: MonotonicInstant) throws(TransferRefusal) {
         advance(to: now)
+        defer { checkInvariants() }
         try beginTransfer(to: target)
-        checkInvariants()
     }
 
     /// Bootstraps a cluster: appends the configuration as the first entry of an empty log, in a new term, and campaigns.
@@ -270,12 +270,12 @@ public struct RaftNode: Sendable {
     /// - Throws: `BootstrapRefusal.alreadyBootstrapped` if the log is not empty. Nothing has changed then.
     public mutating func bootstrap(_ membership: Membership, now: MonotonicInstant) throws(BootstrapRefusal) {
         advance(to: now)
+        defer { checkInvariants() }
         guard log.lastIndex == .zero else { throw .alreadyBootstrapped }
         setTerm(term.next)
         append([LogEntry(index: LogIndex(1), term: term, content: .membership(membership))])
         quickRetryUntil = self.now + configuration.electionTimeout * 4
         campaignInTurn(slot: .zero)
-        checkInvariants()
     }
 
     /// Tells the core that a peer's process has exited: its connections broke and a redial was refused, or a new process responds.
@@ -286,28 +286,29 @@ public struct RaftNode: Sendable {
     /// - Parameter slot: how long this node waits for each remaining voter with a lower ID before it campaigns.
     public mutating func processGone(_ peer: NodeID, slot: Duration, now: MonotonicInstant) {
         advance(to: now)
+        defer { checkInvariants() }
         noteCrash(of: peer, slot: slot)
-        checkInvariants()
     }
 
     /// Tells the core that a new connection to a peer is open. Earlier messages to that peer may have been lost.
     public mutating func peerConnected(_ peer: NodeID, now: MonotonicInstant) {
         advance(to: now)
+        defer { checkInvariants() }
         resume(with: peer)
-        checkInvariants()
     }
 
     /// Tells the core that `nextDeadline` has passed; harmless when it has not.
     public mutating func deadlineReached(now: MonotonicInstant) {
         advance(to: now)
+        defer { checkInvariants() }
         if role.isLeader { leaderDeadline() } else if self.now >= electionDeadline { startPreVote() }
         if self.now >= removalDeadline { announceRemoval() }
-        checkInvariants()
     }
 
     /// Confirms that a write, and every one before it, is durable.
     public mutating func written(_ number: WriteNumber, now: MonotonicInstant) {
         advance(to: now)
+        defer { checkInvariants() }
         invariant(number <= lastWriteNumber, "write \(number) was never handed out")
         noteSpeed(through: number)
         while let first = writesInFlight.first, first.number <= number {
@@ -320,7 +321,6 @@ public struct RaftNode: Sendable {
         if let write = voteWrite, write.number <= number { noteDurable(write) }
         continueHealing()
         commitIfPossible()
-        checkInvariants()
     }
 
     // MARK: Outputs
