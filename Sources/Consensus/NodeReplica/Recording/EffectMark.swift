@@ -45,7 +45,11 @@ public struct EffectMark: Equatable, Sendable {
 /// The view's checksum is cached, because it is slow to compute for a large view. The cache holds until the applied index changes, since
 /// only applying an entry or a snapshot changes the view.
 struct EffectMarker: Sendable {
+    private let format: UInt64
     private var view: (position: LogPosition, sum: UInt64)?
+
+    /// - Parameter format: the recording's format, which decides what a mark covers.
+    init(format: UInt64) { self.format = format }
 
     mutating func marks(of effects: [ReplicaEffect]) -> [EffectMark] { effects.map { mark(of: $0) } }
 
@@ -85,7 +89,7 @@ struct EffectMarker: Sendable {
         let position = LogPosition(index: snapshot.appliedIndex, term: snapshot.appliedTerm)
         sum.add(position)
         sum.add(viewSum(snapshot.view, at: position))
-        sum.add(snapshot.status)
+        sum.add(snapshot.status, format: format)
         sum.add(snapshot.counters)
         for (member, time) in snapshot.lastContact {
             sum.add(member.rawValue)

@@ -3,6 +3,7 @@ import RaftCore
 
 /// Reads a recording's records in order. Malformed input throws an error with its offset and cause, and never traps.
 struct RecordingReader {
+    let format: UInt64
     private let bytes: [UInt8]
     private var position = 0
     private var records: UInt64 = 0
@@ -24,7 +25,7 @@ struct RecordingReader {
         guard position <= bytes.count else { throw RecordingError(offset: mark.count, problem: .cutOff) }
         var cursor = RecordingCursor(bytes, mark.count..<position)
         do throws(RecordingProblem) {
-            let format = try cursor.fixed("format", bytes: RecordingEncoder.formatBytes)
+            format = try cursor.fixed("format", bytes: RecordingEncoder.formatBytes)
             guard format > 0 else { throw .malformed("format") }
             guard format <= RecordingEncoder.format else { throw .newerFormat(found: format, supported: RecordingEncoder.format) }
         } catch {

@@ -18,4 +18,14 @@ import Testing
             "\(effect)"
                 == "log(RaftCore.RaftFact.membershipChanged(RaftCore.Membership(clusterID: \(id), members: [\(member)], extra: [])))")
     }
+
+    @Test(arguments: [(UInt64(1), false), (RecordingEncoder.format, true)])
+    func anElectionsCauseChangesTheMarkExceptInTheFirstFormat(format: UInt64, differs: Bool) throws {
+        let snapshot: ReplicaSnapshot = try TestedNode().node.published
+        var other: ReplicaSnapshot = snapshot
+        other.status.counters.electionCauses[0] += 1
+        var marker = EffectMarker(format: format)
+        let marks: [EffectMark] = marker.marks(of: [.publish(snapshot), .publish(other)])
+        #expect((marks[0] != marks[1]) == differs)
+    }
 }

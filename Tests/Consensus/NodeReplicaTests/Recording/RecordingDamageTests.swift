@@ -41,9 +41,9 @@ import Testing
 
     @Test func aLaterFormatIsRefusedByNumber() throws {
         var bytes = try RecordingDamageTests.recording().bytes
-        bytes[6] = 2
+        bytes[6] = 3
         let problem = RecordingDamageTests.read(bytes).problem
-        #expect(problem?.description == "byte 6: format 2, where this version reads up to 1")
+        #expect(problem?.description == "byte 6: format 3, where this version reads up to 2")
     }
 
     @Test func nothingFollowsTheEnd() throws {
