@@ -5,8 +5,8 @@ import EventLoops
 /// Addresses last for the shortest TTL in the response, CNAME records included, but at least 1 s. A lookup that finds no address is
 /// repeated after 1 s, and that pause doubles.
 ///
-/// While probes fail, each costs one lookup with the queries that the healthy name needed. So a record that returns is found by the next
-/// probe, however many names fail. Only a new record takes a whole search, which runs once a minute and as the `SearchBudget` allows.
+/// While probes fail, each costs a name with addresses one lookup with the queries that the healthy name needed. Only a new record takes a
+/// whole search. That runs once a minute, before the verdict, before the page, and otherwise as the `SearchBudget` allows.
 struct CachedName {
     var usedAt: Int64 = 0
     /// The name with the search domain under which it was last found.
@@ -27,6 +27,8 @@ struct CachedName {
     private var failedAt: Int64 = CachedName.never
     /// Whether a probe has failed since the latest lookup began.
     private var isDoubted: Bool = false
+    /// Whether the latest probe has demanded a whole search, because its target is about to page.
+    private var isRechecked: Bool = false
     /// What the `SearchBudget` has charged for the latest lookup.
     private var chargedQueries: Int = 0
     /// Whether the latest lookup has found the name in another search domain, or in a family that had no address.
@@ -57,18 +59,29 @@ struct CachedName {
     private static let longestBackoffSeconds: Int64 = 30
     /// These two limit the lookups of a name that many failing targets share.
     private static let shortestLife = 50 * MonotonicClock.millisecond
-    private static let shortestAbsence: Int64 = MonotonicClock.second
+    private static let betweenSearches: Int64 = 2 * MonotonicClock.second
 
     /// For how long an earlier search domain or the other family is taken to have nothing still. With a TTL of 0, asking for them at each
     /// probe would at least double the queries, and name servers such as Pi-hole limit those.
     private static let absenceLife: Int64 = 60 * MonotonicClock.second
-    /// For how long a vanished record is asked for at each failed probe, and a failure has priority. Most holds have ended by then.
+    /// For how long a vanished record is expected back, and a failure has priority. Most holds have ended by then.
     private static let recentTime: Int64 = 300 * MonotonicClock.second
 
     /// Those with addresses.
     var families: [AddressChoice.Family] { AddressChoice.Family.allCases.filter { !self[$0].addresses.isEmpty } }
 
     var isInFlight: Bool { isAwaited(v4) || isAwaited(v6) }
+
+    /// Call it when a probe needs the addresses. A name that has vanished lately skips its pause while the budget has room for a search.
+    /// - Returns: whether the caller must start a lookup.
+    mutating func use(_ choice: AddressChoice, budget: SearchBudget, at now: Int64) -> Bool {
+        usedAt = now
+        // The C library takes seconds to deny a name, so the names that it is asked about keep their pause.
+        if isDoubted, systemResult == nil, !wasJustSearched(at: now), budget.hasRoom(isRecentFailure: isRecent(failingSince), at: now) {
+            for family in vanishedFamilies { self[family].expiresAt = CachedName.never }
+        }
+        return askIfDue(choice, at: now)
+    }
 
     /// - Returns: whether the caller must start a lookup.
     mutating func askIfDue(_ choice: AddressChoice, at now: Int64) -> Bool {
@@ -87,22 +100,26 @@ struct CachedName {
     mutating func shortcut(among candidates: [String], budget: inout SearchBudget) -> NameLookup.Shortcut? {
         defer { isDoubted = false }
         (chargedQueries, hasNewRecord) = (0, false)
-        if let shortcut = knownQueries(among: candidates) {
-            // The working address may be in the other family or another search domain. A missing name pays triple for that search,
-            // because its regular ones go through all domains, and so leave less room below a name server's limit.
-            let searched: Int = shortcut.isFinal ? 3 * candidates.count : (candidates.firstIndex { $0 == qualifiedName } ?? 0) + 1
-            let isYoung: Bool = isRecent(failingSince)
-            guard isDoubted, budget.take(queries: 2 * searched, isRecentFailure: isYoung, at: askedAt) else { return shortcut }
-            chargedQueries = 2 * searched
-        }
+        let shortcut: NameLookup.Shortcut? = knownQueries(among: candidates)
+        let hasRoom: Bool = isDoubted && budget.hasRoom(isRecentFailure: isRecent(failingSince), at: askedAt)
+        if let shortcut, !hasRoom { return shortcut }
+        let isDemanded: Bool = isDoubted && searchedAt == CachedName.never
         searchedAt = askedAt
-        return nil
+        guard shortcut != nil || isDemanded else { return nil }
+        let known: Int? = candidates.firstIndex { $0 == qualifiedName }
+        chargedQueries = 2 * (families.isEmpty ? candidates.count : known.map { $0 + 1 } ?? candidates.count)
+        budget.charge(queries: chargedQueries, at: askedAt)
+        guard families.isEmpty, let known else { return nil }
+        // A missing name most likely returns in its former domain, so its extra searches begin there.
+        var names: [String] = candidates
+        names.insert(names.remove(at: known), at: 0)
+        return NameLookup.Shortcut(names: names, families: AddressChoice.Family.allCases, isFinal: true)
     }
 
     /// A search that has found a new record is free. Other names have probably moved too, so their searches must not wait for it.
     mutating func refundSuccessfulSearch(to budget: inout SearchBudget) {
-        guard hasNewRecord else { return }
-        budget.refund(queries: chargedQueries)
+        guard hasNewRecord, chargedQueries > 0 else { return }
+        budget.refund(queries: chargedQueries, at: askedAt)
         chargedQueries = 0
     }
 
@@ -113,7 +130,7 @@ struct CachedName {
             // DNS had nothing, so only the C library is asked.
             return systemResult == .found && v4.error == nil ? NameLookup.Shortcut(names: [], families: [], isFinal: true) : nil
         }
-        let vanished: [AddressChoice.Family] = isDoubted ? AddressChoice.Family.allCases.filter { isRecent(self[$0].vanishedAt) } : []
+        let vanished: [AddressChoice.Family] = isDoubted ? vanishedFamilies : []
         guard let qualifiedName, !families.isEmpty || !vanished.isEmpty else { return nil }
         let asked: [AddressChoice.Family] = AddressChoice.Family.allCases.filter { family in
             let records: Records = self[family]
@@ -132,13 +149,20 @@ struct CachedName {
     mutating func doubt(at now: Int64) -> Bool {
         if failedAt == CachedName.never || now - failedAt >= CachedName.absenceLife {
             failingSince = now
-            // A name without addresses has just been searched for.
-            if !families.isEmpty { searchedAt = CachedName.never }
+            // A name without addresses has just been searched for, however long that took.
+            if !families.isEmpty, !wasJustSearched(at: now) { searchedAt = CachedName.never }
         }
-        (failedAt, isDoubted) = (now, true)
+        (failedAt, isDoubted, isRechecked) = (now, true, false)
         expireAddresses()
         // A probe that has looked the name up itself leaves the next lookup to the next probe, however long it took to fail.
         return usedAt - askedAt >= MonotonicClock.second && askIfDue(.any, at: now)
+    }
+
+    /// Gives the next probe a whole search, whatever the budget says. Call it before the last probe that can prevent a page.
+    mutating func recheck(at now: Int64) {
+        guard !wasJustSearched(at: now) else { return }
+        expire()
+        isRechecked = true
     }
 
     /// Expires the addresses. Soon after a lookup, the next one is left to the next probe.
@@ -149,7 +173,7 @@ struct CachedName {
     }
 
     mutating func wasFound(as name: String, at now: Int64) {
-        if let qualifiedName, qualifiedName != name { (former, hasNewRecord) = ((qualifiedName, now), true) }
+        if let qualifiedName, qualifiedName != name { (former, hasNewRecord, searchedAt) = ((qualifiedName, now), true, askedAt) }
         qualifiedName = name
         note(nil, askedAt: now)
     }
@@ -165,7 +189,9 @@ struct CachedName {
     mutating func record(_ reply: Reply, for family: AddressChoice.Family, routable: Set<NetworkAddress>, askedAt: Int64, at now: Int64) {
         var records = self[family]
         guard askedAt >= records.askedAt else { return }
-        (records.askedAt, records.error) = (askedAt, reply.error)
+        // A rate limit may refuse the search before a page. The name stays missing then, because a target without a result does not page.
+        let staysMissing: Bool = isRechecked && families.isEmpty && records.hasResponse && records.error == nil
+        (records.askedAt, records.error) = (askedAt, staysMissing ? nil : reply.error)
         if reply.error == nil { records.hasResponse = true }
         let hadAddresses: Bool = !records.addresses.isEmpty
         let seconds: Int64
@@ -210,15 +236,13 @@ struct CachedName {
         return addresses.isEmpty ? .notFound : .addresses(addresses)
     }
 
-    /// A missing name is not expired if the C library is asked about it, because that takes seconds.
     private mutating func expireAddresses() {
-        for family in AddressChoice.Family.allCases {
-            let mayReturn: Bool = isRecent(self[family].vanishedAt) && systemResult == nil
-            guard !self[family].addresses.isEmpty || mayReturn else { continue }
-            let life: Int64 = mayReturn ? CachedName.shortestAbsence : CachedName.shortestLife
-            self[family].expiresAt = min(self[family].expiresAt, askedAt + life)
-        }
+        for family in families { self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife) }
     }
+
+    private var vanishedFamilies: [AddressChoice.Family] { AddressChoice.Family.allCases.filter { isRecent(self[$0].vanishedAt) } }
+
+    private func wasJustSearched(at now: Int64) -> Bool { searchedAt != CachedName.never && now - searchedAt < CachedName.betweenSearches }
 
     private func isRecent(_ time: Int64) -> Bool { time != CachedName.never && askedAt - time < CachedName.recentTime }
 

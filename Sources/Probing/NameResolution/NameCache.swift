@@ -18,9 +18,9 @@ struct NameCache {
         guard names.count < NameCache.maximumNames || names[host] != nil || evict(at: now) else {
             return (false, .unavailable("too many DNS lookups are in flight"))
         }
+        let budget: SearchBudget = searches
         func use(_ name: inout CachedName) -> (Bool, Resolution?) {
-            name.usedAt = now
-            return (name.askIfDue(choice, at: now), name.resolution(choice, grace: grace, at: now))
+            (name.use(choice, budget: budget, at: now), name.resolution(choice, grace: grace, at: now))
         }
         return use(&names[host, default: CachedName()])
     }

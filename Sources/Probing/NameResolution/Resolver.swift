@@ -51,6 +51,9 @@ public final class Resolver: Sendable {
         runningThread()?.execute { $0.add(host, askedAt: now) }
     }
 
+    /// Call it before the last probe that can prevent a page. That probe searches all domains and both families for the host.
+    public func recheck(_ host: String) { cache.withLock { $0.names[host]?.recheck(at: MonotonicClock.now) } }
+
     /// Waits for the thread to exit. Waiting probes get `unavailable`.
     public func stop() {
         if case .running(let thread) = thread.withLock({ exchange(&$0, with: .stopped) }) { thread.stop() }

@@ -9,6 +9,8 @@ public struct ProbeLessons: Sendable {
     var survey: FallbackSurvey?
     /// Nil until a trial has ended.
     var closing: SocketCloser.Lesson?
+    /// The names that the latest failed probe has looked up.
+    var doubtedNames: [String] = []
 }
 
 /// Decides whether a target is asked for a compressed response.

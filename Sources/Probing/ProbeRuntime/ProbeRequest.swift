@@ -22,6 +22,9 @@ public final class ProbeRequest: Sendable {
     /// Whether compression may have failed a probe, so that the next one would ask for none.
     public var avoidsCompression: Bool { lessons.withLock { !$0.compression.isAllowed } }
 
+    /// The names that the latest failed probe has looked up, including those of redirects and proxies.
+    public var doubtedNames: [String] { lessons.withLock { $0.doubtedNames } }
+
     /// - Parameters:
     ///   - connectTimeout: for the first connection, when that has less time than the whole probe.
     ///   - connectAdvice: how to raise `connectTimeout`, for the detail of a probe that exceeds it.

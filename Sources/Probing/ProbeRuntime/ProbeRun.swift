@@ -222,7 +222,7 @@ public final class ProbeRun {
         if case .failure = outcome { for name in lookup.names { worker.environment.resolver.doubt(name) } }
         // A dead target would otherwise be first in the queue for memory each time, and hold its share until the timeout.
         if case .failure = outcome, !hasMeasuredBody, !isVisit { withLessons { $0.largeBody = nil } }
-        if case .failure = outcome, !isVisit { withLessons { $0.closing = nil } }
+        if case .failure = outcome, !isVisit { withLessons { ($0.closing, $0.doubtedNames) = (nil, lookup.names) } }
         var result = ProbeResult(
             outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
             phases: phases)

@@ -32,6 +32,8 @@ extension Prober {
         var recheckAt: MonotonicInstant?
         /// The next probe, or the one in flight, has only that reason.
         var isRecheck: Bool = false
+        /// The first probe from this time on looks the target's names up afresh. The probes' slots spread these lookups.
+        var searchAt: MonotonicInstant = .never
         /// Whether its machine answered the last probe in any way; nil before the first result.
         var isSeen: Bool?
         var failedSlowly = false
@@ -46,14 +48,34 @@ extension Prober {
         /// When its last maintenance ended.
         var releasedAt: MonotonicInstant?
 
+        /// A probe that begins so long after its target has entered `ProbeWishes.rechecks` is still confirmed before the page.
+        private static let lastChanceNanoseconds: Int64 = 7_500_000_000
+
         /// Whether it was failing in a maintenance that has ended, and no probe has begun since.
         var hasStaleFailure: Bool { history.stage != .reached && releasedAt.map { began < $0 } == true }
 
-        mutating func begin(at now: MonotonicInstant) {
+        /// - Returns: whether this probe must look the target's names up afresh.
+        mutating func begin(at now: MonotonicInstant) -> Bool {
             began = now
             if !confirms { regular = now }
             isUnderWay = true
             recheckAt = nil
+            guard searchAt <= now else { return false }
+            searchAt = .never
+            return history.stage == .lost && history.isSettled
+        }
+
+        /// Prepares for the target's page. At a long interval, that takes an extra probe.
+        ///
+        /// - Parameter count: how many targets need such an extra probe.
+        mutating func planRecheck(among count: Int, wallOffset: Int64, at now: MonotonicInstant) {
+            if rhythm.isLong { recheckAt = rhythm.requested(after: now, among: count, wallOffset: wallOffset) }
+            planSearch(at: now)
+        }
+
+        /// Gives the fresh lookup to the last probe that can prevent the target's page.
+        mutating func planSearch(at now: MonotonicInstant) {
+            searchAt = rhythm.isLong ? now : now.moved(byNanoseconds: Self.lastChanceNanoseconds - rhythm.interval)
         }
 
         mutating func record(_ problem: TargetProblem?, at now: MonotonicInstant) {

@@ -27,6 +27,8 @@ public struct Prober: Sendable {
     public private(set) var lateProbes: UInt64 = 0
     /// How often overdue probes were dropped, because the prober had no time or no room for them.
     public private(set) var overruns: UInt64 = 0
+    /// The targets of the latest `takeDue` whose names must be looked up afresh, because no later probe could prevent their pages.
+    public private(set) var searching: [TargetID] = []
 
     /// Ascending.
     private(set) var ids: [TargetID] = []
@@ -36,8 +38,7 @@ public struct Prober: Sendable {
     /// Those that are not being probed right now.
     private var queue = DueQueue()
     private(set) var requests: RequestedProbes = RequestedProbes()
-    /// As in `ProbeWishes`.
-    private var rechecks: [TargetID] = []
+    private var lastWishes: ProbeWishes = ProbeWishes()
     private(set) var knownThrough = TargetID(0)
     private(set) var skipped: [TargetID] = []
     private(set) var settings: ProberTiming?
@@ -150,13 +151,16 @@ public struct Prober: Sendable {
     ///
     /// - Complexity: O(n log n)
     public mutating func ask(_ wishes: ProbeWishes, at now: MonotonicInstant) {
-        guard !wishes.awaited.isEmpty || requests.count > 0 || wishes.rechecks != rechecks else { return }
+        guard !wishes.awaited.isEmpty || requests.count > 0 || wishes != lastWishes else { return }
         requests.replace(with: wishes.awaited)
-        let seldom: [Int] = wishes.rechecks.compactMap { ids.position(of: $0) }.filter { targets[$0].rhythm.isLong }
-        for position in seldom where rechecks.position(of: ids[position]) == nil {
-            targets[position].recheckAt = targets[position].rhythm.requested(after: now, among: seldom.count, wallOffset: wallOffset)
+        let positions: [Int] = wishes.rechecks.compactMap { ids.position(of: $0) }
+        let seldom: Int = positions.count { targets[$0].rhythm.isLong }
+        for position in positions where lastWishes.rechecks.position(of: ids[position]) == nil {
+            targets[position].planRecheck(among: seldom, wallOffset: wallOffset, at: now)
         }
-        rechecks = wishes.rechecks
+        let added: [TargetID] = wishes.lookups.filter { lastWishes.lookups.position(of: $0) == nil }
+        for position in added.compactMap({ ids.position(of: $0) }) { targets[position].planSearch(at: now) }
+        lastWishes = wishes
         var waiting: DueQueue = queue
         waiting.bringForward { position, due in hastened(due, of: position, at: now) }
         queue = waiting
@@ -176,6 +180,7 @@ public struct Prober: Sendable {
     /// - Complexity: O(due × log n), except after a disturbance.
     public mutating func takeDue(at now: MonotonicInstant, wall: WallTime) -> [TargetID] {
         setWall(wall, at: now)
+        searching = []
         guard !isLate(at: now) else {
             overruns += 1
             overload.noteSign(at: now)
@@ -192,7 +197,7 @@ public struct Prober: Sendable {
             queue.removeFirst()
             let position = Int(first.position)
             if now.nanoseconds - first.at.nanoseconds > targets[position].rhythm.interval / 8 { lateProbes += 1 }
-            targets[position].begin(at: now)
+            if targets[position].begin(at: now) { searching.append(ids[position]) }
             underWay += 1
             requests.beginProbe(of: ids[position])
             due.append(ids[position])

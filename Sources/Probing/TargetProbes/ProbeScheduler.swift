@@ -1,5 +1,6 @@
 import ClusterHealth
 import EventLoops
+import NameResolution
 import ProbeKinds
 import ProbeRuntime
 import ProbeScheduling
@@ -130,6 +131,9 @@ final class ProbeScheduler {
     private func startDue() -> Int {
         lastStart = loop.now
         let due = prober.takeDue(at: now, wall: wall).compactMap { id in ids.position(of: id).map { (target: id, plan: plans[$0]) } }
+        for position in prober.searching.compactMap({ ids.position(of: $0) }) {
+            for name in plans[position].request.doubtedNames { owner.environment.resolver.recheck(name) }
+        }
         threads.start(due)
         return due.count
     }

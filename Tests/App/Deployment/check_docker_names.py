@@ -8,6 +8,7 @@ RESOLVED = """mkdir -p /run/systemd/resolved.conf.d
     printf '[Resolve]\\nDNS=10.77.0.1\\nLLMNR=no\\nMulticastDNS=no\\nDNSSEC=no\\nCache=no\\nFallbackDNS=\\n' \\
         >/run/systemd/resolved.conf.d/a.conf
     setsid /usr/lib/systemd/systemd-resolved </dev/null >/var/log/resolved.log 2>&1 &
+    echo $! >/run/resolved.pid
     for _ in $(seq 300); do [ ! -e /run/systemd/resolve/stub-resolv.conf ] || break; sleep 0.1; done
     cat /run/systemd/resolve/stub-resolv.conf >/etc/resolv.conf"""
 # Far less than Docker's TTL of ten minutes.
@@ -67,3 +68,12 @@ def test_a_dead_upstream_server_takes_no_target_down(host, lan):
     finally:
         lan.sh("kill -CONT $(cat /run/dnsmasq.pid)")
     assert not [name for name, target in targets.items() for one in target["transitions"] if one["to"] == "down" and one["count"]]
+
+
+@pytest.mark.parametrize("signal", ["STOP", "KILL"])
+def test_a_stopped_container_is_down_while_the_upstream_server_is_dead(signal, host):
+    host.sh(f"""kill -{signal} $(cat /run/resolved.pid)
+        docker stop shop; docker run --detach --name other --network site --ip 172.30.0.10 box""")
+    assert expect(host, "down", "up")["shop:80"]["reason"] == "name not found"
+    host.sh("docker rm --force other; docker start shop")
+    expect(host, "up", "up")

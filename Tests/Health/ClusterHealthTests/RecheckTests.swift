@@ -54,6 +54,18 @@ struct RecheckTests {
         #expect(cluster.targets(.down) == [])
     }
 
+    @Test(arguments: [1_000, 5_000, 10_000, 120_000]) func eachProberSearchesOnceShortlyBeforeThePage(interval: UInt32) throws {
+        var cluster = ProbingCluster(targets: 6, failure: .refused, adjust: { if $0 == 1 { $1.intervalMilliseconds = interval } })
+        cluster.dead = [1]
+        for _ in 0..<140 where cluster.targets(.down).isEmpty { cluster.runRounds(seconds: 1) }
+        var counts: [[Int]] = []
+        for seconds in [17, 10, 150] {
+            for _ in 0..<seconds { cluster.runRounds(seconds: 1) }
+            counts.append(cluster.probers.map(\.searches.count))
+        }
+        #expect(counts == [[0, 0, 0], [1, 1, 1], [1, 1, 1]])
+    }
+
     @Test func aRepairedTargetWithARateLimitIsUpWithinFourIntervals() throws {
         var cluster = try outage()
         cluster.runRounds(seconds: 10)

@@ -11,6 +11,7 @@ import socketserver
 import struct
 import subprocess
 import time
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ProcessPoolExecutor
 from contextlib import ExitStack
@@ -20,13 +21,26 @@ from pathlib import Path
 import pytest
 from check_mdns import LAN, ROUTER
 from network import ip
-from programs import Cluster, serve
+from programs import Cluster, Prometheus, serve
 from scripted_dns import AAAA, NXDOMAIN, SERVFAIL, A, Query, record, start_name_server
 
 # The first two are on the node's own subnet, as containers are.
 LIVE, DEAD, FAR = "10.7.0.2", "10.7.0.9", "127.0.0.2"
 DOCKER = "nameserver 127.0.0.11\nsearch lan\noptions ndots:0\n"
+REFUSED = 5
 PAGE = re.compile(r'^quorum_alert_due\{(?=.*alertname="QuorumServerDown")(?=.*member="host)', re.MULTILINE)
+
+
+class RateLimit:
+    """Refuses a client beyond 1,000 queries a minute, until a minute has ended below that limit."""
+
+    def __init__(self) -> None:
+        self.began, self.counts = time.monotonic(), Counter()
+
+    def refuses(self) -> bool:
+        minute = (time.monotonic() - self.began) // 60
+        self.counts[minute] += 1
+        return max(self.counts[minute], self.counts[minute - 1]) > 1000
 
 
 class Scene:
@@ -36,6 +50,9 @@ class Scene:
         self.hosts = [f"host{number}" for number in range(count)]
         self.zone, self.ttl, self.otherwise, self.queries = situation.zone, situation.ttl, situation.otherwise, []
         self.neighbours = [f"old{number}" for number in range(situation.dead_neighbours)]
+        # These fail with the hosts, and are never repaired.
+        self.fellows, self.fellows_zone = [f"fellow{number}" for number in range(situation.fellows)], None
+        self.limiter, self.prometheus = None, None
         lan = LAN(stack, directory)
         ip("link add site type bridge", f"address add {LIVE}/24 dev site", f"address add {DEAD}/24 dev site", "link set site up")
         for host in (LIVE, FAR, ROUTER):
@@ -48,19 +65,28 @@ class Scene:
             lan.add("a")
             launcher = lan.machines["a"].launcher
             start_multicast_responder(stack)
-        groups = [{"targets": [f"{host}{situation.suffix}:80"], "labels": {"member": host}} for host in self.hosts + self.neighbours]
+        groups = [{"targets": [f"{host}{situation.suffix}:80"], "labels": {"member": host, **situation.labels}}
+                  for host in self.fellows[::2] + self.hosts + self.fellows[1::2] + self.neighbours]
         # With so many healthy targets, the others page one by one, and not as "most targets are down".
-        self.healthy = [f"healthy{number}" for number in range(len(groups) + 1)]
+        self.healthy = [f"well{number}" for number in range(min(len(groups) + 1, 1000 - len(groups)))]
         groups += [{"targets": [f"{ROUTER}:81"], "labels": {"member": name, "__watch_interval__": "1h"}} for name in self.healthy]
         stack.enter_context(socket.create_server((ROUTER, 81), backlog=4096))
         (directory / "targets.json").write_text(json.dumps(groups))
-        self.node = Cluster(stack, directory, binary, "--watch.file=tcp=targets.json", names="a", launcher=lambda _: launcher,
-                            hosts=[lan.machines["a"].address] if situation.uses_multicast else None)
+        self.node = Cluster(stack, directory, binary, "--watch.file=tcp=targets.json", f"--alert.for={situation.hold}s", names="a",
+                            launcher=lambda _: launcher, hosts=[lan.machines["a"].address] if situation.uses_multicast else None)
+        if situation.has_full_rules:
+            self.prometheus = Prometheus(stack, directory, json.dumps({
+                "global": {"scrape_interval": "15s", "evaluation_interval": "15s"}, "rule_files": ["rules/quorum.rules.yml"],
+                "scrape_configs": [{"job_name": "quorum",
+                                    "static_configs": [{"targets": [self.node.web["a"]], "labels": {"cluster": "site"}}]}]}))
 
     def respond(self, query: Query) -> list[bytes]:
         self.queries.append(time.monotonic())
+        if self.limiter and self.limiter.refuses():
+            return [query.response(code=REFUSED)]
         host, dot, domain = query.name.partition(".")
-        known = self.zone.get("{}" + dot + domain, self.otherwise) if host in self.hosts else self.otherwise
+        zone = self.fellows_zone if host.startswith("fellow") and self.fellows_zone is not None else self.zone
+        known = zone.get("{}" + dot + domain, self.otherwise) if host.startswith(("host", "fellow")) else self.otherwise
         if host in self.neighbours and domain == "lan":
             known = [DEAD]
         if not isinstance(known, list):
@@ -71,13 +97,18 @@ class Scene:
     def states(self) -> set[str]:
         return {target["state"] for name, target in self.node.targets().items() if name in self.hosts}
 
+    def pages(self) -> bool:
+        if self.prometheus:
+            return bool(self.prometheus.ask("query", query='ALERTS{alertname="QuorumServerDown", alertstate="firing", member=~"host.*"}'))
+        return bool(PAGE.search(self.node.get("/metrics")))
+
     def follow(self, state: str, seconds: float) -> tuple[float | None, bool]:
         """From when on all targets are in this state, and whether one of them has paged."""
         began, since, has_paged = time.monotonic(), None, False
         while (now := time.monotonic() - began) < seconds:
             since = (now if since is None else since) if self.states() == {state} else None
             if now > 10:
-                has_paged = has_paged or bool(PAGE.search(self.node.get("/metrics")))
+                has_paged = has_paged or self.pages()
             time.sleep(1 if now < 10 or since is None else 4)
         return since, has_paged
 
@@ -112,8 +143,19 @@ class Situation:
     # The state of the targets, and the most queries of fifty names in the outage's first minute and in its second.
     state: str = "down"
     limits: tuple[int, int] = (1000, 850)
-    # Whether the zone is repaired after 20 s, which is within the hold.
+    # Whether the zone is repaired, and after how many seconds. That is within the hold.
     returns: bool = False
+    outage: int = 20
+    # The repaired zone, if it is not the first one.
+    repair: dict | None = None
+    # Within how many seconds the targets are up again. Many missing names, and new records, wait for a search.
+    return_limit: int = 12
+    hold: int = 30
+    # Whether the page is that of a real Prometheus with the full rules, which have their own hold of 30 s.
+    has_full_rules: bool = False
+    labels: dict = field(default_factory=dict)
+    counts: tuple[int, ...] = (1, 50)
+    fellows: int = 0
     zone: dict = field(default_factory=lambda: {"{}.lan": [LIVE]})
     ttl: int = 0
     otherwise: int = NXDOMAIN
@@ -127,13 +169,26 @@ class Situation:
 REFUSE = filtering("reject with tcp reset")
 BOTH_FAMILIES, ONLY_IPV6 = {"{}.lan": [LIVE, "::1"]}, {"{}.lan": ["::1"]}
 CONTAINER = {"zone": {"{}": [LIVE]}, "ttl": 600, "resolver": DOCKER}
+REFUSING, MOVED = serving({"{}.lan": ["127.0.0.9"]}), {"{}.a.test": [LIVE]}
+ONE_OF_100 = {"returns": True, "repair": MOVED, "return_limit": 22, "counts": (1,), "fellows": 99, "limits": (2000, 1700)}
+# The former record stays, so only a whole search finds the new one.
+BESIDE_FORMER = ONE_OF_100 | {"repair": MOVED | {"{}.lan": ["127.0.0.9"]}}
 TABLE = {
     "the service refuses": Situation(REFUSE),
     "the host times out": Situation(filtering("drop")),
     "the host is unreachable": Situation(filtering("reject with icmp type host-unreachable")),
     "the route is gone": Situation(lambda scene: ip("address flush dev site")),
     "the name vanishes": Situation(serving({}), limits=(1100, 920)),
-    "the name returns": Situation(serving({}), returns=True, limits=(1100, 850)),
+    "the name returns": Situation(serving({}), returns=True, return_limit=22, limits=(1100, 850)),
+    "the name returns in another domain": Situation(serving({}), returns=True, repair=MOVED, return_limit=22, limits=(1200, 850)),
+    "one of 100 refusing names moves": Situation(REFUSING, **BESIDE_FORMER),
+    "one of 100 vanished names moves": Situation(serving({}), **ONE_OF_100),
+    "one of 100 moves at an interval of 10 s": Situation(REFUSING, labels={"__watch_interval__": "10s"}, **BESIDE_FORMER),
+    "one of 100 moves late in a hold of 5 minutes": Situation(serving({}), hold=300, outage=285, **ONE_OF_100),
+    "one of 100 moves, with that hold and the full rules": Situation(REFUSING, hold=300, has_full_rules=True, **BESIDE_FORMER),
+    "names vanish, with that hold and the full rules": Situation(
+        serving({}), hold=300, has_full_rules=True, counts=(50,), limits=(1100, 920)),
+    "the names fail over": Situation(REFUSING, returns=True, repair={"{}.lan": [FAR]}, counts=(500,), limits=(10_000, 8500)),
     # Such a name needs two queries for each probe also while it is healthy.
     "one family returns": Situation(serving(ONLY_IPV6), returns=True, zone=BOTH_FAMILIES, limits=(1600, 1400)),
     "one family returns beside dead names": Situation(
@@ -151,9 +206,11 @@ TABLE = {
     "Docker forwards a TTL of 600": Situation(serving({"{}": [FAR]}), "up", (0, 0), **CONTAINER | {"zone": {"{}": [FAR]}}),
     "Docker's upstream fails for LAN names": Situation(
         serving({"{}": SERVFAIL, "{}.lan": SERVFAIL}), "up", (600, 400), zone={"{}": [LIVE]}, resolver=DOCKER),
-    "Docker's upstream fails for all names": Situation(serving({}, SERVFAIL), "up", (800, 500), **CONTAINER),
+    # Docker responds about a running container before it forwards anything.
+    "Docker's upstream fails for all names": Situation(serving({"{}": [LIVE]}, SERVFAIL), "up", (800, 800), **CONTAINER),
+    "a container stops while Docker's upstream fails": Situation(serving({}, SERVFAIL), limits=(800, 500), **CONTAINER),
 }
-ROWS = [(name, count) for name in TABLE for count in (1, 50)]
+ROWS = [(name, count) for name in TABLE for count in TABLE[name].counts]
 ROWS_AT_ONCE = 10
 
 
@@ -170,13 +227,13 @@ def play(name: str, count: int, directory: Path, binary: Path) -> Outcome:
     situation = TABLE[name]
     with ExitStack() as stack:
         scene = Scene(stack, directory, binary, situation, count)
-        scene.node.wait_for(dict.fromkeys(scene.hosts + scene.healthy, "up") | dict.fromkeys(scene.neighbours, "down"))
+        scene.node.wait_for(dict.fromkeys(scene.hosts + scene.fellows + scene.healthy, "up") | dict.fromkeys(scene.neighbours, "down"))
         time.sleep(600 if scene.neighbours else 20)
         situation.fault(scene)
         began, return_delay = time.monotonic(), None
-        delay, has_paged = scene.follow(situation.state, 20 if situation.returns else 120)
+        delay, has_paged = scene.follow(situation.state, situation.outage if situation.returns else 120)
         if situation.returns:
-            scene.zone = situation.zone
+            scene.fellows_zone, scene.zone = scene.zone, situation.repair or situation.zone
             return_delay, has_paged = scene.follow("up", 100)
         first, second = (sum(0 <= asked - began - start < 60 for asked in scene.queries) for start in (0, 60))
         return Outcome(delay, (first, second), return_delay, has_paged)
@@ -185,7 +242,7 @@ def play(name: str, count: int, directory: Path, binary: Path) -> Outcome:
 @pytest.fixture(scope="module")
 def outcomes(request, tmp_path_factory, binary):
     chosen = [item.callspec.params["row"] for item in request.session.items if getattr(item, "function", None) is test_a_situation]
-    longest_first = sorted(chosen, key=lambda row: -TABLE[row[0]].dead_neighbours)
+    longest_first = sorted(chosen, key=lambda row: (-TABLE[row[0]].dead_neighbours, -TABLE[row[0]].outage))
     with ProcessPoolExecutor(ROWS_AT_ONCE) as pool:
         yield {row: pool.submit(play, *row, tmp_path_factory.mktemp("names"), binary) for row in longest_first}
 
@@ -198,18 +255,29 @@ def test_a_situation(row: tuple[str, int], outcomes) -> None:
     assert outcome.delay is not None and outcome.delay <= (0.5 if situation.state == "up" else 18)
     assert outcome.has_paged == (situation.state == "down" and not situation.returns)
     if situation.returns:
-        assert outcome.return_delay is not None and outcome.return_delay <= 12
+        assert outcome.return_delay is not None and outcome.return_delay <= situation.return_limit
     # A single name gets a whole search for each probe.
     single = (100 + 17 * situation.dead_neighbours,) * 2
-    limits = situation.limits if row[1] > 1 else tuple(map(min, single, situation.limits))
+    limits = situation.limits if row[1] + situation.fellows > 1 else tuple(map(min, single, situation.limits))
     assert outcome.queries[0] <= limits[0] and outcome.queries[1] <= limits[1]
+
+
+def test_150_vanished_names_end_up_down_behind_a_rate_limit(cleanup, tmp_path, binary) -> None:
+    scene = Scene(cleanup, tmp_path, binary, Situation(REFUSE, ttl=300, suffix=".lan", resolver="nameserver 127.0.0.1\n"), 150)
+    scene.node.wait_for(dict.fromkeys(scene.hosts + scene.healthy, "up"))
+    scene.zone, scene.limiter = {}, RateLimit()
+    REFUSE(scene)
+    delay, has_paged = scene.follow("down", 200)
+    print("150 vanished names:", delay, has_paged, scene.limiter.counts)
+    assert delay is not None and has_paged
+    assert max(scene.limiter.counts[1], scene.limiter.counts[2]) <= 1000
 
 
 @pytest.mark.parametrize("zone, otherwise, state", [
     ({"{}": SERVFAIL}, NXDOMAIN, "down"),
     ({"{}": SERVFAIL, "{}.lan": SERVFAIL}, NXDOMAIN, "no result"),
     ({}, SERVFAIL, "no result"),
-    ({"{}": 5}, NXDOMAIN, "no result"),
+    ({"{}": REFUSED}, NXDOMAIN, "no result"),
     ({"{}": SERVFAIL, "{}.lan": [LIVE]}, NXDOMAIN, "up"),
 ], ids=["a stopped container", "a failing search domain", "a dead upstream server", "REFUSED", "a LAN name"])
 def test_a_name_that_docker_has_never_resolved(zone, otherwise, state, cleanup, tmp_path, binary) -> None:

@@ -16,13 +16,15 @@ struct NameTableTests {
         var succeeds: Bool = false
         /// The most queries of fifty names, in the outage's first minute and in each later one.
         var limits: (first: Int, later: Int) = (1_000, 850)
+        /// Within how many seconds fifty names see their repair. One name sees it at its next probe.
+        var repairSeconds: Int64 = 5
     }
 
     static let table: [Situation] = [
         Situation(testDescription: "the service refuses"),
         Situation(testDescription: "the host times out", prepare: { $0.failureTakes = 1_250 }),
         Situation(testDescription: "the route is gone", failing: ["lan": ["127.0.0.2"]], prepare: { $0.hasRoutes = false }),
-        Situation(testDescription: "the name vanishes", failing: [:], limits: (1_000, 900)),
+        Situation(testDescription: "the name vanishes", failing: [:], limits: (1_000, 600), repairSeconds: 10),
         // Such a name needs two queries for each probe also while it is healthy.
         Situation(
             testDescription: "one family vanishes", healthy: ["lan": ["127.0.0.2", "::9"]], failing: ["lan": ["::9"]],
@@ -47,14 +49,14 @@ struct NameTableTests {
         #expect(queries[0] <= limits.first && queries.dropFirst().allSatisfy { $0 <= limits.later }, "\(queries)")
     }
 
-    @Test(arguments: table, [1, 50]) func aRepairWithinTheHoldIsSeenByTheNextProbe(situation: Situation, count: Int) {
+    @Test(arguments: table, [1, 50]) func aRepairWithinTheHoldIsSeenAtOnce(situation: Situation, count: Int) {
         for seconds: Int64 in [8, 21, 100, 280] {
             let (names, hosts) = start(count, with: situation.healthy)
             fail(hosts, of: names, in: situation)
             names.pass(seconds: seconds)
             (names.fault, names.hasRoutes) = (nil, true)
             serve(situation.healthy, for: hosts, on: names)
-            names.pass(seconds: 5)
+            names.pass(seconds: count == 1 ? 5 : situation.repairSeconds)
             #expect(names.results(of: hosts) == hosts.map { _ in true }, "after \(seconds) s")
         }
     }
@@ -74,7 +76,7 @@ struct NameTableTests {
         #expect(names.results(of: own) == [true])
     }
 
-    /// A search for a missing name uses up the budget for 9 s, and then each name needs its next probe.
+    /// The searches before the verdicts use up the budget, so an early repair is found by the searches before the pages.
     @Test(arguments: [["a.test": ["127.0.0.2"]], ["lan": ["::2"]]], [[:], ["lan": ["127.0.0.9"]]])
     func fiftyNamesThatGetNewRecordsDuringTheirOutageAreFoundTogether(records: [String: [String]], failing: [String: [String]]) {
         for seconds: Int64 in [8, 14, 21, 100] {
@@ -82,9 +84,43 @@ struct NameTableTests {
             serve(failing, for: hosts, on: names)
             names.pass(seconds: seconds)
             serve(failing.merging(records, uniquingKeysWith: +), for: hosts, on: names)
-            names.pass(seconds: 15)
+            names.pass(seconds: max(30 - seconds, 15))
             #expect(names.results(of: hosts).count { $0 == true } == 50, "after \(seconds) s")
         }
+    }
+
+    @Test(arguments: [["a.test": ["127.0.0.2"]], ["lan": ["::2"]], ["lan": ["127.0.0.2"]]], [[:], ["lan": ["127.0.0.9"]]])
+    func aFewRepairsAmongAHundredFailuresAreSeenBeforeThePage(records: [String: [String]], failing: [String: [String]]) {
+        for hold: Int64 in [30, 120, 300] {
+            let (names, hosts) = start(100, with: ["lan": ["127.0.0.2"]])
+            let repaired: [String] = [hosts[3], hosts[41], hosts[97]]
+            names.holdSeconds = hold
+            serve(failing, for: hosts, on: names)
+            names.pass(seconds: hold - 6)
+            serve(failing.merging(records, uniquingKeysWith: +), for: repaired, on: names)
+            names.pass(seconds: 6)
+            #expect(names.results(of: repaired) == [true, true, true], "with a hold of \(hold) s")
+        }
+    }
+
+    @Test(arguments: [8, 33, 62, 100, 280]) func oneOfFiftyVanishedNamesThatReturnsIsSeenWithin35Seconds(after seconds: Int64) {
+        let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
+        serve([:], for: hosts, on: names)
+        names.pass(seconds: seconds)
+        serve(["lan": ["127.0.0.2"]], for: [hosts[17]], on: names)
+        names.pass(seconds: 35)
+        #expect(names.results(of: [hosts[17]]) == [true])
+    }
+
+    @Test func aVanishedNameKeepsItsResultIfTheSearchBeforeItsPageIsRefused() {
+        let (names, hosts) = start(1, with: ["lan": ["127.0.0.2"]])
+        serve([:], for: hosts, on: names)
+        names.pass(seconds: 27)
+        names.fault = .failed("the DNS resolver responded with REFUSED")
+        names.pass(seconds: 5)
+        #expect(names.results(of: hosts) == [false])
+        names.pass(seconds: 35)
+        #expect(names.results(of: hosts) == [nil])
     }
 
     @Test func fiftyHostsThatMoveToAnEarlierDomainFailOnlyOneProbe() {
@@ -103,7 +139,7 @@ struct NameTableTests {
         let queries: [Int] = (0..<3).map { _ in names.pass(seconds: 60) }
         #expect(queries.allSatisfy { $0 <= 150 }, "\(queries)")
         serve(["lan": ["127.0.0.2"]], for: hosts, on: names)
-        names.pass(seconds: 6)
+        names.pass(seconds: 8)
         #expect(names.results(of: hosts) == hosts.map { _ in true })
     }
 

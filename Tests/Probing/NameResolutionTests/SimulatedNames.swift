@@ -2,7 +2,8 @@
 
 /// Production's cache and lookups on a clock of the test, with one target for each name and a name server whose TTL is 0.
 ///
-/// The search domains are `a.test` and `lan`. A target is probed every 5 s, and 2.5 s after its first failure.
+/// The search domains are `a.test` and `lan`. A target is probed every 5 s, and 2.5 s after its first failure. As `Prober`
+/// does, it demands a search after failing for 25 s, and again before a longer hold ends.
 final class SimulatedNames: NameQueries {
     /// The addresses by name. Those of `working` respond.
     var zone: [String: [String]] = [:]
@@ -11,6 +12,7 @@ final class SimulatedNames: NameQueries {
     var hasRoutes = true
     /// For how many milliseconds a failing probe runs.
     var failureTakes: Int64 = 1
+    var holdSeconds: Int64 = 30
     private(set) var now: Int64 = 0
     private var cache = NameCache()
     private var queries = 0
@@ -23,6 +25,7 @@ final class SimulatedNames: NameQueries {
         var regular: Int64
         var confirmation: Int64?
         var failsAt: Int64?
+        var rechecks: [Int64] = []
         /// Nil without a result.
         var succeeds: Bool?
     }
@@ -33,8 +36,7 @@ final class SimulatedNames: NameQueries {
     private static let step: Int64 = 50 * millisecond
 
     init(_ hosts: [String]) {
-        let spacing = 100 / Int64(hosts.count) * Self.step
-        targets = hosts.enumerated().map { Target(host: $1, regular: Int64($0 + 1) * spacing) }
+        targets = hosts.enumerated().map { Target(host: $1, regular: Int64(($0 + 1) * 100 / hosts.count) * Self.step) }
     }
 
     func query(_ name: String, _ family: AddressChoice.Family, known: NameServers.Known, completion: @escaping (Reply) -> Void) {
@@ -66,6 +68,10 @@ final class SimulatedNames: NameQueries {
         }
         guard target.regular <= now || target.confirmation == now else { return }
         if target.regular <= now { target.regular += 5 * Self.second }
+        if target.succeeds == false, target.rechecks.contains(where: { $0 <= now }) {
+            target.rechecks.removeAll { $0 <= now }
+            cache.names[target.host]?.recheck(at: now)
+        }
         if cache.use(target.host, .any, grace: 0, at: now).isDue { lookUp(target.host) }
         let succeeded = target.succeeds
         switch cache.names[target.host]?.resolution(.any, grace: 0, at: now) {
@@ -75,7 +81,9 @@ final class SimulatedNames: NameQueries {
         }
         guard target.succeeds == false else { return }
         target.failsAt = now + failureTakes * Self.millisecond
-        if succeeded == true { target.confirmation = now + 5 * Self.second / 2 }
+        guard succeeded == true else { return }
+        target.confirmation = now + 5 * Self.second / 2
+        target.rechecks = [25, holdSeconds - 5].map { now + $0 * Self.second }
     }
 
     private func lookUp(_ host: String) {

@@ -53,7 +53,8 @@ struct StoryNews {
         case .answerProof(_, .failed(let reason)): "serves no view: \(reason)"
         case .answerLookup(_, let finding): "finds \(finding)"
         case .watch(let order): "probes \(order.roster.rows.count) servers as place \(order.turn) of \(order.places)"
-        case .requestProbes(let requests): "is asked for probes of \(requests.awaited.count + requests.rechecks.count) servers"
+        case .requestProbes(let requests):
+            "is asked for probes of \(requests.awaited.count + requests.rechecks.count + requests.lookups.count) servers"
         case .stopAnnounced: "has told the others that it stops"
         case .encodeSnapshot: "takes a snapshot"
         case .end(let failure): "ends: \(failure)"
