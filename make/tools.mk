@@ -72,11 +72,11 @@ $(RESOLVED):
 		libip4tc2 libkmod2 libgcrypt20 libgpg-error0 libseccomp2
 
 # Installing them would start them.
-LOGGING_SERVERS := .build-logging-servers/usr/sbin/sshd
+LOGGING_SERVERS := .build-logging-servers/usr/sbin/haproxy
 
 $(LOGGING_SERVERS):
 	Tests/Support/unpack-debian-packages.sh .build-logging-servers bookworm openssh-server libwrap0 postgresql-15 libpq5 libicu72 libxml2 \
-		libldap-2.5-0 libsasl2-2
+		libldap-2.5-0 libsasl2-2 haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
 
 BLACKBOX_WITH_CEL := .build-blackbox/usr/bin/prometheus-blackbox-exporter
 

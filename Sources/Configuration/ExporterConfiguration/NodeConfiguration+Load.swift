@@ -231,7 +231,7 @@ extension NodeConfiguration.Watch {
         let protectsList: Bool = reader.value(of: OptionTable.watchProtect)?.value ?? false
         let followsRedirects: Bool = reader.value(of: OptionTable.watchFollowRedirects)?.value ?? false
         let urlInterval: Duration? = reader.value(of: OptionTable.watchURLInterval)?.value
-        let resetsConnections: Bool = reader.value(of: OptionTable.watchResetConnections)?.value ?? true
+        let resetsConnections: Bool? = reader.value(of: OptionTable.watchResetConnections)?.value
         guard let interval = reader.value(of: OptionTable.watchInterval) else { return nil }
         return NodeConfiguration.Watch(
             files: files, interval: interval.value, timeout: timeout?.value, exportsLatency: exportsLatency, thresholds: thresholds,

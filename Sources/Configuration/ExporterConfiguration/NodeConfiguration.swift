@@ -152,8 +152,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public var followsRedirects: Bool = false
         /// Between two probes of a URL; nil when it is `interval`.
         public var urlInterval: Duration?
-        /// Whether a successful probe may end its connection with a reset.
-        public var resetsConnections: Bool = true
+        /// Whether a successful probe may end its connection with a reset. If nil, the size of the connection table decides.
+        public var resetsConnections: Bool?
     }
 
     /// Logging.

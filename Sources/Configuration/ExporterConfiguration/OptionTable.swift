@@ -147,7 +147,7 @@ public enum OptionTable {
         help: "Makes the built-in HTTP probe follow redirects, so that a redirect to a dead page counts as down.",
         parse: ValueParsers.boolean)
     static let watchResetConnections: ConfigurationOption<Bool> = ConfigurationOption(
-        "watch.reset-connections", "", .boolean, default: "true",
+        "watch.reset-connections", "", .boolean, derived: "only if the connection table could fill",
         help: "Ends most successful probes with a TCP reset, so that firewalls forget their connections sooner.",
         parse: ValueParsers.boolean)
     static let watchInterval = ConfigurationOption(

@@ -53,6 +53,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case windowIgnored = "window_ignored"
     case listDiffers = "list_differs"
     case listSuperseded = "list_superseded"
+    case connectionTableSmall = "connection_table_small"
     case advice
 }
 
@@ -172,6 +173,12 @@ extension Finding {
                 scope: .cluster, title: "The targets no longer respond to \(Words.list(names)) over IPv6.",
                 advice: "They work over IPv4. Check the IPv6 uplink of these probers, and any network that the targets share.",
                 settlingSeconds: 60, lingeringSeconds: 60)
+        case .connectionTableSmall:
+            FindingRow(
+                scope: .member, level: .notice,
+                title: "The probes of \(subject) end with TCP resets, because the machine's connection table is small.",
+                advice: "An outage could still fill the table. On the host, run 'sysctl -w net.netfilter.nf_conntrack_max="
+                    + "\(names.first ?? "1048576")'.", alert: nil)
         case .targetsUnknown:
             FindingRow(
                 scope: .cause, title: "\(Words.number(count)) \(count == 1 ? "target stays" : "targets stay") unknown: \(cause.words).",

@@ -13,7 +13,7 @@ public final class DNSProbe: ProbeKind {
     private let query: DNSQuery?
     private let preference: IPPreference
     private let source: NetworkAddress?
-    private let usesTCP: Bool
+    public let usesTCP: Bool
     private let tls: TLSOptions?
     private let validator: DNSValidator
 

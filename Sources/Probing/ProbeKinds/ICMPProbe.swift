@@ -28,6 +28,7 @@ public struct ICMPProbe: ProbeKind {
     }
 
     public var isLight: Bool { true }
+    public var usesTCP: Bool { false }
 
     public func check(_ address: String) throws(AddressError) { _ = try host(address) }
 

@@ -14,9 +14,8 @@ public struct ProbeSettings: Sendable {
     public var allowsCompression: Bool = true
     /// Whether results have the beginning of an HTTP error response.
     public var keepsErrorResponses: Bool = false
-    /// Whether a scheduled probe that has succeeded may end its connection with a reset. See `SocketCloser`.
-    public var resetsConnections: Bool = true
-    /// Copies of the settings share it.
+    /// Copies of the settings share these two.
+    public let resets: ResetSwitch = ResetSwitch()
     public let traffic: TrafficMeter = TrafficMeter()
 
     public init(userAgent: String = "quorum-exporter", authorities: String? = nil, nameServer: String? = nil) {
@@ -34,7 +33,7 @@ public final class ProbeEnvironment: Sendable {
     let followsRedirects: Bool
     let allowsCompression: Bool
     let keepsErrorResponses: Bool
-    let resetsConnections: Bool
+    let resets: ResetSwitch
     /// Whether a name for `0.0.0.0` or `::` fails. The node's own servers, such as an Alertmanager, may really be on this machine.
     let failsBlockedNames: Bool
     let traffic: TrafficMeter
@@ -48,7 +47,7 @@ public final class ProbeEnvironment: Sendable {
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
         keepsErrorResponses = settings.keepsErrorResponses
-        resetsConnections = settings.resetsConnections
+        resets = settings.resets
         failsBlockedNames = settings.systemScope != .allNames
         (allowsCompression, traffic) = (settings.allowsCompression, settings.traffic)
         tlsClients = TLSClients(systemFile: settings.authorities)

@@ -20,9 +20,13 @@ public protocol ProbeKind: Sendable {
 
     /// Whether a probe takes a few system calls whatever the target does, so that waking another thread for it would cost as much.
     var isLight: Bool { get }
+
+    /// Whether each probe opens a TCP connection.
+    var usesTCP: Bool { get }
 }
 
 extension ProbeKind {
     public func check(_ address: String) throws(AddressError) {}
     public var isLight: Bool { false }
+    public var usesTCP: Bool { true }
 }

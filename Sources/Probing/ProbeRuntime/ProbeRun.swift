@@ -107,7 +107,7 @@ public final class ProbeRun {
     var loop: IOLoop { worker.loop }
     var hasConnected: Bool { connections > 0 }
     /// Only the regular probes of healthy targets are frequent enough to fill a firewall's table.
-    var mayReset: Bool { outcome == .success && isScheduled && worker.environment.resetsConnections }
+    var mayReset: Bool { outcome == .success && isScheduled && worker.environment.resets.isOn }
 
     /// A value that is made once for all probes of a target, such as its parsed address. A target has room for one.
     public func prepared<Value: Sendable>(_ make: () -> Value) -> Value {

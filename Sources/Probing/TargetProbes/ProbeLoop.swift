@@ -65,6 +65,7 @@ public final class ProbeLoop: Sendable {
         var statistics = ProbeStatistics()
         var measurements = ProbeMeasurements()
         var isIsolated = false
+        var connectionsPerSecond: Double = 0
     }
 
     /// - Parameters:
@@ -145,6 +146,9 @@ public final class ProbeLoop: Sendable {
 
     /// Whether almost no target responds to this machine.
     public var isIsolated: Bool { results.withLock { $0.isIsolated } }
+
+    /// How many TCP connections the targets' intervals call for. Redirects and confirming probes do not count.
+    public var connectionsPerSecond: Double { results.withLock { $0.connectionsPerSecond } }
 
     /// Whether the IPv6 addresses that used to work no longer respond to this machine.
     public var hasLostIPv6: Bool { environment.ipv6.isLost(at: MonotonicInstant(nanoseconds: MonotonicClock.now)) }

@@ -7,12 +7,14 @@ struct ProbePlan {
     let request: ProbeRequest
     let timing: TargetTiming
     let isLight: Bool
+    let usesTCP: Bool
 
     init(_ target: Target, modules: inout TargetModules, defaults: RosterTiming, isScheduled: Bool) {
         switch modules.module(for: target) {
         case .success(let module):
             timing = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: defaults)
             isLight = module.kind.isLight
+            usesTCP = module.kind.usesTCP
             // No flag is named after this timeout, so people raise --watch.timeout in vain. An imported target cannot have the label.
             let lacksLabel: Bool = target.builtInModule != nil && target.timeoutMilliseconds == 0 && target.source.isEmpty
             request = ProbeRequest(
@@ -23,6 +25,7 @@ struct ProbePlan {
         case .failure(let unavailable):
             timing = TargetTiming(of: target, defaults: defaults)
             isLight = true
+            usesTCP = false
             request = ProbeRequest(address: target.address, timeout: timing.timeout) { $0.giveUp(.module(unavailable.description)) }
         }
     }

@@ -70,6 +70,8 @@ final class ProbeScheduler {
         var measurements = owner.measurements
         measurements.keep(ids, timings: timings)
         owner.results.withLock { swap(&$0.measurements, &measurements) }
+        let connections: Double = plans.reduce(0) { $1.usesTCP ? $0 + Duration.seconds(1) / $1.timing.interval : $0 }
+        owner.results.withLock { $0.connectionsPerSecond = connections }
         threads.size(for: plans)
         let settings = ProberTiming(owner.settings.timing, for: new.targets.map { $0.1 }) { target in
             if case .success(let module) = modules.module(for: target) { module.timeout } else { nil }

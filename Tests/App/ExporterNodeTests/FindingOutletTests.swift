@@ -137,7 +137,7 @@ import WireFormat
         #expect(detectorLog.all.count { $0.contains(Self.secret) } == 1, "\(finding.kind)")
         let early = try await outlets(at: 1)
         #expect(early.contains("alert") == [.replicaDiverged, .historyReplaced].contains(finding.kind), "\(finding.kind) has a hold")
-        let isOnlyShown = [.filesOutdated, .listSuperseded, .labelsWaiting].contains(finding.kind)
+        let isOnlyShown = [.filesOutdated, .listSuperseded, .labelsWaiting, .connectionTableSmall].contains(finding.kind)
         let alerting = isOnlyShown ? [] : finding.row.alert == "QuorumFinding" ? ["alert", "rule"] : ["alert"]
         let lasting = try await outlets(at: 4_000)
         #expect(lasting == (finding.kind == .advice ? [] : ["log", "headline", "API", "gauge"] + alerting), "\(finding.kind)")

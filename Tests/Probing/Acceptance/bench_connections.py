@@ -45,8 +45,8 @@ def measure(binary, round_trip):
         failing = [("tcp", f"{site.address}:{port}") for kind in FAILING for port in ports[kind]]
         groups = [{"targets": [address], "labels": {"module": module}} for module, address in targets + failing]
         (directory / "t.json").write_text(json.dumps(groups))
-        node = Cluster(stack, directory, binary, "--watch.file=t.json", "--probe.config-file=modules.yml", names="a",
-                       launcher=lambda _: own.launcher, hosts=[own.address])
+        node = Cluster(stack, directory, binary, "--watch.file=t.json", "--probe.config-file=modules.yml", "--watch.reset-connections",
+                       names="a", launcher=lambda _: own.launcher, hosts=[own.address])
         start(stack, directory, "blackbox", *theirs.launcher, "prometheus-blackbox-exporter", "--config.file=modules.yml")
         node.wait_for({address: "up" for _, address in targets} | {address: "down" for _, address in failing})
         eventually(lambda: fetch(f"http://{theirs.address}:9115/"))

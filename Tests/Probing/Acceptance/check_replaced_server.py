@@ -14,7 +14,7 @@ def test_fifty_servers_that_begin_to_greet_between_two_probes_can_soon_write_the
     server.name, server.endings = "tcp", []
     groups = [{"targets": [f"{site.address}:8000"], "labels": {"member": f"t{number}"}} for number in range(50)]
     (tmp_path / "targets.json").write_text(json.dumps(groups))
-    Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", names="a",
+    Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", "--watch.reset-connections", names="a",
             launcher=lambda _: prober.launcher, hosts=[prober.address])
 
     def last_ones_end_with(ending):

@@ -1,13 +1,14 @@
-"""A probe that ends with a reset makes nginx, sshd and PostgreSQL log no line that an orderly close does not. It needs root."""
+"""What real servers log about probes that end with a reset, and about those that close in order. It needs root."""
 
 import json
+import re
 import time
 from collections import Counter
 from contextlib import ExitStack
 
 import pytest
 from logging_servers import HTTP, HTTP2, HTTPS, POSTGRES, SSH, LoggingServers
-from programs import Cluster
+from programs import Cluster, eventually
 from sites import Sites
 
 MODULES = r"""modules:
@@ -51,3 +52,27 @@ def test_a_reset_causes_no_new_line(round_trip, accept_late, cleanup, tmp_path, 
         before, after = lines(targets, "false"), lines(targets, "true")
         print(targets, before, after, sep="\n")
         assert before and set(after) <= set(before)
+
+
+@pytest.mark.parametrize("round_trip", [0, 0.02])
+def test_by_default_haproxy_in_tcp_mode_counts_no_abort(round_trip, cleanup, tmp_path, binary):
+    prober, site = Sites(cleanup, tmp_path, "ab", round_trip=round_trip).hosts.values()
+    servers = LoggingServers(cleanup, site, accept_late=False)
+    servers.start_haproxy(cleanup)
+    (tmp_path / "modules.yml").write_text(MODULES)
+    targets = [("http", "http", HTTP), ("web", "http", HTTP), ("web", "https", HTTPS), ("web", "https", HTTP2)]
+    groups = [{"targets": [f"{scheme}://{site.address}:{port + 1000}/"], "labels": {"member": str(number), "module": module}}
+              for number, (module, scheme, port) in enumerate(targets)]
+    (tmp_path / "targets.json").write_text(json.dumps(groups))
+    node = Cluster(cleanup, tmp_path, binary, "--watch.file=targets.json", "--probe.config-file=modules.yml", "--watch.interval=1s",
+                   names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
+    node.wait_for({str(number): "up" for number in range(len(targets))})
+
+    def endings():
+        found = Counter(re.findall(r"^ended (\d+) (..)$", servers.log("haproxy"), re.MULTILINE))
+        assert found.total() >= 80
+        return found
+    found = eventually(endings)
+    print(found)
+    # The first letter says who has broken the connection off, and C is the client.
+    assert not [state for _, state in found if state.startswith("C")], found

@@ -1,4 +1,4 @@
-"""Debian's nginx, sshd and PostgreSQL on one host, each with a log that a test can read."""
+"""Debian's nginx, sshd, PostgreSQL and HAProxy on one host, each with a log that a test can read."""
 
 import re
 import shutil
@@ -27,7 +27,7 @@ class LoggingServers:
         shutil.chown(directory, 65534)
         libraries = ":".join(str(path) for pattern in ["lib/*-linux-gnu", "usr/lib/*-linux-gnu"] for path in UNPACKED.glob(pattern))
         late = preloaded(Path(__file__).with_name("late_accept.c"), directory) if accept_late else []
-        launcher = [*host.launcher, "env", f"LD_LIBRARY_PATH={libraries}"]
+        self.launcher = launcher = [*host.launcher, "env", f"LD_LIBRARY_PATH={libraries}"]
 
         def run(*command):
             subprocess.run(command, cwd=directory, check=True, capture_output=True, timeout=150)
@@ -60,6 +60,15 @@ class LoggingServers:
         eventually(are_ready, pause=0.2)
         self.read = {}
         self.new_lines()
+
+    def start_haproxy(self, stack: ExitStack) -> None:
+        """It passes each port of nginx through in TCP mode, 1,000 higher, and logs how each connection has ended."""
+        (self.directory / "haproxy.cfg").write_text(
+            "global\n maxconn 100\n log stderr format raw local0\n"
+            "defaults\n mode tcp\n log global\n log-format 'ended %fp %ts'\n"
+            " timeout connect 60s\n timeout client 60s\n timeout server 60s\n"
+            + "".join(f"listen p{port}\n bind :{port + 1000}\n server nginx 127.0.0.1:{port}\n" for port in (HTTP, HTTPS, HTTP2)))
+        start(stack, self.directory, "haproxy", *self.launcher, UNPACKED / "usr/sbin/haproxy", "-db", "-f", "haproxy.cfg")
 
     def log(self, server: str) -> str:
         return (self.directory / f"{server}.log").read_text()

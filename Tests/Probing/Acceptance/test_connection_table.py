@@ -3,6 +3,7 @@
 import json
 import socket
 import socketserver
+import subprocess
 import time
 from contextlib import ExitStack, suppress
 
@@ -15,6 +16,7 @@ MODULES = """modules:
   asks: {prober: tcp, tcp: {query_response: [{send: PING}, {expect: PONG}]}}
   quits: {prober: tcp, tcp: {query_response: [{send: PING}, {expect: PONG, send: QUIT}]}}
   web: {prober: http, http: {fail_if_body_not_matches_regexp: [ok]}}
+  udp: {prober: dns, dns: {query_name: site.test}}
 """
 # Whether the connections of a target end with a reset.
 RESETS = dict.fromkeys(["tcp", "http", "web", "slow-close", "keeps-open", "says-more"], True) | dict.fromkeys(
@@ -59,7 +61,7 @@ def greet(client, server):
     server.endings.append(ending)
 
 
-@pytest.mark.parametrize("resets", [True, False])
+@pytest.mark.parametrize("resets", [True, False, None])
 def test_only_a_scheduled_success_is_reset_and_only_if_the_server_expects_it(resets, cleanup, tmp_path, binary):
     # With a delay, the FINs of both sides can cross.
     prober, site = Sites(cleanup, tmp_path, "ab", round_trip=0.02).hosts.values()
@@ -73,7 +75,7 @@ def test_only_a_scheduled_success_is_reset_and_only_if_the_server_expects_it(res
     (tmp_path / "targets.json").write_text(json.dumps(groups))
     (tmp_path / "modules.yml").write_text(MODULES)
     node = Cluster(cleanup, tmp_path, binary, "--watch.file=targets.json", "--probe.config-file=modules.yml", "--watch.interval=1s",
-                   "--web.enable-probe", *["--watch.reset-connections=false"] * (not resets),
+                   "--web.enable-probe", *[f"--watch.reset-connections={resets}".lower()] * (resets is not None),
                    names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
     node.wait_for(dict.fromkeys(RESETS, "up") | {"fails": "down"})
     for _ in range(5):
@@ -105,7 +107,7 @@ def test_fifty_quiet_servers_that_return_with_a_greeting_can_write_it(cleanup, t
     quiet = cleanup.enter_context(ExitStack())
     listen(quiet, "tcp")
     (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"{site.address}:8000"], "labels": {"member": one}} for one in names]))
-    node = Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", "--watch.interval=1s", names="a",
+    node = Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", "--watch.interval=1s", "--watch.reset-connections", names="a",
                    launcher=lambda _: prober.launcher, hosts=[prober.address])
 
     def are_reset():
@@ -119,3 +121,65 @@ def test_fifty_quiet_servers_that_return_with_a_greeting_can_write_it(cleanup, t
         assert len(greeter.endings) >= 150
         return set(greeter.endings)
     assert eventually(endings, 30) == {6}
+
+
+class SmallTable:
+    """A node that takes the file `limit` for the kernel's. Its TCP probes open 1,202 connections in two minutes."""
+
+    def __init__(self, stack, directory, binary, *flags):
+        prober, self.site = Sites(stack, directory, "ab").hosts.values()
+        self.table, self.directory = ConnectionTable(prober), directory
+        with self.site.visit():
+            server = serve(stack, RoomyServer(("", 8000), handle))
+        server.name, server.endings = "http", []
+        (directory / "netfilter").mkdir()
+        (directory / "modules.yml").write_text(MODULES)
+        self.limit = directory / "netfilter/nf_conntrack_max"
+        self.list_targets(10)
+        mount = ["sh", "-c", 'mount --bind netfilter /proc/sys/net/netfilter && exec "$@"', "sh"]
+        self.node = Cluster(stack, directory, binary, "--watch.file=targets.json", "--probe.config-file=modules.yml", "--watch.interval=1s",
+                            "--alert.for=0s", *flags, names="a", launcher=lambda _: [*prober.launcher, *mount], hosts=[prober.address])
+
+    def list_targets(self, count):
+        labels = [{"module": "http"}] * count + [{"module": "http", "__watch_interval__": "1m"}, {"module": "udp"}]
+        groups = [{"targets": [f"{self.site.address}:8000"], "labels": {"member": f"t{n}", **one}} for n, one in enumerate(labels)]
+        (self.directory / "targets.json").write_text(json.dumps([*groups, {"targets": [self.site.address], "labels": {"module": "icmp"}}]))
+
+    def set_limit(self, text):
+        (self.directory / "new").write_text(text)
+        (self.directory / "new").rename(self.limit)
+
+    def expect(self, state, findings):
+        def check():
+            subprocess.run([*self.table.host.launcher, "conntrack", "--flush"], check=True, capture_output=True)
+            time.sleep(2.5)
+            states = self.table.states()[8000]
+            assert states[state] > max(10, states.total() / 2), states
+            status = json.loads(self.node.get("/api/v1/status"))
+            found = [one for one in status.get("findings", []) if one.get("kind") == "connection_table_small"]
+            assert len(found) == findings
+            return found
+        return eventually(check, 60)
+
+
+def test_without_the_option_a_node_resets_only_above_half_of_the_limit(cleanup, tmp_path, binary):
+    small = SmallTable(cleanup, tmp_path, binary)
+    small.expect("TIME_WAIT", findings=0)
+    reliefs = [lambda: small.set_limit("2404\n"), lambda: small.set_limit("0\n"), small.limit.unlink, lambda: small.list_targets(9)]
+    for relieve in reliefs:
+        small.set_limit("2403\n")
+        [finding] = small.expect("CLOSE", findings=1)
+        assert finding["level"] == "notice" and "sysctl -w net.netfilter.nf_conntrack_max=65536" in finding["detail"]
+        assert not [series for series in small.node.metrics() if series.startswith("quorum_alert_due") and "connection_table" in series]
+        relieve()
+        small.expect("TIME_WAIT", findings=0)
+    changes = ["resolved" in line for line in small.node.log().splitlines() if "end with TCP resets" in line]
+    assert changes == [False, True] * len(reliefs)
+
+
+@pytest.mark.parametrize("value, state", [("true", "CLOSE"), ("false", "TIME_WAIT")])
+def test_with_the_option_the_limit_does_not_count(value, state, cleanup, tmp_path, binary):
+    small = SmallTable(cleanup, tmp_path, binary, f"--watch.reset-connections={value}")
+    small.set_limit("100\n")
+    for _ in range(2):
+        small.expect(state, findings=0)

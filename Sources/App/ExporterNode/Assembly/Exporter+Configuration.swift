@@ -72,7 +72,7 @@ extension Exporter {
         probing.timing.urlInterval = configuration.watch.urlInterval
         probing.probes.followsRedirects = configuration.watch.followsRedirects
         probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
-        probing.probes.resetsConnections = configuration.watch.resetsConnections
+        probing.probes.resets.isOn = configuration.watch.resetsConnections == true
         probing.probes.keepsErrorResponses = configuration.events.isOn && configuration.events.keepsResponses
         if let events {
             probing.causeChanged = { events.add($1, of: $0.name) }

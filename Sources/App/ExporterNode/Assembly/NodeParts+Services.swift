@@ -25,6 +25,7 @@ extension NodeParts {
             files.modules,
             files.maintenance,
             MountWatch(configuration, modules: core.modules, findings: findings),
+            configuration.watch.resetsConnections == nil ? ConnectionTableWatch(watcher: core.watcher, findings: findings) : nil,
             WindowService(file: windows, driver: driver, findings: findings),
             AuditService(
                 driver: driver, modules: core.modules, windows: windows, watcher: core.watcher, thresholds: thresholds, findings: findings),

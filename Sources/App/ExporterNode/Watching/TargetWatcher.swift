@@ -95,6 +95,7 @@ final class TargetWatcher: Sendable {
     /// These are about the scheduled probes, and nil while there are none.
     var measurements: ProbeMeasurements? { state.withLock { $0.loop }?.measurements }
     var statistics: ProbeStatistics? { state.withLock { $0.loop }?.statistics }
+    var connectionsPerSecond: Double? { state.withLock { $0.loop }?.connectionsPerSecond }
     var hasLostIPv6: Bool? { state.withLock { $0.loop }?.hasLostIPv6 }
     var resolverHealth: ResolverHealth? { state.withLock { $0.loop }?.resolverHealth }
 
