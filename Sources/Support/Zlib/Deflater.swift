@@ -33,7 +33,7 @@ public struct DeflatedBlock: Equatable, Sendable {
         let rawDeflate: Int32 = -15
         let status = unsafe deflateInit2_(stream, Deflater.level, Z_DEFLATED, rawDeflate, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION, size)
         guard status == Z_OK else {
-            unsafe stream.deallocate()
+            // All properties are set, so `deinit` runs and frees the stream.
             throw .outOfMemory
         }
     }
