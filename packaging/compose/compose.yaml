@@ -18,6 +18,7 @@ x-node: &node
     - --probe.config-file=/etc/quorum-exporter/blackbox.yml
     - --watch.file=/etc/quorum-exporter/targets.yml
     - --alert.alertmanager=http://alertmanager:9093
+    - --setup.container=quorum-{member}-1
     # As in prometheus.yml.
     - --alert.label=job=quorum,cluster=compose
   sysctls:

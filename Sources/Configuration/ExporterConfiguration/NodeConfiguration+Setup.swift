@@ -5,6 +5,8 @@ extension NodeConfiguration {
         public let version: String?
         /// The paths of further certificates whose expiry the node watches.
         public let certificates: [String]
+        /// The name of each node's Docker container, in which `{member}` stands for the member's name.
+        public let container: String?
 
         /// How a generated configuration file begins. Those of version 0.3 have no other mark.
         static let heading: String = "# Written by `quorum-exporter init`"
@@ -12,13 +14,14 @@ extension NodeConfiguration {
         static func read(_ reader: inout SettingsReader) -> Setup {
             Setup(
                 version: reader.value(of: OptionTable.setupVersion)?.value ?? (reader.isFileGenerated ? "0.3" : nil),
-                certificates: reader.values(of: OptionTable.setupCertificate)?.map(\.value) ?? [])
+                certificates: reader.values(of: OptionTable.setupCertificate)?.map(\.value) ?? [],
+                container: reader.value(of: OptionTable.setupContainer)?.value)
         }
     }
 }
 
 extension OptionTable {
-    static let setup: [OptionDescription] = [setupVersion.description, setupCertificate.description]
+    static let setup: [OptionDescription] = [setupVersion.description, setupCertificate.description, setupContainer.description]
 
     fileprivate static let setupVersion: ConfigurationOption<String> = ConfigurationOption(
         "setup.version", "VERSION", help: "Version of the `init` that wrote this machine's files, so `status` can report old files.",
@@ -32,4 +35,14 @@ extension OptionTable {
         "setup.certificate", "FILE", .repeatable,
         help: "Further certificate (PEM) to check, such as Alertmanager's. The node warns 30 days before it expires.",
         parse: ValueParsers.path)
+    fileprivate static let setupContainer: ConfigurationOption<String> = ConfigurationOption(
+        "setup.container", "NAME",
+        help: "Name of each node's Docker container, so that alerts advise Docker's commands. `{member}` stands for the member's name.",
+        parse: { (text: String) throws(ValueProblem) -> String in
+            let name: String = text.replacing("{member}", with: "a")
+            guard name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._\-]{0,127}/.matchingSemantics(.unicodeScalar)) != nil else {
+                throw ValueProblem(found: "is not a container's name", allowed: "1 to 128 of A-Z a-z 0-9 . _ - and {member}")
+            }
+            return text
+        })
 }

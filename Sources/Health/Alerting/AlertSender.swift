@@ -13,6 +13,8 @@ public struct AlertSender: Equatable, Sendable {
     public var alertmanagers: [String] = []
     /// Whether the cluster posts warnings as well as pages (`--alert.warnings`).
     public var sendsWarnings: Bool = false
+    /// The name of each node's Docker container, in which `{member}` stands for the member's name (`--setup.container`).
+    public var container: String?
     /// Whether `AlertRules` skips all waits, and so lists every alert that a view could lead to.
     var isImmediate: Bool = false
     let clusterName: String
@@ -59,6 +61,8 @@ public struct AlertSender: Equatable, Sendable {
     /// The cluster's name in texts. As in the Prometheus rules, the label `cluster` or `job` is preferred.
     var title: String { labels.value(of: "cluster") ?? labels.value(of: "job") ?? clusterName }
 
+    func container(of member: String) -> String? { container?.replacing("{member}", with: member) }
+
     /// - Parameter listed: a target's labels. They override the operator's fixed labels. A target's label gets the prefix `exported_` if
     ///   the alert sets a label of the same name, or if it is named `cluster`, `job` or `instance`. The target's `severity` is left out.
     func alert(
@@ -100,7 +104,10 @@ public struct AlertSender: Equatable, Sendable {
             "external_labels": name == Alert.Name.serverDown.rawValue ? (fixed.map(\.name) + ["sender "]).joined(separator: " ") : nil,
         ])
         var given: [Target.Label] = [Target.Label](texts)
-        let description: String = Alert.description(given["summary"], advice: given["description"])
+        // The test alert names a command, but asks for nothing.
+        let advised: String? = name == Alert.Name.test.rawValue ? nil : container(of: member)
+        let advice: String = ProcessAdvice.explainingCommands(in: given["description"], container: advised)
+        let description: String = Alert.description(given["summary"], advice: advice)
         given.removeAll { $0.name == "description" }
         return Alert(labels: all + fixed, annotations: given + [Target.Label(name: "description", value: description)] + common)
     }

@@ -55,7 +55,7 @@ extension AlertSender {
                 ? "The failure tolerance is 0: if one more voter fails, the quorum is lost."
                 : "\(tolerance) more \(tolerance == 1 ? "voter" : "voters") may fail before the quorum is lost."
         }
-        let process: ProcessAdvice = ProcessAdvice(address: member.address)
+        let process: ProcessAdvice = ProcessAdvice(address: member.address, container: container(of: member.name))
         let advice: String =
             switch standing?[member.name]?.remedy {
             case .wait where isBack:

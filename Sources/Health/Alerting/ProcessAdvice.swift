@@ -1,18 +1,22 @@
-/// The commands that say why a member's process does not run: those of Kubernetes for a pod, and otherwise those of systemd.
+/// The commands that say why a member's process does not run: those of Kubernetes, Docker or systemd.
 /// `QuorumNodeDown` in `rules/quorum.rules.yml` has the same words.
 struct ProcessAdvice {
     let whetherItExited: String
     let whyItDoesNotRun: String
 
-    /// - Parameter address: the member's address. A pod of a StatefulSet is recognised by the form `POD.SERVICE.NAMESPACE.svc:PORT`.
-    init(address: String) {
+    /// - Parameters:
+    ///   - address: the member's address. A pod of a StatefulSet is recognised by the form `POD.SERVICE.NAMESPACE.svc:PORT`.
+    ///   - container: the name of the member's Docker container, if it has one.
+    init(address: String, container: String? = nil) {
         let labels: [Substring] = address.prefix { $0 != ":" }.split(separator: ".")
         let domain: String = labels.dropFirst(3).joined(separator: ".")
         guard domain == "svc" || domain == "svc.cluster.local" else {
-            whetherItExited = "`journalctl -u quorum-exporter` on its machine says whether the process has exited."
+            let log: String = container.map { "docker logs \($0)" } ?? "journalctl -u quorum-exporter"
+            let restart: String = container.map { "docker restart \($0)" } ?? "systemctl restart quorum-exporter"
+            whetherItExited = "`\(log)` on its machine says whether the process has exited."
             whyItDoesNotRun = """
-                If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
-                `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
+                If its machine runs, `\(log)` there says why the process exited.
+                `\(restart)` starts it, also when it hangs. It catches up unless its disk was replaced.
                 """
             return
         }
@@ -22,5 +26,12 @@ struct ProcessAdvice {
             `kubectl describe pod \(pod)` says why the pod does not run.
             `kubectl logs \(pod)` says why the process exited. It catches up unless its volume was replaced.
             """
+    }
+
+    /// Adds how to run the commands that an alert advises, because a machine with Docker has the program only in its container.
+    static func explainingCommands(in advice: String, container: String?) -> String {
+        // `init` does not run on a node.
+        guard let container, advice.contains("quorum-exporter "), advice.contains(/[`']quorum-exporter (?!init)/) else { return advice }
+        return advice + "\nWith Docker, put `docker exec \(container)` before a node's command."
     }
 }

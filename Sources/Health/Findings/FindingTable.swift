@@ -198,7 +198,8 @@ extension Finding {
         case .alertmanagerPeers:
             FindingRow(
                 scope: .cluster, title: "The Alertmanagers do not reach each other, so they may repeat notifications.",
-                advice: "If 'init' set them up and an IP address has changed, run each machine's 'install' again.", inquiry: askFirstName,
+                advice: "If 'init' set them up and an IP address has changed, run each machine's 'install' again. "
+                    + "With Docker, correct ADDRESS in .env, and run 'docker compose up --detach'.", inquiry: askFirstName,
                 holdSeconds: 900, lingeringSeconds: 120, explainedBy: [.alertmanagerFailing, .linkBroken])
         case .outagesInhibited:
             FindingRow(

@@ -56,6 +56,7 @@ public struct SetupDocument: Codable, Equatable, Sendable {
 
     public init() {}
 
-    public static let update: String = "'quorum-exporter init --update', and then each machine's 'install'"
+    public static let update: String =
+        "'quorum-exporter init --update', and then each machine's 'install' (with Docker, the upgrade in docs/docker.md)"
     public static let renewal: String = "Renew it. If 'init' issued it, run \(update)."
 }

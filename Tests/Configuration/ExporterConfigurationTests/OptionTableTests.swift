@@ -26,7 +26,7 @@ import Testing
                 "events.max-mib", "events.responses",
                 "alert.alertmanager", "alert.alertmanager-config-file", "alert.for", "alert.stopped-for", "alert.label", "alert.warnings",
                 "alert.reload-on-return", "setup.version",
-                "setup.certificate", "log.level",
+                "setup.certificate", "setup.container", "log.level",
                 "log.format", "debug.record", "config.file",
             ])
     }

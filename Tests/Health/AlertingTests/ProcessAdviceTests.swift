@@ -1,3 +1,4 @@
+import ClusterHealth
 import Testing
 
 @testable import Alerting
@@ -14,5 +15,21 @@ import Testing
     func anyOtherMemberGetsThoseOfSystemd(address: String) {
         let advice: ProcessAdvice = ProcessAdvice(address: address)
         #expect(advice.whetherItExited.contains("journalctl") && advice.whyItDoesNotRun.contains("systemctl restart"))
+    }
+
+    @Test func aContainerGetsThoseOfDocker() {
+        let advice: ProcessAdvice = ProcessAdvice(address: "a:1", container: "node")
+        #expect(advice.whetherItExited.contains("`docker logs node`") && advice.whyItDoesNotRun.contains("`docker restart node`"))
+    }
+
+    @Test func onlyAnAlertThatAdvisesACommandOfANodeSaysHowToRunItInDocker() {
+        var sender: AlertSender = AlertSender(clusterName: "test", clusterID: "1", member: "b", url: "")
+        func description(_ advice: String) -> String {
+            sender.alert(.noLeader, [:], texts: ["description": advice]).annotations["description"]
+        }
+        #expect(!description("Run `quorum-exporter status`.").contains("docker"))
+        sender.container = "quorum-{member}-1"
+        #expect(description("Run `quorum-exporter status`.").contains("`docker exec quorum-b-1`"))
+        #expect(!description("Run 'quorum-exporter init --update'.").contains("docker"))
     }
 }

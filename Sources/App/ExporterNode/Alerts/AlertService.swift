@@ -19,6 +19,7 @@ struct AlertService: Service {
     private let watcher: TargetWatcher
     private let proofBudget: Duration
     private let prefersStoredHost: Bool
+    private let container: String?
 
     /// How long a node is without a view before it may page.
     private static let leaderTimeout: Duration = .seconds(20)
@@ -30,6 +31,7 @@ struct AlertService: Service {
         (self.settings, self.driver, self.documents, self.logger) = (settings, driver, documents, logger)
         (self.watcher, proofBudget) = (watcher, max(.seconds(2), configuration.raft.electionTimeout))
         prefersStoredHost = configuration.web.prefersStoredHost
+        container = configuration.setup.container
         board = DeliveryBoard(urls: settings.alertmanagers)
     }
 
@@ -91,6 +93,7 @@ struct AlertService: Service {
             url: driver.snapshot.status.ownURL(configured: documents.own.webURL, prefersStoredHost: prefersStoredHost))
         (sender.hold, sender.labels, sender.alertmanagers) = (settings.hold, settings.labels, settings.alertmanagers)
         sender.sendsWarnings = settings.sendsWarnings
+        sender.container = container
         return sender
     }
 
