@@ -3,7 +3,7 @@
 #     docker build --tag quorum-exporter .
 
 # Debian 12, as for the packages: a later glibc or RE2 would change what is linked into the program.
-FROM swift:6.3-bookworm AS tools
+FROM docker.io/library/swift:6.3-bookworm AS tools
 RUN apt-get update && apt-get install --yes --no-install-recommends \
         make git binutils python3 ca-certificates tzdata libicu-dev libuuid1 \
         zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev

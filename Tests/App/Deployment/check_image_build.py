@@ -15,18 +15,8 @@ import pytest
 from conftest import SITE
 from containers import run
 from docker_hosts import DockerHost, images_of, section
-from programs import ROOT
+from image_sources import BASE_IMAGE, BUILD_SECONDS, GIT, head
 
-DOCKERFILE = (ROOT / "Dockerfile").read_text()
-# Source: the Dockerfile of Swift 6.3 for Debian 12, in github.com/swiftlang/swift-docker.
-IN_SWIFT_IMAGE = ("binutils libicu-dev libcurl4-openssl-dev libedit-dev libsqlite3-dev libncurses-dev libpython3-dev libxml2-dev "
-                  "pkg-config uuid-dev tzdata git gcc libstdc++-12-dev").split()
-# Where the manual has users make keys and passwords, and where a file may be left by accident.
-SECRETS = ["setup/ca/cluster/authority.key", "certificates/authority.key", "config/web.yml", "packaging/compose/config/password",
-           "packaging/kubernetes/password", "rules/alertmanager.yml", "Sources/member.key", "Tests/Laboratory/member.pem", ".env"]
-SECRET = "a secret of this test"
-BUILD_SECONDS = 3 * 3600
-GIT = ["git", "-c", "user.name=Test", "-c", "user.email=test@example.com"]
 WITHOUT_OPTIMISER = """#!/bin/sh
 exec /toolchain/usr/bin/swift "$@" -Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo
 """
@@ -34,29 +24,6 @@ exec /toolchain/usr/bin/swift "$@" -Xswiftc -Onone -Xswiftc -no-emit-module-sepa
 
 def command(heading, start):
     return re.search(rf"(?m)^    ({start} .*)", section(heading))[1]
-
-
-@pytest.fixture(scope="session")
-def swift_root():
-    """Of wider scope than `lan`, so that it comes first and can download."""
-    named = re.search(r"(?s)--no-install-recommends(.*?[^\\])\n", DOCKERFILE)[1].replace("\\", "").split()
-    return run(ROOT / "packaging/tests/base-system", "bookworm", *sorted({*IN_SWIFT_IMAGE, *named}), timeout=BUILD_SECONDS).strip()
-
-
-@pytest.fixture(scope="module")
-def source(lan):
-    """A clone with one commit of this working tree, and with secrets."""
-    clone = lan.share / "source"
-    for name in run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT).split("\0"):
-        if (ROOT / name).is_file():
-            (clone / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(ROOT / name, clone / name)
-    for words in [["init"], ["add", "--all"], ["commit", "--message=All"], ["config", "http.extraHeader", SECRET]]:
-        run(*GIT, *words, cwd=clone)
-    for name in SECRETS:
-        (clone / name).parent.mkdir(parents=True, exist_ok=True)
-        (clone / name).write_text(SECRET)
-    return clone
 
 
 @pytest.fixture(scope="module")
@@ -73,8 +40,7 @@ def builder(swift_root, stack, lan, source):
              f"--transform=s,^{toolchain.name}/,toolchain/usr/,S", "--exclude=*lldb*", "--exclude=*sourcekit*",
              *(f"{toolchain.name}/{part}" for part in ["bin", "include", "lib", "share"])]
     with subprocess.Popen(["tar", "-cf", lan.share / "swift.tar", *parts]) as tar:
-        base = re.search(r"(?m)^FROM (swift:\S+)", DOCKERFILE)[1]
-        host.sh(f"docker import --change 'ENV PATH=/usr/local/bin:/toolchain/usr/bin:/usr/sbin:/usr/bin' - {base} </share/swift.tar",
+        host.sh(f"docker import --change 'ENV PATH=/usr/local/bin:/toolchain/usr/bin:/usr/sbin:/usr/bin' - {BASE_IMAGE} </share/swift.tar",
                 seconds=BUILD_SECONDS)
     assert tar.returncode == 0
     return host
@@ -91,15 +57,6 @@ def build(host, commands):
     output = host.sh(f"cd /share/source; BUILDKIT_PROGRESS=plain {commands} 2>&1 | tee /share/build.log; exit ${{PIPESTATUS[0]}}",
                      seconds=BUILD_SECONDS)
     return len(set(re.findall(r"(?m)^#(\d+) .*Building for production", output)))
-
-
-def head(source):
-    return run("git", "rev-parse", "HEAD", cwd=source)[:7]
-
-
-def test_no_secret_enters_a_build(host):
-    host.sh("cd /share/source; printf 'FROM scratch\\nCOPY . /' | docker build --output ~/context --file - .")
-    assert host.sh(f"test -s context/Package.swift; grep -rlF '{SECRET}' context || true") == ""
 
 
 def test_the_commit_is_that_of_the_clone(host, source):

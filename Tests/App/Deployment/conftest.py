@@ -1,5 +1,6 @@
 import pytest
 from docker_hosts import DockerHost, Lan
+from image_sources import clone_with_secrets, system_with_packages
 from machines import base_system
 from guided_site import Site
 
@@ -28,6 +29,17 @@ def lan(stack, tmp_path_factory):
 def clone(lan, binary):
     """A clone after `make image`, which the machines see as /share/clone."""
     return lan.build_image(binary)
+
+
+@pytest.fixture(scope="session")
+def swift_root():
+    """Of wider scope than `lan`, so that it comes first and can download."""
+    return system_with_packages()
+
+
+@pytest.fixture(scope="module")
+def source(lan):
+    return clone_with_secrets(lan)
 
 
 @pytest.fixture
