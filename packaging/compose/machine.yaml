@@ -1,24 +1,41 @@
 # One machine of a cluster: a node and an Alertmanager, with the files that `quorum-exporter init` has written. See docs/docker.md.
 #
-# Copy this file to the machine's directory as compose.yaml, and put these variables into .env beside it:
+#     docker compose up --attach-dependencies check        checks the files, and leaves the running services alone
+#     docker compose up --detach --wait --force-recreate   starts or restarts the services
+#
+# `init --docker` writes this file to the machine's directory as compose.yaml. Put your changes into compose.override.yaml beside it.
+# These variables come from .env:
 #
 #     ADDRESS       the IP address at which the other machines reach this one. An IPv6 address needs its brackets.
+#     BEHIND_NAT    optional: `true` if ADDRESS is not on an interface of this machine
 #     IMAGE         optional: the node's image
-#     HEALTH_CHECK  optional: what the health check probes
+#     HEALTH_CHECK  optional: what the node's health check probes
 name: quorum-exporter
 
+# The node's image has no shell, so the scripts run in this one.
 x-alertmanager: &alertmanager prom/alertmanager:v0.28.1
 
-x-service: &service
+x-confined: &confined
   # So the containers have the machine's names, ports, IPv6 and firewall, as the packaged services do.
   network_mode: host
   depends_on:
-    permissions: {condition: service_completed_successfully}
+    permissions: &completed {condition: service_completed_successfully}
   read_only: true
   cap_drop: [ALL]
   security_opt: [no-new-privileges]
+
+x-service: &service
+  <<: *confined
+  depends_on:
+    permissions: *completed
+    dns: {condition: service_started}
   stop_grace_period: 20s
   restart: unless-stopped
+
+x-check: &check
+  <<: *confined
+  profiles: [check]
+  image: *alertmanager
 
 services:
   # `init` writes files that only their owner can read. This lets each service read its own, and lets the node see when
@@ -31,23 +48,59 @@ services:
     entrypoint: [/bin/sh, -ec]
     command:
       - |
+        # Docker makes a directory in place of a missing file that it has to mount.
+        [ ! -d /dns/resolv.conf ] || rmdir /dns/resolv.conf
+        touch /dns/resolv.conf
+        chown -R 0:0 /dns
+        chmod 644 /dns/resolv.conf
         chgrp -R 65532 quorum-exporter
+        chmod -R g+rX quorum-exporter
+        [ -e prometheus/alertmanager.yml ] || exit 0
         chgrp -R 65534 prometheus default
-        chmod -R g+rX quorum-exporter prometheus default
+        chmod -R g+rX prometheus default
         chmod o+rX prometheus/alertmanager-tls prometheus/alertmanager-tls/*.pem
-    volumes: ["./etc:/files"]
+    volumes: ["./etc:/files", "./dns:/dns"]
+
+  # Docker gives a container the machine's name servers only when it starts, which can be before DHCP has named any. So this container
+  # exits whenever the machine's resolv.conf is rewritten or replaced. Docker starts it again, and it passes the new file on to the services.
+  dns:
+    <<: *confined
+    container_name: quorum-dns
+    image: *alertmanager
+    user: "0:0"
+    restart: unless-stopped
+    stop_signal: SIGKILL
+    working_dir: /dns
+    entrypoint: [/bin/sh, -c]
+    command:
+      - |
+        # While the machine has no name server, the services keep the last ones.
+        if grep -q '^nameserver' /machine-resolv.conf || [ ! -s resolv.conf ]; then
+          cmp -s /etc/resolv.conf resolv.conf || cat /etc/resolv.conf >resolv.conf || exit
+        fi
+        # The former run has written `seen` before Docker read the file for this run, so no change in between is missed.
+        stamp() { stat -c '%i %h %s %z' /machine-resolv.conf; }
+        seen=$$(cat seen 2>/dev/null)
+        while sleep 3 && [ "$$(stamp)" = "$$seen" ]; do :; done
+        stamp >seen
+        echo "Restarting, to read the machine's resolv.conf again."
+    volumes:
+      - {type: bind, source: /etc/resolv.conf, target: /machine-resolv.conf, read_only: true}
+      - ./dns:/dns
 
   node:
     <<: *service
     container_name: quorum-node
-    image: ${IMAGE:-quorum-exporter}
+    image: &node ${IMAGE:-quorum-exporter}
     # No image is published under the default name. Pull one of your own registry with `docker pull`.
     pull_policy: never
-    environment:
+    environment: &node-variables
       # A variable, so that `check-config` in the container finds the file too.
       QUORUM_CONFIG_FILE: /etc/quorum-exporter/config.yml
+      QUORUM_SETUP_CONTAINER: quorum-node
       SQLITE_TMPDIR: /var/lib/quorum-exporter
     volumes:
+      - ./dns/resolv.conf:/etc/resolv.conf:ro
       - ./etc/quorum-exporter:/etc/quorum-exporter:ro
       - ./etc/prometheus/alertmanager-tls:/etc/prometheus/alertmanager-tls:ro
       - data:/var/lib/quorum-exporter
@@ -62,18 +115,100 @@ services:
     image: *alertmanager
     user: "65534:65534"
     environment:
-      ADDRESS: ${ADDRESS:?put the IP address of this machine into .env}
-    # The file from `init` sets ARGS to the flags for TLS and the peers.
+      ADDRESS: ${ADDRESS:-}
+    # The file from `init` sets ARGS to the flags for TLS and the peers. Alertmanager refuses a flag that is given twice.
     entrypoint: [/bin/sh, -fec]
     command:
-      - |
+      - &start |
         . /etc/default/prometheus-alertmanager
-        exec /bin/alertmanager $$ARGS --config.file=/etc/prometheus/alertmanager.yml --storage.path=/alertmanager \
-          --cluster.advertise-address="$$ADDRESS:9094" --enable-feature=receiver-name-in-metrics
+        case $$ARGS in *--cluster.peer=*)
+          ARGS="$$ARGS --cluster.advertise-address=$${ADDRESS:?put the IP address of this machine into .env}:9094"
+        esac
+        case $$ARGS in
+          *--enable-feature=*) ARGS=$$(echo $$ARGS | sed 's/--enable-feature=/&receiver-name-in-metrics,/') ;;
+          *) ARGS="$$ARGS --enable-feature=receiver-name-in-metrics" ;;
+        esac
+        exec /bin/alertmanager $$ARGS --config.file=/etc/prometheus/alertmanager.yml --storage.path=/alertmanager
     volumes:
+      - ./dns/resolv.conf:/etc/resolv.conf:ro
       - ./etc/default:/etc/default:ro
       - ./etc/prometheus:/etc/prometheus:ro
       - alertmanager:/alertmanager
+    healthcheck:
+      # A request would need the node's key. Alertmanager opens its API's port last, when it has accepted its flags and files.
+      # So this looks for a socket of this container that listens (0A) on another port than that of the gossip (hexadecimal 2386).
+      test:
+        - CMD-SHELL
+        - &listens |
+          sockets=$$(grep -h ' 0A ' /proc/net/tcp* | awk '$$2 !~ /:2386$$/ { print "socket:[" $$10 "]" }')
+          [ -n "$$sockets" ] && ls -l /proc/[0-9]*/fd/ 2>/dev/null | grep -qF "$$sockets"
+      interval: 10s
+      # It first waits 10 s for each peer that drops packets.
+      start_period: 3m
+
+  check:
+    <<: *check
+    depends_on:
+      check-node: *completed
+      check-address: *completed
+      check-alertmanager: *completed
+    entrypoint: [echo, All checks have passed.]
+
+  check-node:
+    <<: *check
+    image: *node
+    pull_policy: never
+    environment: *node-variables
+    command: [check-config]
+    volumes:
+      - ./etc/quorum-exporter:/etc/quorum-exporter:ro
+      - ./etc/prometheus/alertmanager-tls:/etc/prometheus/alertmanager-tls:ro
+
+  check-address:
+    <<: *check
+    user: "65534:65534"
+    environment:
+      ADDRESS: ${ADDRESS:-}
+      BEHIND_NAT: ${BEHIND_NAT:-}
+    entrypoint: [/bin/sh, -fec]
+    command:
+      - |
+        refuse() { echo "ADDRESS=$$ADDRESS in .env $$*" >&2; exit 1; }
+        grep -q -e --cluster.peer= /etc/default/prometheus-alertmanager || exit 0
+        echo "$$ADDRESS" | grep -qxE '([0-9]{1,3}\.){3}[0-9]{1,3}|\[[0-9a-fA-F:]+\]' ||
+          refuse "is not an IP address, such as 192.0.2.1 or [2001:db8::1]."
+        case $$ADDRESS in 127.* | 0.* | '[::1]' | '[::]') refuse "cannot be reached by the other machines." ;; esac
+        [ "$$BEHIND_NAT" = true ] || ip route get "$$(echo "$$ADDRESS" | tr -d '[]')" | grep -q '^local' ||
+          refuse "is not an address of this machine. If NAT forwards it to this machine, add BEHIND_NAT=true."
+    volumes: ["./etc/default:/etc/default:ro"]
+
+  # Starts an Alertmanager without a network, because amtool checks neither the flags nor the files that a receiver names.
+  check-alertmanager:
+    <<: *check
+    user: "65534:65534"
+    network_mode: none
+    environment:
+      ADDRESS: 192.0.2.1
+      START: *start
+      LISTENS: *listens
+    entrypoint: [/bin/sh, -c]
+    command:
+      - |
+        sh -fec "$$START" >/alertmanager/log 2>&1 &
+        for _ in $$(seq 120); do
+          # It reads its certificate after it has opened the port.
+          if sh -c "$$LISTENS" && sleep 1 && sh -c "$$LISTENS"; then exit 0; fi
+          kill -0 $$! 2>/dev/null || break
+          sleep 1
+        done
+        echo "Alertmanager does not start with these files and flags:" >&2
+        # The path of a receiver's URL is a secret.
+        grep -viE 'level=(debug|info|warn)' /alertmanager/log | sed 's|\(://[^/ ]*/\)[^ "]*|\1...|g' >&2
+        exit 1
+    tmpfs: ["/alertmanager:uid=65534"]
+    volumes:
+      - ./etc/default:/etc/default:ro
+      - ./etc/prometheus:/etc/prometheus:ro
 
 volumes:
   data:
