@@ -26,25 +26,29 @@ extension SetupChange {
         }
     }
 
-    private var plan: SetupPlan { generator.plan }
-    private var directory: SetupDirectory { generator.directory }
+    var plan: SetupPlan { generator.plan }
+    var directory: SetupDirectory { generator.directory }
 
     private func hasChanged(_ name: String) -> Bool { (written.map(\.path) + removed).contains { $0.hasPrefix(name + "/") } }
 
     /// New and moved machines come first, so that the restarts of the others keep the quorum.
-    private var changedMachines: [Machine] {
+    var changedMachines: [Machine] {
         let changed: [Machine] = plan.machines.filter { hasChanged($0.name) }
-        let staying: [String] = formerMachines.filter { !movedMachines.contains($0) }
-        return changed.filter { !staying.contains($0.name) } + changed.filter { staying.contains($0.name) }
+        return changed.filter { !isStaying($0) } + changed.filter(isStaying)
     }
+
+    func isStaying(_ machine: Machine) -> Bool { formerMachines.contains(machine.name) && !movedMachines.contains(machine.name) }
 
     private var heading: String {
         let names: String = plan.machines.map(\.name).filter(hasChanged).joined(separator: ", ")
+        let next: String = plan.usesDocker ? "Next:" : "Next, as root:"
         switch occasion {
-        case .creation: return "Wrote \(directory.path), for \(names). Next, as root:"
-        case .takeover: return "Wrote \(plan.path) from the files of version 0.3, and updated \(names). Next, as root:"
+        case .creation: return "Wrote \(directory.path), for \(names). \(next)"
+        case .takeover: return "Wrote \(plan.path) from the files of version 0.3, and updated \(names). \(next)"
+        case .update where names.isEmpty && plan.usesDocker:
+            return "The machines' directories are up to date. The upgrade in docs/docker.md copies them to the machines."
         case .update where names.isEmpty: return "The machines' directories are up to date. Each one's install shows if its machine is."
-        case .update: return "Updated \(names). Next, as root:"
+        case .update: return "Updated \(names). \(next)"
         }
     }
 
@@ -57,20 +61,26 @@ extension SetupChange {
     }
 
     private var updateCommand: String {
-        "quorum-exporter init --update" + (directory.path == "setup" ? "" : " --output " + shellWord(directory.path))
+        // A container sees only the working directory.
+        let isMounted: Bool = plan.usesDocker && !directory.path.hasPrefix("/") && !directory.path.hasPrefix("..")
+        return (isMounted ? Self.inNewContainer : "quorum-exporter") + " init --update"
+            + (directory.path == "setup" ? "" : " --output " + shellWord(directory.path))
     }
 
     private var firstSteps: [String] {
-        nobodyIsNotified + merging + ["Where the packages are missing: " + packages] + installing + [
+        guard !plan.usesDocker else { return nobodyIsNotified + merging + firstDockerSteps }
+        return nobodyIsNotified + merging + ["Where the packages are missing: " + packages] + installing + [
             "Add your targets to \(SetupPlan.targetsPath) on \(plan.machines[0].host).", "Send a test page: quorum-exporter alerts test",
         ]
     }
 
     private var laterSteps: [String] {
         var steps: [String] = formerMachines.filter { name in !plan.machines.contains { $0.name == name } }.map { name in
-            "On a machine that stays: quorum-exporter members remove \(name)"
+            "On a machine that stays: \(plan.usesDocker ? Self.inNodeContainer : "quorum-exporter") members remove \(name)"
         }
-        if !steps.isEmpty {
+        if !steps.isEmpty, plan.usesDocker {
+            steps[0] += "\n     Without a quorum, start the other voters first. If too few can run, restore a backup (docs/docker.md)."
+        } else if !steps.isEmpty {
             steps[0] +=
                 "\n     Without a quorum, start the other voters first. If too few of them can run, stop all nodes, and run"
                 + "\n     'quorum-exporter recover' on the one with the newest data (docs/recovery.md)."
@@ -78,7 +88,7 @@ extension SetupChange {
         let added: [String] = plan.machines.filter { !formerMachines.contains($0.name) }.map(\.host)
         if occasion == .takeover {
             steps.append("Upgrade the package on one machine at a time: apt install ./quorum-exporter_*.deb")
-        } else if !added.isEmpty {
+        } else if !added.isEmpty, !plan.usesDocker {
             steps.append("On \(added.joined(separator: ", ")): " + packages)
         }
         if hasChanged("prometheus") {
@@ -86,7 +96,7 @@ extension SetupChange {
                 generator.scrapingUser.map { " It reads the password of \($0) from \(SetupGenerator.passwordFile), beside them." } ?? ""
             steps.append("If you use Prometheus, give it the new files in \(directory.shown("prometheus"))." + password)
         }
-        return steps + merging + installing
+        return steps + merging + (plan.usesDocker ? deploying : installing)
     }
 
     private var merging: [String] {
@@ -109,7 +119,7 @@ extension SetupChange {
         guard let first = changedMachines.first else { return [] }
         guard plan.machines.count > 1 else { return ["On \(first.host): " + shellWord("\(directory.path)/\(first.name)/install")] }
         let commands: [String] = changedMachines.map { machine in
-            let host: String = machine.host.contains(":") ? shellWord("root@[\(machine.host)]:") : "root@\(machine.host):"
+            let host: String = destination(machine)
             return "     scp -r \(shellWord(directory.shown(machine.name))) \(host) && ssh root@\(machine.host) ./\(machine.name)/install"
         }
         return [(["Copy each machine's directory to it, and install it, one after the other:"] + commands).joined(separator: "\n")]
@@ -136,8 +146,11 @@ extension SetupChange {
                     + "A redirect is then a failure, and the heartbeat's failures are counted apart.")
         }
         for machine in plan.machines
-        where occasion == .update && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {
+        where occasion == .update && !plan.usesDocker && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {
             notes.append("Edit \(SetupPlan.targetsPath) on \(machine.host). If it is missing there, install fills it from the cluster.")
+        }
+        if !plan.usesDocker, !openDirectories.isEmpty, !removed.contains(where: { $0.hasSuffix("/" + ComposeFile.name) }) {
+            notes.append("If these machines run Docker, repeat this update with --docker, which also updates their \(ComposeFile.name).")
         }
         let issued: [String] = generator.authorities.issued
         if !issued.isEmpty { notes.append("Issued \(issued.count == 1 ? directory.shown(issued[0]) : "\(issued.count) certificates").") }
@@ -147,7 +160,12 @@ extension SetupChange {
         return notes + generator.absent.sorted().map { "\($0) is not part of the set-up, so each machine needs its own copy." }
     }
 
-    private func shellWord(_ text: String) -> String {
+    /// Root's home directory on a machine, for scp.
+    func destination(_ machine: Machine) -> String {
+        machine.host.contains(":") ? shellWord("root@[\(machine.host)]:") : "root@\(machine.host):"
+    }
+
+    func shellWord(_ text: String) -> String {
         let isPlain: Bool = text.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
         return isPlain ? text : "'" + text.replacing("'", with: #"'\''"#) + "'"
     }

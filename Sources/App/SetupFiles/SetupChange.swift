@@ -11,6 +11,9 @@ public struct SetupChange {
     public let record: SetupFile
     /// The right modes of the private files that stay, and that have lost theirs, as in a copy from an archive.
     public let lostModes: [String: UInt32]
+    /// The directories that containers have to enter, whatever their user. `scp -r` copies a directory's mode onto a running machine, and
+    /// keeps that of a file. The machine's directory above them stays private.
+    public let openDirectories: [String]
     /// Nil if the user has written nothing in Alertmanager's own syntax.
     public let amtoolCheck: AmtoolCheck?
     let occasion: Occasion
@@ -22,27 +25,37 @@ public struct SetupChange {
     /// The paths of the files that are not what the last update wrote, whether or not the directory has those.
     let differing: [String]
     let ignore: GitIgnore
+    let environment: EnvironmentFiles
+
+    /// The IP addresses of a host, or none.
+    public typealias Lookup = (_ host: String) -> [String]
 
     enum Occasion { case creation, takeover, update }
 
     static let recordName: String = ".generated"
 
     /// - Parameter now: seconds since 1970.
-    public init(creating description: SetupDescription, in directory: SetupDirectory, version: String, now: Int64) throws {
-        try self.init(.creation, directory, adding: description.secrets + [description.file], version: version, now: now)
+    public init(creating description: SetupDescription, in directory: SetupDirectory, version: String, now: Int64, lookUp: Lookup) throws {
+        try self.init(.creation, directory, adding: description.secrets + [description.file], version: version, now: now, lookUp: lookUp)
     }
 
-    public init(updating directory: SetupDirectory, version: String, now: Int64) throws {
+    public init(
+        updating directory: SetupDirectory, addsDocker: Bool = false, version: String, now: Int64, lookUp: Lookup = { _ in [] }
+    ) throws {
         guard !directory.has(SetupDescription.fileName) else {
-            try self.init(.update, directory, adding: [], version: version, now: now)
+            let edited: SetupFile? = addsDocker ? try SetupDescription.addingDocker(in: directory) : nil
+            try self.init(.update, directory, adding: edited.map { [$0] } ?? [], version: version, now: now, lookUp: lookUp)
             return
         }
         var takeover: Takeover = try Takeover(of: directory)
-        try self.init(.takeover, directory, adding: try takeover.files(), version: version, now: now) { try takeover.check($0, $1) }
+        guard !addsDocker else { throw SetupError("--docker needs setup.yml, so first run 'init --update' without it") }
+        try self.init(.takeover, directory, adding: try takeover.files(), version: version, now: now, lookUp: lookUp) {
+            try takeover.check($0, $1)
+        }
     }
 
     private init(
-        _ occasion: Occasion, _ stored: SetupDirectory, adding sources: [SetupFile], version: String, now: Int64,
+        _ occasion: Occasion, _ stored: SetupDirectory, adding sources: [SetupFile], version: String, now: Int64, lookUp: Lookup,
         check: ([SetupFile], SetupGenerator) throws -> Void = { _, _ in }
     ) throws {
         var directory: SetupDirectory = stored
@@ -73,6 +86,7 @@ public struct SetupChange {
         try check(files, generator)
         if generator.allSkipped.isEmpty {
             try SetupChange.refuseEdits(in: directory, recorded: recorded, generated: files)
+            try ComposeFile.refuseOwn(in: directory, recorded: recorded, generated: files)
             if occasion == .update, recorded.isEmpty { try SetupChange.refuseUnrecorded(in: directory, generated: files) }
         }
         // A list in the directory is the user's, for the first install.
@@ -81,14 +95,20 @@ public struct SetupChange {
         let formerLists: [String] = try formerMachines.map { $0 + SetupPlan.targetsPath }.filter { path in
             try !lists.contains { $0.path == path } && directory.text(path) == SetupPlan.targetsTemplate + "\n"
         }
+        environment = try EnvironmentFiles(for: plan, in: directory, moved: movedMachines, lookUp: lookUp)
+        let gone: [String] = formerMachines.filter { name in !plan.machines.contains { $0.name == name } }
+        let formerEnvironments: [String] = plan.usesDocker ? gone.map(EnvironmentFiles.path) : []
+        // Without the key `docker`, the user may have copied the Compose file by hand.
+        let composed: [Machine] = plan.machines.filter { plan.usesDocker || stored.has($0.name + "/" + ComposeFile.name) }
+        openDirectories = composed.flatMap { SetupChange.directories(of: files, below: $0.name + "/etc/") }
         let authorities: Authorities = generator.authorities
         let isRecorded: Bool = authorities.recorded?.file == authorities.fingerprints.file
         let rewritten: [SetupFile] = try files.filter { try directory.read($0.path) != $0.bytes }
         let dropped: [String] = Set(recorded.keys).subtracting(files.map(\.path)).sorted()
         // Git has to ignore the secrets before they are there.
         let inputs: [SetupFile] = ignoring + sources + authorities.created + (isRecorded ? [] : [authorities.fingerprints.file])
-        written = inputs + lists.filter { !directory.has($0.path) } + rewritten
-        removed = dropped.filter(directory.has) + formerLists
+        written = inputs + lists.filter { !directory.has($0.path) } + environment.written + rewritten
+        removed = (dropped + formerEnvironments).filter(directory.has) + formerLists
         differing = rewritten.filter { recorded[$0.path] != fingerprint($0.bytes) }.map(\.path) + dropped
         record = SetupFile(SetupChange.recordName, files.map { "\(fingerprint($0.bytes)) \($0.path)" }.joined(separator: "\n"))
         var modes: [String: UInt32] = [:]
@@ -98,6 +118,11 @@ public struct SetupChange {
         lostModes = modes.filter { path, mode in stored.mode(path).map { $0 & 0o507 != mode & 0o507 } ?? false }
         amtoolCheck = try AmtoolCheck(of: files, plan: plan)
         (self.occasion, self.generator) = (occasion, generator)
+    }
+
+    private static func directories(of files: [SetupFile], below prefix: String) -> [String] {
+        let parents: [String] = files.flatMap { file in file.path.indices.filter { file.path[$0] == "/" }.map { String(file.path[..<$0]) } }
+        return Set(parents).filter { $0.hasPrefix(prefix) }.sorted()
     }
 
     /// False for a configuration that cannot be read, which `refuseEdits` reports.

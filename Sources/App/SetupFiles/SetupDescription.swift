@@ -5,12 +5,14 @@ public struct SetupDescription: Sendable {
     let cluster: String
     let machines: [Machine]
     var initialMembers: [String]
+    public var usesDocker: Bool = false
     /// By the keys of the file. What is missing gets only its comment.
     var parts: YAMLValue = .nothing
     /// The files that `parts` names, with a URL each.
     private(set) var secrets: [SetupFile] = []
 
     static let fileName: String = "setup.yml"
+    private static let dockerPart: String = "\n\n# The machines run Docker, so each gets compose.yaml and .env.\ndocker: true"
 
     init(cluster: String, machines: [Machine]) {
         (self.cluster, self.machines, initialMembers) = (cluster, machines, machines.map(\.name))
@@ -40,7 +42,20 @@ public struct SetupDescription: Sendable {
         if alertmanagers.isEmpty { parts["settings"]?["alert.reload-on-return"] = .text("true") }
     }
 
-    var file: SetupFile { SetupFile(SetupDescription.fileName, text) }
+    var file: SetupFile { SetupFile(SetupDescription.fileName, text + (usesDocker ? Self.dockerPart : "")) }
+
+    /// The directory's setup.yml with `docker: true`. Nil if it has that already.
+    static func addingDocker(in directory: SetupDirectory) throws(SetupError) -> SetupFile? {
+        let value: YAMLValue? = try directory.yaml(fileName)?["docker"]
+        guard value?.text != "true" else { return nil }
+        // A link has no mode here, and must not be replaced by a file.
+        if value == nil, let mode = directory.mode(fileName), let text = try directory.decodedText(fileName) {
+            let file: SetupFile = SetupFile(fileName, String(text.dropLast(text.last?.isNewline == true ? 1 : 0)) + dockerPart, mode: mode)
+            let reread: Result<YAMLValue, any Error> = Result { try YAMLValue.read(file.bytes, path: fileName) }
+            if case .success(let document) = reread, document["docker"] != nil { return file }
+        }
+        throw SetupError("--docker cannot change \(directory.shown(fileName)). Write docker: true into it yourself")
+    }
 
     /// - Returns: what setup.yml has in place of the URL.
     private mutating func keep(_ url: String, as name: String) -> YAMLValue {

@@ -31,6 +31,7 @@ enum Bundled {
     static var clusterDashboard: String { EmbeddedFile("quorum-cluster.json").text }
     static var targetsDashboard: String { EmbeddedFile("quorum-targets.json").text }
     static var installer: String { EmbeddedFile("install-machine.sh").text }
+    static var compose: String { EmbeddedFile("machine.yaml").text }
     /// Those of version 0.3, to tell what a user has edited.
     static var formerRoutes: String { EmbeddedFile("routes-0.3.yml").text }
     static var formerRuleLines: [String] {

@@ -6,7 +6,7 @@ extension SetupGenerator {
 
     mutating func prometheusFiles() throws -> [SetupFile] {
         var files: [SetupFile] = [
-            SetupFile("prometheus.yml", prometheusConfiguration, mode: 0o644), SetupFile("quorum.rules.yml", Bundled.rules, mode: 0o644),
+            SetupFile("prometheus.yml", prometheusConfiguration, mode: 0o644), SetupFile("quorum.rules.yml", rules, mode: 0o644),
             SetupFile("quorum-cluster.json", Bundled.clusterDashboard, mode: 0o644),
             SetupFile("quorum-targets.json", Bundled.targetsDashboard, mode: 0o644),
         ].map { $0.moved(into: "prometheus") }
@@ -20,6 +20,13 @@ extension SetupGenerator {
     var scrapingUser: String? {
         let users: [String] = webFile?["basic_auth_users"]?.entries.map(\.key) ?? []
         return users.first { $0 == "prometheus" } ?? users.first
+    }
+
+    /// No metric tells the rules that a node runs in Docker, so their advice is adapted here.
+    private var rules: String {
+        guard plan.usesDocker else { return Bundled.rules }
+        return Bundled.rules.replacing("`journalctl -u quorum-exporter`", with: "`docker logs \(ComposeFile.nodeContainer)`")
+            .replacing("`systemctl restart quorum-exporter`", with: "`docker restart \(ComposeFile.nodeContainer)`")
     }
 
     private var webFile: YAMLValue? { plan.machines.lazy.compactMap { webFiles[$0.name] }.first }

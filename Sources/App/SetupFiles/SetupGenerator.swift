@@ -28,6 +28,7 @@ struct SetupGenerator {
             var own: [SetupFile] = try nodeFiles(machine)
             if plan.runsAlertmanager { own += try alertmanagerFiles(machine) }
             files += own + [installer(machine, of: own)]
+            if plan.usesDocker { files.append(ComposeFile.file(for: machine, in: plan)) }
         }
         if !plan.runsAlertmanager {
             files.append(SetupFile("alertmanager/routes.yml", try SeparateReceivers.applied(to: plan.routes.toMerge, prefix: "quorum-")))

@@ -9,6 +9,7 @@ struct SetupPlan: Sendable {
     let cluster: String
     let machines: [Machine]
     let initialMembers: [String]
+    let usesDocker: Bool
     let notifiesSomebody: Bool
     let hasHeartbeat: Bool
     let routes: AlertmanagerRoutes
@@ -23,7 +24,7 @@ struct SetupPlan: Sendable {
 
     private static let keys: [String] = [
         "cluster", "machines", "initial-members", "notify", "warnings", "owners", "heartbeat", "settings", "machine-settings",
-        "alertmanager", "existing-alertmanagers",
+        "alertmanager", "existing-alertmanagers", "docker",
     ]
     /// As many as a node takes.
     private static let maximumAlertmanagers: Int = 8
@@ -39,6 +40,7 @@ struct SetupPlan: Sendable {
         guard !initialMembers.isEmpty else {
             throw SetupError("\(path): initial-members is missing; allowed: the names of the machines that bootstrap the cluster, or did")
         }
+        usesDocker = try reader.boolean(document["docker"] ?? .text("false"), "docker")
         existingAlertmanagers = try SetupPlan.parse(
             alertmanagers: try reader.texts(document["existing-alertmanagers"], "existing-alertmanagers"),
             flag: "\(path): existing-alertmanagers")

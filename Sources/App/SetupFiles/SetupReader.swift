@@ -31,6 +31,11 @@ struct SetupReader {
         return text
     }
 
+    func boolean(_ value: YAMLValue, _ key: String) throws(SetupError) -> Bool {
+        guard let flag = Bool(value.text ?? "") else { throw error(value, "\(key) is not a boolean; allowed: true or false") }
+        return flag
+    }
+
     func texts(_ value: YAMLValue?, _ key: String) throws(SetupError) -> [String] {
         try (value?.items ?? []).map { item throws(SetupError) in try text(item, "an element of \(key)") }
     }

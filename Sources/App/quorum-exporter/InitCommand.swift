@@ -16,7 +16,7 @@ struct InitCommand: ParsableCommand {
 
             Each machine gets a directory with the configuration and certificates of its node and its Alertmanager, and the script \
             'install', which puts them in place and starts both. The output also has setup.yml, the CAs' keys, and optional files for \
-            Prometheus. The command contacts nobody, and needs no root.
+            Prometheus. The command contacts no machine, and needs no root.
 
             To change anything later, edit setup.yml, run 'init --update', and install again. The directory has a .gitignore that \
             keeps its secrets out of git.
@@ -53,6 +53,14 @@ struct InitCommand: ParsableCommand {
     @Option(name: "cluster.name", help: ArgumentHelp("The name of the cluster. Default: 'default'.", valueName: "name"))
     var cluster: String?
 
+    @Flag(
+        help: ArgumentHelp(
+            """
+            The machines run Docker. Also writes compose.yaml and .env for each, with the IP address that its name has here, and prints \
+            the steps for Docker. setup.yml remembers this option.
+            """))
+    var docker: Bool = false
+
     @Option(help: ArgumentHelp("Where to write. Without --update, it must be new or empty.", valueName: "directory"))
     var output: String = "setup"
 
@@ -75,9 +83,10 @@ struct InitCommand: ParsableCommand {
     func validate() throws {
         guard !output.isEmpty else { throw ValidationError("--output is empty; allowed: the path of a directory") }
         guard update || !check else { throw ValidationError("--check needs --update") }
+        guard !docker || !check else { throw ValidationError("--docker changes setup.yml, so --check does not take it") }
         guard update || !machines.isEmpty else { throw ValidationError("Missing expected argument '<machine> ...'") }
         guard !update || ((machines + notify + notifyFormat + alertmanager).isEmpty && heartbeat == nil && cluster == nil) else {
-            throw ValidationError("--update takes only --check and --output DIRECTORY. Machines and receivers are in setup.yml")
+            throw ValidationError("--update takes only --check, --docker and --output DIRECTORY. Machines and receivers are in setup.yml")
         }
     }
 
@@ -86,10 +95,14 @@ struct InitCommand: ParsableCommand {
         guard !check else { return try SetupCheck(path: path, now: now).report() }
         let directory: SetupDirectory = SetupDirectory(path: path, askGit: Git(directory: path).taken)
         let change: SetupChange =
-            update ? try SetupChange(updating: directory, version: BuildInfo.release, now: now) : try firstChange(directory, now: now)
+            update
+            ? try SetupChange(updating: directory, addsDocker: docker, version: BuildInfo.release, now: now, lookUp: Exporter.addresses)
+            : try firstChange(directory, now: now)
         // The record comes last, so that an interrupted run can be repeated.
         for file in change.written { try write(file) }
         for file in change.removed { try remove(file) }
+        // A filesystem without modes is no reason to stop.
+        for folder in change.openDirectories { _ = unsafe chmod(path + "/" + folder, 0o755) }
         try write(change.record)
         let lines: [String] = change.nextSteps.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
         print((lines + restore(change.lostModes) + change.outsideWarnings(in: path)).map(\.printable).joined(separator: "\n"))
@@ -104,7 +117,7 @@ struct InitCommand: ParsableCommand {
     }
 
     private func firstChange(_ directory: SetupDirectory, now: Int64) throws -> SetupChange {
-        let description: SetupDescription
+        var description: SetupDescription
         do throws(SetupError) {
             description = try SetupDescription(
                 machines: machines, cluster: cluster ?? "default", notify: notify, formats: notifyFormat, heartbeat: heartbeat,
@@ -112,13 +125,14 @@ struct InitCommand: ParsableCommand {
         } catch {
             throw ValidationError(error.description)
         }
+        description.usesDocker = docker
         // Files of two runs must not mix, because each run has its own CAs.
         if FileManager.default.fileExists(atPath: output), !isEmptyDirectory(output, besides: [".git"]) {
             throw CommandFailure(
                 description: "\(output.printable) exists, and init overwrites nothing. "
                     + "Give another --output, or change that set-up with 'init --update'")
         }
-        return try SetupChange(creating: description, in: directory, version: BuildInfo.release, now: now)
+        return try SetupChange(creating: description, in: directory, version: BuildInfo.release, now: now, lookUp: Exporter.addresses)
     }
 
     private func write(_ file: SetupFile) throws { try PrivateFiles.write(file.bytes, to: path + "/" + file.path, mode: file.mode) }

@@ -27,6 +27,9 @@ static const unsigned char template_0_3_tmpl[] = {
 static const unsigned char install_machine_sh[] = {
 #embed "../../../packaging/install-machine.sh"
 };
+static const unsigned char machine_yaml[] = {
+#embed "../../../packaging/compose/machine.yaml"
+};
 static const unsigned char alertmanager_example_yml[] = {
 #embed "../../../rules/alertmanager.example.yml"
 };
@@ -121,6 +124,7 @@ static const struct {
     {"rules-0.3.txt", rules_0_3_txt, sizeof rules_0_3_txt},
     {"template-0.3.tmpl", template_0_3_tmpl, sizeof template_0_3_tmpl},
     {"install-machine.sh", install_machine_sh, sizeof install_machine_sh},
+    {"machine.yaml", machine_yaml, sizeof machine_yaml},
     {"alertmanager.example.yml", alertmanager_example_yml, sizeof alertmanager_example_yml},
     {"alertmanager.tmpl", alertmanager_tmpl, sizeof alertmanager_tmpl},
     {"quorum.rules.yml", quorum_rules_yml, sizeof quorum_rules_yml},

@@ -1,0 +1,79 @@
+"""What `init --docker` writes. `make test-docker` runs those files."""
+
+import stat
+
+import pytest
+from programs import ROOT
+from test_init import attempt, succeed
+
+MACHINES = ["a=192.0.2.1", "b=192.0.2.2", "c=[2001:db8::3]"]
+COMPOSE = (ROOT / "packaging/compose/machine.yaml").read_text()
+
+
+def variables(setup, name):
+    return [line for line in (setup / name / ".env").read_text().splitlines() if not line.startswith("#")]
+
+
+def edit(path, old, new):
+    assert old in path.read_text()
+    path.write_text(path.read_text().replace(old, new))
+
+
+def test_each_machine_gets_its_files_and_the_steps_are_dockers(binary, tmp_path):
+    said, setup = succeed(tmp_path, binary, "init", *MACHINES, "--docker"), tmp_path / "setup"
+    assert said.count("docker compose up --attach-dependencies check") == 3 and "install" not in said
+    assert [variables(setup, name) for name in "abc"] == [["ADDRESS=192.0.2.1"], ["ADDRESS=192.0.2.2"], ["ADDRESS=[2001:db8::3]"]]
+    assert (setup / "b/compose.yaml").read_text() == COMPOSE
+    modes = [stat.S_IMODE((setup / path).stat().st_mode) for path in ["b", "b/etc", "b/etc/prometheus/alertmanager-tls"]]
+    assert modes == [0o700, 0o700, 0o755]
+    rules = (setup / "prometheus/quorum.rules.yml").read_text()
+    assert "docker restart quorum-node" in rules and "systemctl" not in rules and "journalctl" not in rules
+    assert "up to date" in succeed(tmp_path, binary, "init", "--update")
+    assert "No machine would change" in succeed(tmp_path, binary, "init", "--update", "--check")
+
+
+def test_an_update_keeps_the_users_variables_and_follows_a_machine_that_moves_or_leaves(binary, tmp_path):
+    succeed(tmp_path, binary, "init", *MACHINES, "--docker")
+    setup = tmp_path / "setup"
+    for name in "ab":
+        (setup / name / ".env").write_text("ADDRESS=192.0.2.99\nIMAGE=mine\n")
+    edit(setup / "setup.yml", "192.0.2.2", "192.0.2.22")
+    edit(setup / "setup.yml", "\n  c:", "\n  d:")
+    said = succeed(tmp_path, binary, "init", "--update")
+    assert [variables(setup, name) for name in "ab"] == [["ADDRESS=192.0.2.99", "IMAGE=mine"], ["IMAGE=mine", "ADDRESS=192.0.2.22"]]
+    assert not (setup / "c").exists() and "docker exec quorum-node quorum-exporter members remove c" in said
+    assert "can-stop a" in said and "can-stop d" not in said
+
+
+def test_the_steps_ask_for_an_address_that_is_not_found(binary, tmp_path):
+    said = succeed(tmp_path, binary, "init", "a=127.0.0.1", "b=127.0.0.2", "c=127.0.0.3", "--docker")
+    assert "Fill in ADDRESS in setup/b/.env" in said and variables(tmp_path / "setup", "b") == ["ADDRESS="]
+
+
+def test_an_update_adds_docker_once_and_loses_no_edit_of_a_copied_compose_file(binary, tmp_path):
+    succeed(tmp_path, binary, "init", *MACHINES)
+    setup = tmp_path / "setup"
+    former = (setup / "setup.yml").read_text()
+    (setup / "a/compose.yaml").write_text(COMPOSE)
+    (setup / "b/compose.yaml").write_text(COMPOSE.replace("20s", "30s"))
+    assert "repeat this update with --docker" in succeed(tmp_path, binary, "init", "--update")
+    assert stat.S_IMODE((setup / "a/etc/prometheus").stat().st_mode) == 0o755
+    refused = attempt(tmp_path, binary, "init", "--update", "--docker")
+    assert refused.returncode and "b/compose.yaml" in refused.stderr and "a/compose.yaml" not in refused.stderr
+    assert (setup / "setup.yml").read_text() == former
+    (setup / "b/compose.yaml").unlink()
+    for _ in range(2):
+        succeed(tmp_path, binary, "init", "--update", "--docker")
+    text = (setup / "setup.yml").read_text()
+    assert text.startswith(former) and text.count("docker: true") == 1 and (setup / "b/compose.yaml").read_text() == COMPOSE
+
+
+@pytest.mark.parametrize(("line", "flags", "cause"), [
+    ("docker: podman", [], "docker is not a boolean"), ("docker: false", ["--docker"], "Write docker: true"),
+    ("...", ["--docker"], "Write docker: true"), ("", ["--docker", "--check"], "--check does not take it")])
+def test_an_update_refuses(binary, tmp_path, line, flags, cause):
+    succeed(tmp_path, binary, "init", *MACHINES)
+    with open(tmp_path / "setup/setup.yml", "a") as file:
+        file.write(line + "\n")
+    refused = attempt(tmp_path, binary, "init", "--update", *flags)
+    assert refused.returncode and cause in refused.stderr and not (tmp_path / "setup/a/compose.yaml").exists()
