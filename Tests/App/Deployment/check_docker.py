@@ -8,6 +8,7 @@ from docker_hosts import blocks, section
 from programs import ROOT, eventually, fetch
 
 SHOP = "https://shop.example/"
+START = blocks("One container")[0][1]
 PING = "quorum-exporter probe --module icmp shop.example"
 
 
@@ -24,7 +25,7 @@ def save(host, path, *targets):
 
 
 def test_one_container_probes_a_url_and_survives_an_edit_a_power_cut_and_its_replacement(host):
-    host.follow("One container")
+    host.sh(START)
     host.wait_for_targets({SHOP: "up"})
     assert re.search(rf'(?m)^quorum_member_up{{.*"{SHOP}".*}} 1$', fetch(f"http://{host.address}:10310/metrics"))
     host.sh(re.search(r"`(docker exec .*?)`", section("One container"))[1])
@@ -38,7 +39,7 @@ def test_one_container_probes_a_url_and_survives_an_edit_a_power_cut_and_its_rep
     host.wait_for_targets({SHOP: "up", "lan.example:9": "down"})
 
     host.sh("docker rm --force quorum; rm -r config")
-    host.follow("One container")
+    host.sh(START)
     host.wait_for_targets({SHOP: "up"})
     assert host.get("/api/v1/status")["cluster"]["id"] == cluster
 
@@ -92,7 +93,7 @@ def test_pings_work_on_a_bridge_and_on_the_network_of_the_host_once_that_permits
 
 def test_rootless_podman_runs_the_container_and_pings_once_the_host_and_the_container_permit_it(host):
     host.sh("cd /share/clone; " + blocks("Building the image")[0][1].replace("docker", "podman"), user="pat")
-    host.sh(blocks("One container")[0][1].replace("docker", "podman"), user="pat")
+    host.sh(START.replace("docker", "podman"), user="pat")
     host.wait_for_targets({SHOP: "up"})
 
     ((_, permitted),) = blocks("Rootless Podman")

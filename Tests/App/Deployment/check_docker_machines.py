@@ -1,28 +1,22 @@
-"""The three machines of docs/docker.md, from the first start to a restore. Each test continues with the cluster of the one before."""
+"""docs/docker.md as a new user follows it, from one container to a restore. Each test continues with the cluster of the one before."""
 
 import json
-import os
-import threading
+import re
 import time
 import urllib.parse
 
 import pytest
 from conftest import SITE
-from docker_hosts import PAGE_SECONDS, DockerHost, blocks, id_of_whole, images_of
+from docker_hosts import DEAD, NODE, PAGE_SECONDS, UPGRADE, DockerHost, blocks, images_of, wait_until_whole
 from programs import eventually, fetch, samples
-
-DEAD = "http://a.example:9/"
-NODE = "docker exec quorum-node quorum-exporter"
-UPGRADE = "Upgrading and changing the set-up"
 
 
 @pytest.fixture(scope="module")
 def machines(stack, lan, clone):
-    """They begin with the former version. `a` also has the clone."""
-    lan.build_image(os.environ["FORMER_BINARY"], "former")
+    """The user works on `a`, in the directory `clone`."""
     hosts = {name: DockerHost(stack, lan, name, images_of("machine.yaml")) for name in "abc"}
-    hosts["a"].sh("mkdir clone; cp -r /share/clone/packaging clone/")
-    hosts["a"].load_image("former")
+    hosts["a"].sh("mkdir clone")
+    hosts["a"].load_image()
     # As Debian's installer does.
     hosts["b"].sh("echo 127.0.1.1 b.example >>/etc/hosts")
     return hosts
@@ -34,58 +28,29 @@ def hosts(machines, lan, request):
     return machines
 
 
-def wait_until_whole(hosts):
-    """Returns the cluster's ID."""
-    def check():
-        statuses = [host.get("/api/v1/status") for host in hosts.values()]
-        cluster = id_of_whole(statuses)
-        for status in statuses:
-            # These tests stop each machine so often that it can rightly count as flapping.
-            assert {finding["kind"] for finding in status.get("findings", [])} <= {"member_flapping"}
-            assert [one.get("error") for one in status["alerting"]["alertmanagers"]] == [None] * 3
-        return cluster
-    return eventually(check, seconds=240, pause=2)
+def test_a_forgotten_first_container_stops_the_loop_with_its_cause(hosts):
+    (_, start), (_, remove) = blocks("One container")
+    (_, init), (_, loop), _ = blocks("Three machines")
+    hosts["a"].sh(f"cd clone; {start}{init}")
+    assert re.search(r"quorum-node .*10310.* in use", hosts["a"].refuse(f"cd clone; {loop}"))
+    assert hosts["b"].sh("ls") == ""
+    hosts["a"].sh(remove)
 
 
-def pages(lan, since):
-    return sorted((alert["labels"]["alertname"], alert["labels"].get("member"), alert["status"])
-                  for one in lan.webhook.notifications if one["at"] > since for alert in one["alerts"])
-
-
-def test_the_cluster_starts_and_pages_about_a_dead_url(hosts):
-    hosts["a"].follow("Three machines", "clone")
+def test_the_cluster_starts_and_pages_about_a_dead_url(hosts, lan):
+    _, (_, loop), (_, test_page) = blocks("Three machines")
+    hosts["a"].sh(f"cd clone; {loop}{test_page}")
+    lan.webhook.wait_for("firing", "QuorumTest")
     wait_until_whole(hosts)
     hosts["a"].follow("Targets", "clone")
+    assert lan.webhook.heartbeat.wait(PAGE_SECONDS)
 
 
-def test_an_upgrade_keeps_a_leader_the_data_and_the_open_alert(hosts, lan, binary):
-    cluster, since = wait_until_whole(hosts), hosts["b"].wait_for_targets({DEAD: "down"})[DEAD]["since"]
-    began, fewest, is_done = time.monotonic(), [3], threading.Event()
-
-    def count_nodes():
-        def responds(host):
-            try:
-                return bool(fetch(f"http://{host.address}:10310/-/healthy"))
-            except OSError:
-                return False
-        while not is_done.wait(0.1):
-            fewest.append(sum(map(responds, hosts.values())))
-    counter = threading.Thread(target=count_nodes)
-    counter.start()
-    try:
-        hosts["a"].load_image()
-        hosts["a"].follow(UPGRADE, "clone")
-    finally:
-        is_done.set()
-        counter.join()
-    assert min(fewest) == 2
-    assert wait_until_whole(hosts) == cluster
-    version = hosts["a"].sh("docker run --rm quorum-exporter --version")
-    image = hosts["a"].sh("docker inspect --format '{{.Id}}' quorum-exporter")
-    for host in hosts.values():
-        assert host.sh(f"{NODE} --version") == version and host.sh("docker inspect --format '{{.Image}}' quorum-node") == image
-        assert host.wait_for_targets({DEAD: "down"})[DEAD]["since"] == since
-    assert pages(lan, began) == []
+def test_a_copy_of_the_directory_leaves_the_services_working(hosts):
+    hosts["a"].sh("cd clone; scp -r setup/b root@b.example:")
+    hosts["b"].sh(f"""{NODE} check-config; cd b/etc/quorum-exporter
+        curl --silent --show-error --fail --cacert alertmanager-authority.pem --cert alertmanager-client.pem \\
+            --key alertmanager-client.key --request POST https://localhost:9093/-/reload""")
 
 
 def test_each_container_reads_only_its_own_keys(hosts):
@@ -119,7 +84,10 @@ def test_the_loss_of_the_leading_machine_pages_and_it_returns_by_itself(hosts, l
     hosts[name].cut_power()
     paged = lan.webhook.wait_for("firing", "QuorumNodeDown", name, after=began, seconds=PAGE_SECONDS)
     print(f"== A page about {name}, {paged - began:.0f} s after its power was cut")
+    (advice,) = {line for one in lan.webhook.notifications if one["at"] == paged for alert in one["alerts"]
+                 for line in alert["annotations"]["description"].splitlines() if "says why the process exited" in line}
     hosts[name].power_on()
+    hosts[name].sh(re.search("`(.*?)`", advice)[1])
     lan.webhook.wait_for("resolved", "QuorumNodeDown", name, after=paged, seconds=PAGE_SECONDS)
 
 
@@ -160,8 +128,7 @@ def test_a_password_reaches_all_machines_and_they_stay_healthy(hosts):
     # The bcrypt hash of "secret".
     hosts["a"].sh("""cd clone/setup
         echo 'basic_auth_users: {admin: "$2b$04$l9Ez1YcSV7xgWGbAl1KakOP3IzPrFdIA4MzLI4aWT2P2qLEqemNOC"}' >web.yml
-        sed -i 's/^settings:/&\\n  web.config.file: web.yml/' setup.yml
-        for name in a b c; do echo HEALTH_CHECK=127.0.0.1:10310 >>$name/.env; done""")
+        sed -i 's/^settings:/&\\n  web.config.file: web.yml/' setup.yml""")
     hosts["a"].follow(UPGRADE, "clone")
     for host in hosts.values():
         assert host.sh("docker inspect --format '{{.State.Health.Status}}' quorum-node") == "healthy\n"

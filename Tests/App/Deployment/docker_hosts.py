@@ -20,19 +20,23 @@ ENGINES = ROOT / "Tests/App/Deployment/engines"
 ENGINE_ROOT = os.environ.get("ENGINE_ROOT", ROOT / ".build-roots/engines")
 MANUAL = ROOT / "docs/docker.md"
 PAGE_SECONDS = 180
+# The target that the manual adds to three machines.
+DEAD = "http://a.example:9/"
+NODE = "docker exec quorum-node quorum-exporter"
+UPGRADE = "Upgrading and changing the set-up"
 STATE = """exec 2>&1; set +e; docker ps --all
     for one in $(docker ps --all --format '{{.Names}}'); do echo "-- $one"; docker logs --tail 25 $one; done"""
 
 
-def section(heading):
+def section(heading, manual=MANUAL):
     """Up to the next heading of any level."""
-    return re.split(r"\n#+ ", re.split(rf"\n#+ {heading}\n", MANUAL.read_text())[1])[0]
+    return re.split(r"\n#+ ", re.split(rf"\n#+ {heading}\n", manual.read_text())[1])[0]
 
 
-def blocks(heading):
+def blocks(heading, manual=MANUAL):
     """The target of the expected page, and the commands, of each `sh` block in a section."""
-    marked = re.findall(r"(?s)<!-- run on a(?:, then expect a page about (\S+))? -->\n```sh\n(.*?)```", section(heading))
-    assert len(marked) == section(heading).count("```sh") > 0
+    marked = re.findall(r"(?s)<!-- run on a(?:, then expect a page about (\S+))? -->\n```sh\n(.*?)```", section(heading, manual))
+    assert len(marked) == section(heading, manual).count("```sh") > 0
     return marked
 
 
@@ -48,6 +52,19 @@ def id_of_whole(statuses):
         assert status["ready"] and sorted((one["member"], one["role"]) for one in status["members"]) == [(name, "voter") for name in "abc"]
         assert status["cluster"] == statuses[0]["cluster"]
     return statuses[0]["cluster"]["id"]
+
+
+def wait_until_whole(hosts):
+    """Returns the cluster's ID."""
+    def check():
+        statuses = [host.get("/api/v1/status") for host in hosts.values()]
+        cluster = id_of_whole(statuses)
+        for status in statuses:
+            # These tests stop each machine so often that it can rightly count as flapping.
+            assert {finding["kind"] for finding in status.get("findings", [])} <= {"member_flapping"}
+            assert [one.get("error") for one in status["alerting"]["alertmanagers"]] == [None] * 3
+        return cluster
+    return eventually(check, seconds=240, pause=2)
 
 
 class Lan:
@@ -110,9 +127,10 @@ class DockerHost:
             cp /share/key.pub .ssh/authorized_keys; printf 'StrictHostKeyChecking accept-new\\nLogLevel error\\n' >.ssh/config""")
         lan.engines("stand-ins", name, *images)
 
-    def power_on(self):
+    def power_on(self, before_docker="true"):
         self.lan.engines("up", ENGINE_ROOT, self.name)
         self.is_on = True
+        self.sh(before_docker)
         self.restart_docker()
         self.sh("mkdir -p /run/sshd; /usr/sbin/sshd -o SetEnv=DOCKER_HOST=$DOCKER_HOST </dev/null >/dev/null 2>&1")
 
@@ -138,13 +156,25 @@ class DockerHost:
         assert result.returncode == 0, f"{commands}\n{result.stdout}{result.stderr}"
         return result.stdout
 
+    def refuse(self, commands):
+        """Runs commands as an interactive shell does, which goes on after a failure. They must fail, and must not end that shell."""
+        said = self.sh(f"exec 2>&1; set +e; {commands}\necho status=$?")
+        assert re.search(r"status=[1-9]\d*\n$", said), said
+        return said
+
+    def start_times(self):
+        """Of the node and Alertmanager, which must be running."""
+        said = self.sh("docker inspect --format '{{.State.Status}} {{.State.StartedAt}}' quorum-node quorum-alertmanager")
+        assert said.count("running") == 2, said
+        return said
+
     def load_image(self, clone="clone"):
         """Gives Docker the image `quorum-exporter` of `Lan.build_image`."""
         self.sh(f"cd /share/{clone}; {blocks('Building the image')[0][1]}")
 
-    def follow(self, heading, directory="."):
+    def follow(self, heading, directory=".", manual=MANUAL):
         """Runs a section of the manual."""
-        for target, commands in blocks(heading):
+        for target, commands in blocks(heading, manual):
             print(f"== {self.name}\n{commands}{self.sh(f'exec 2>&1; cd {directory}; {commands}')}")
             if target:
                 self.lan.webhook.wait_for("firing", "QuorumServerDown", target, seconds=PAGE_SECONDS)

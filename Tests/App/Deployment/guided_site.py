@@ -8,6 +8,7 @@ A comment before each block says where it runs, and what follows:
 
 import re
 import ssl
+import threading
 import time
 from contextlib import ExitStack
 
@@ -46,9 +47,18 @@ class Outside(Webhook):
             self.send_response(200)
             self.end_headers()
 
+        def do_POST(self):
+            # A dead man's switch gets no list of alerts.
+            if self.path != "/heartbeat":
+                return super().do_POST()
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.server.heartbeat.set()
+            return self.do_GET()
+
     def __init__(self, stack, directory):
         run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-keyout", "outside.key", "-out", "outside.pem",
             "-subj", "/CN=outside", "-addext", "subjectAltName=DNS:hooks.example,DNS:shop.example", cwd=directory)
+        self.heartbeat = threading.Event()
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.context.load_cert_chain(directory / "outside.pem", directory / "outside.key")
         super().__init__(stack, GATEWAY, 443)
