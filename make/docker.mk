@@ -18,7 +18,7 @@ engine-tools:
 # The files mostly wait, so they run side by side.
 ## tests docs/docker.md in Docker, Compose and rootless Podman (root)
 test-docker: $(PROGRAM_READY) former-source former-program engine-tools $(PYTHON_READY)
-	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_SOURCE=$(FORMER_FOLDER) $(CHECK_DEPLOYMENT) --numprocesses=2 --dist=loadfile \
+	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_SOURCE=$(FORMER_FOLDER) $(CHECK_DEPLOYMENT) --numprocesses=3 --dist=loadfile \
 		Tests/App/Deployment/check_docker{,_*}.py
 
 # It compiles the release program. UNOPTIMISED_IMAGE=1 leaves out the optimiser, which takes most of that time.

@@ -59,7 +59,7 @@ SUITES: dict[str, Suite] = {
         examples=GUIDES),
     "test-kubernetes": Suite(
         0.8, (*MACHINES, *python("check_kubernetes*")), examples=("docs/containers.md", "docs/kubernetes.md"), is_local=True),
-    "test-docker": Suite(0.5, (*MACHINES, PACKAGE_TESTS, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
+    "test-docker": Suite(1, (*MACHINES, PACKAGE_TESTS, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(0.17, (STORES,), examples=("docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
     # It counts DNS queries, which are repeated when its name server is short of CPU time. So on two cores, no busy suite may join it.
     "test-fallbacks": Suite(
