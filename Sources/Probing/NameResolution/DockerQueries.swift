@@ -11,7 +11,7 @@ final class DockerQueries: NameQueries {
     private let servers: any NameQueries
     private let upstream: UpstreamCheck
     private let resolver: Resolver
-    /// Whether a control query has shown that SERVFAIL means a missing name, for a name that has never resolved.
+    /// Whether a control query has shown that SERVFAIL means a missing name.
     private var isMissing: Bool = false
     /// Whether the missing name was last found as a container.
     private var isStoppedContainer: Bool = false
@@ -49,22 +49,28 @@ final class DockerQueries: NameQueries {
 
     /// The outcome of the whole lookup. A name that has never resolved may be a LAN name in the search domain that has failed.
     func corrected(_ replies: NameLookup.Replies) -> NameLookup.Replies {
-        guard isMissing, let searchFailure, !replies.values.contains(where: \.isFound) else { return replies }
+        guard isMissing, !cached.isContainer, let searchFailure, !replies.values.contains(where: \.isFound) else { return replies }
         return replies.mapValues { _ in searchFailure }
     }
 
     private func explainServerFailure(_ completion: @escaping (Reply) -> Void) {
         let name: CachedName = cached
-        // A running container would get Docker's own response, whatever the state of the upstream server.
-        isStoppedContainer = name.isContainer
-        if isStoppedContainer || isMissing { return completion(.noName) }
+        func reportMissing() {
+            isStoppedContainer = name.isContainer
+            completion(.noName)
+        }
+        // A running container would get Docker's own response, whatever the state of the upstream server. But a name with a domain can be
+        // a LAN name that only looks like a container, as on a macvlan network. So it loses its addresses only after a control query.
+        let hasDomain: Bool = name.qualifiedName?.dropLast().contains(".") == true
+        let isSurelyGone: Bool = name.isContainer && (!hasDomain || name.families.isEmpty)
+        if isMissing || isSurelyGone { return reportMissing() }
         let mayBeContainer: Bool = name.qualifiedName == nil && !host.contains(".")
         // A forwarded name keeps its addresses, because the upstream server may fail only for the names of the LAN.
-        guard mayBeContainer else { return completion(.serverFailure) }
+        guard name.isContainer || mayBeContainer else { return completion(.serverFailure) }
         upstream.check { [self] isWorking in
             guard isWorking else { return completion(.serverFailure) }
             isMissing = true
-            completion(.noName)
+            reportMissing()
         }
     }
 }

@@ -208,6 +208,8 @@ TABLE = {
         serving({"{}": SERVFAIL, "{}.lan": SERVFAIL}), "up", (600, 400), zone={"{}": [LIVE]}, resolver=DOCKER),
     # Docker responds about a running container before it forwards anything.
     "Docker's upstream fails for all names": Situation(serving({"{}": [LIVE]}, SERVFAIL), "up", (800, 800), **CONTAINER),
+    "Docker's upstream fails for a LAN name with a TTL of 600": Situation(
+        serving({}, SERVFAIL), "up", (800, 500), suffix=".lan", **CONTAINER | {"zone": {"{}.lan": [LIVE]}}),
     "a container stops while Docker's upstream fails": Situation(serving({}, SERVFAIL), limits=(800, 500), **CONTAINER),
 }
 ROWS = [(name, count) for name in TABLE for count in TABLE[name].counts]
