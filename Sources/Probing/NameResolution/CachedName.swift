@@ -27,7 +27,7 @@ struct CachedName {
     private var failedAt: Int64 = CachedName.never
     /// Whether a probe has failed since the latest lookup began.
     private var isDoubted: Bool = false
-    /// Whether the latest probe has demanded a whole search, because its target is about to page.
+    /// Whether the latest probe has demanded a lookup, because its target is about to page.
     private var isRechecked: Bool = false
     /// What the `SearchBudget` has charged for the latest lookup.
     private var chargedQueries: Int = 0
@@ -76,9 +76,8 @@ struct CachedName {
     /// - Returns: whether the caller must start a lookup.
     mutating func use(_ choice: AddressChoice, budget: SearchBudget, at now: Int64) -> Bool {
         usedAt = now
-        // The C library takes seconds to deny a name, so the names that it is asked about keep their pause.
-        if isDoubted, systemResult == nil, !wasJustSearched(at: now), budget.hasRoom(isRecentFailure: isRecent(failingSince), at: now) {
-            for family in vanishedFamilies { self[family].expiresAt = CachedName.never }
+        if isDoubted, !wasJustSearched(at: now), budget.hasRoom(isRecentFailure: isRecent(failingSince), at: now) {
+            expireVanishedRecords()
         }
         return askIfDue(choice, at: now)
     }
@@ -158,11 +157,12 @@ struct CachedName {
         return usedAt - askedAt >= MonotonicClock.second && askIfDue(.any, at: now)
     }
 
-    /// Gives the next probe a whole search, whatever the budget says. Call it before the last probe that can prevent a page.
-    mutating func recheck(at now: Int64) {
+    /// Gives the next probe a lookup, whatever the pause and the budget say. Call it before a probe that can still prevent a page.
+    /// - Parameter searches: whether that is a whole search. Otherwise it only asks for the records that the name has or had lately.
+    mutating func recheck(searches: Bool, at now: Int64) {
         guard !wasJustSearched(at: now) else { return }
-        expire()
         isRechecked = true
+        if searches { expire() } else if now - askedAt >= MonotonicClock.second { expireVanishedRecords() }
     }
 
     /// Expires the addresses. Soon after a lookup, the next one is left to the next probe.
@@ -189,7 +189,7 @@ struct CachedName {
     mutating func record(_ reply: Reply, for family: AddressChoice.Family, routable: Set<NetworkAddress>, askedAt: Int64, at now: Int64) {
         var records = self[family]
         guard askedAt >= records.askedAt else { return }
-        // A rate limit may refuse the search before a page. The name stays missing then, because a target without a result does not page.
+        // A rate limit may refuse a lookup before a page. The name stays missing then, because a target without a result does not page.
         let staysMissing: Bool = isRechecked && families.isEmpty && records.hasResponse && records.error == nil
         (records.askedAt, records.error) = (askedAt, staysMissing ? nil : reply.error)
         if reply.error == nil { records.hasResponse = true }
@@ -238,6 +238,11 @@ struct CachedName {
 
     private mutating func expireAddresses() {
         for family in families { self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife) }
+    }
+
+    /// The C library takes seconds to deny a name, so the names that it is asked about keep their pause.
+    private mutating func expireVanishedRecords() {
+        for family in vanishedFamilies where systemResult == nil { self[family].expiresAt = CachedName.never }
     }
 
     private var vanishedFamilies: [AddressChoice.Family] { AddressChoice.Family.allCases.filter { isRecent(self[$0].vanishedAt) } }

@@ -51,8 +51,11 @@ public final class Resolver: Sendable {
         runningThread()?.execute { $0.add(host, askedAt: now) }
     }
 
-    /// Call it before the last probe that can prevent a page. That probe searches all domains and both families for the host.
-    public func recheck(_ host: String) { cache.withLock { $0.names[host]?.recheck(at: MonotonicClock.now) } }
+    /// Call it before a probe that can still prevent a page, so that the probe does not rely on an old absence of the host.
+    /// - Parameter searches: whether the probe searches all domains and both families.
+    public func recheck(_ host: String, searches: Bool) {
+        cache.withLock { $0.names[host]?.recheck(searches: searches, at: MonotonicClock.now) }
+    }
 
     /// Waits for the thread to exit. Waiting probes get `unavailable`.
     public func stop() {

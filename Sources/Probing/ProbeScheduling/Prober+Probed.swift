@@ -2,6 +2,9 @@ import ClusterHealth
 import RaftCore
 
 extension Prober {
+    /// What a probe shortly before a page asks the name servers. Only one of those probes makes the costly whole search.
+    public enum FreshLookup: Sendable { case knownRecords, wholeSearch }
+
     /// What the schedule holds of one target.
     struct Probed: Sendable {
         var rhythm: ProbeRhythm
@@ -32,8 +35,10 @@ extension Prober {
         var recheckAt: MonotonicInstant?
         /// The next probe, or the one in flight, has only that reason.
         var isRecheck: Bool = false
-        /// The first probe from this time on looks the target's names up afresh. The probes' slots spread these lookups.
-        var searchAt: MonotonicInstant = .never
+        /// When the view last announced the target's page; `.never` before that.
+        var announcedAt: MonotonicInstant = .never
+        /// Whether the whole search for that page is still to come.
+        var owesSearch: Bool = false
         /// Whether its machine answered the last probe in any way; nil before the first result.
         var isSeen: Bool?
         var failedSlowly = false
@@ -48,21 +53,30 @@ extension Prober {
         /// When its last maintenance ended.
         var releasedAt: MonotonicInstant?
 
-        /// A probe that begins so long after its target has entered `ProbeWishes.rechecks` is still confirmed before the page.
+        /// A probe that begins so long after the announcement is surely confirmed before the page.
         private static let lastChanceNanoseconds: Int64 = 7_500_000_000
+        /// A probe that begins later than this after the announcement cannot prevent the page.
+        private static let windowNanoseconds: Int64 = 11_000_000_000
 
         /// Whether it was failing in a maintenance that has ended, and no probe has begun since.
         var hasStaleFailure: Bool { history.stage != .reached && releasedAt.map { began < $0 } == true }
 
-        /// - Returns: whether this probe must look the target's names up afresh.
-        mutating func begin(at now: MonotonicInstant) -> Bool {
+        /// - Returns: the lookup that this probe needs, if the target is about to page.
+        mutating func begin(at now: MonotonicInstant) -> FreshLookup? {
             began = now
             if !confirms { regular = now }
             isUnderWay = true
             recheckAt = nil
-            guard searchAt <= now else { return false }
-            searchAt = .never
-            return history.stage == .lost && history.isSettled
+            return history.hasFailedLast && announcedAt != .never ? takeLookup(at: now) : nil
+        }
+
+        /// The whole search goes to the last probe that is surely in time. So the probes' slots spread the searches of many targets.
+        private mutating func takeLookup(at now: MonotonicInstant) -> FreshLookup? {
+            let elapsed: Int64 = now.nanoseconds - announcedAt.nanoseconds
+            guard elapsed < Self.windowNanoseconds || owesSearch else { return nil }
+            guard owesSearch, elapsed + rhythm.interval >= Self.lastChanceNanoseconds else { return .knownRecords }
+            owesSearch = false
+            return .wholeSearch
         }
 
         /// Prepares for the target's page. At a long interval, that takes an extra probe.
@@ -70,13 +84,10 @@ extension Prober {
         /// - Parameter count: how many targets need such an extra probe.
         mutating func planRecheck(among count: Int, wallOffset: Int64, at now: MonotonicInstant) {
             if rhythm.isLong { recheckAt = rhythm.requested(after: now, among: count, wallOffset: wallOffset) }
-            planSearch(at: now)
+            planLookups(at: now)
         }
 
-        /// Gives the fresh lookup to the last probe that can prevent the target's page.
-        mutating func planSearch(at now: MonotonicInstant) {
-            searchAt = rhythm.isLong ? now : now.moved(byNanoseconds: Self.lastChanceNanoseconds - rhythm.interval)
-        }
+        mutating func planLookups(at now: MonotonicInstant) { (announcedAt, owesSearch) = (now, true) }
 
         mutating func record(_ problem: TargetProblem?, at now: MonotonicInstant) {
             if history.stage == .unprobed { silentSince = began }

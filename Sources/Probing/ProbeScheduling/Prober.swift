@@ -27,8 +27,8 @@ public struct Prober: Sendable {
     public private(set) var lateProbes: UInt64 = 0
     /// How often overdue probes were dropped, because the prober had no time or no room for them.
     public private(set) var overruns: UInt64 = 0
-    /// The targets of the latest `takeDue` whose names must be looked up afresh, because no later probe could prevent their pages.
-    public private(set) var searching: [TargetID] = []
+    /// The targets of the latest `takeDue` whose names must be looked up afresh, because they are about to page.
+    public private(set) var freshLookups: [(target: TargetID, lookup: FreshLookup)] = []
 
     /// Ascending.
     private(set) var ids: [TargetID] = []
@@ -159,7 +159,7 @@ public struct Prober: Sendable {
             targets[position].planRecheck(among: seldom, wallOffset: wallOffset, at: now)
         }
         let added: [TargetID] = wishes.lookups.filter { lastWishes.lookups.position(of: $0) == nil }
-        for position in added.compactMap({ ids.position(of: $0) }) { targets[position].planSearch(at: now) }
+        for position in added.compactMap({ ids.position(of: $0) }) { targets[position].planLookups(at: now) }
         lastWishes = wishes
         var waiting: DueQueue = queue
         waiting.bringForward { position, due in hastened(due, of: position, at: now) }
@@ -180,7 +180,7 @@ public struct Prober: Sendable {
     /// - Complexity: O(due × log n), except after a disturbance.
     public mutating func takeDue(at now: MonotonicInstant, wall: WallTime) -> [TargetID] {
         setWall(wall, at: now)
-        searching = []
+        freshLookups = []
         guard !isLate(at: now) else {
             overruns += 1
             overload.noteSign(at: now)
@@ -197,7 +197,7 @@ public struct Prober: Sendable {
             queue.removeFirst()
             let position = Int(first.position)
             if now.nanoseconds - first.at.nanoseconds > targets[position].rhythm.interval / 8 { lateProbes += 1 }
-            if targets[position].begin(at: now) { searching.append(ids[position]) }
+            if let lookup = targets[position].begin(at: now) { freshLookups.append((ids[position], lookup)) }
             underWay += 1
             requests.beginProbe(of: ids[position])
             due.append(ids[position])

@@ -16,7 +16,7 @@ struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
     /// Of the last probe that failed.
     private(set) var problem = TargetProblem.silent
-    private var hasFailedLast = false
+    private(set) var hasFailedLast = false
     /// Equal outcomes at the end, at most 255.
     private var run: UInt8 = 0
     /// How often the target came back and was not steady afterwards.

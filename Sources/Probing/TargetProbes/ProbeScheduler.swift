@@ -133,8 +133,9 @@ final class ProbeScheduler {
     private func startDue() -> Int {
         lastStart = loop.now
         let due = prober.takeDue(at: now, wall: wall).compactMap { id in ids.position(of: id).map { (target: id, plan: plans[$0]) } }
-        for position in prober.searching.compactMap({ ids.position(of: $0) }) {
-            for name in plans[position].request.doubtedNames { owner.environment.resolver.recheck(name) }
+        for (target, lookup) in prober.freshLookups {
+            let names: [String] = ids.position(of: target).map { plans[$0].request.doubtedNames } ?? []
+            for name in names { owner.environment.resolver.recheck(name, searches: lookup == .wholeSearch) }
         }
         threads.start(due)
         return due.count

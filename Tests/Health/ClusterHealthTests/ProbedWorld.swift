@@ -11,7 +11,7 @@ struct ProbedWorld {
     var wallOffset: Int64 = 1_700_000_000_000
     /// Each probe that began, in order.
     private(set) var begun: [(target: TargetID, at: MonotonicInstant)] = []
-    /// When the probes began that had to look their names up afresh.
+    /// When the probes began that had to make a whole search for their names.
     var searches: [MonotonicInstant] = []
     private var underWay: [(ends: MonotonicInstant, target: TargetID, problem: TargetProblem?)] = []
     /// How a target answers a probe that begins at an instant, and after how many milliseconds.
@@ -66,7 +66,7 @@ struct ProbedWorld {
         }
         for target in prober.takeDue(at: now, wall: wall) {
             begun.append((target, now))
-            if prober.searching.contains(target) { searches.append(now) }
+            if prober.freshLookups.contains(where: { $0 == (target, .wholeSearch) }) { searches.append(now) }
             guard isPermitted(target, now) else {
                 prober.endedWithoutResult(target, at: now)
                 continue

@@ -119,8 +119,17 @@ struct NameTableTests {
         names.fault = .failed("the DNS resolver responded with REFUSED")
         names.pass(seconds: 5)
         #expect(names.results(of: hosts) == [false])
-        names.pass(seconds: 35)
+        names.pass(seconds: 40)
         #expect(names.results(of: hosts) == [nil])
+    }
+
+    @Test func aNameThatReturnsJustAfterTheSearchBeforeItsPageIsSeenByTheNextProbe() {
+        let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
+        serve([:], for: hosts, on: names)
+        names.pass(seconds: 28)
+        serve(["lan": ["127.0.0.2"]], for: [hosts[17]], on: names)
+        names.pass(seconds: 5)
+        #expect(names.results(of: [hosts[17]]) == [true])
     }
 
     @Test func fiftyHostsThatMoveToAnEarlierDomainFailOnlyOneProbe() {

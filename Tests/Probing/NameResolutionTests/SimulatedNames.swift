@@ -3,7 +3,7 @@
 /// Production's cache and lookups on a clock of the test, with one target for each name and a name server whose TTL is 0.
 ///
 /// The search domains are `a.test` and `lan`. A target is probed every 5 s, and 2.5 s after its first failure. As `Prober`
-/// does, it demands a search after failing for 25 s, and again before a longer hold ends.
+/// does, it demands a search after failing for 25 s, and again before a longer hold ends. The next probe demands a lookup too.
 final class SimulatedNames: NameQueries {
     /// The addresses by name. Those of `working` respond.
     var zone: [String: [String]] = [:]
@@ -68,9 +68,8 @@ final class SimulatedNames: NameQueries {
         }
         guard target.regular <= now || target.confirmation == now else { return }
         if target.regular <= now { target.regular += 5 * Self.second }
-        if target.succeeds == false, target.rechecks.contains(where: { $0 <= now }) {
-            target.rechecks.removeAll { $0 <= now }
-            cache.names[target.host]?.recheck(at: now)
+        if target.succeeds == false, let due = target.rechecks.last(where: { (0...5 * Self.second).contains(now - $0) }) {
+            cache.names[target.host]?.recheck(searches: due == now, at: now)
         }
         if cache.use(target.host, .any, grace: 0, at: now).isDue { lookUp(target.host) }
         let succeeded = target.succeeds
