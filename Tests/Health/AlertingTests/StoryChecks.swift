@@ -31,6 +31,8 @@ struct StoryChecks {
     private var behind: Set<String> = []
     /// Until when a target may wait for its own parent, and its targets with it.
     private var waitsUntil: [String: Int64] = [:]
+    /// The start of each target's last outage before which the target had worked without its parent.
+    private var independentOutage: [String: Int64] = [:]
     private var massIncidents: Set<Int64> = []
     private var counted = [0, 0]
 
@@ -116,10 +118,12 @@ struct StoryChecks {
         let parent: DeliverySimulation.Subject? = Self.parent(of: subject, world)
         // How long it has gone on working after the verdict of a parent that is still down.
         let outlived: Int64 = parent.flatMap { Self.verdict(of: $0, world) }.map { (Self.verdict(of: subject, world) ?? start) - $0 } ?? 0
+        if outlived > 60_000 { independentOutage[name] = start }
         guard subject.page == nil else {
             if excused > start { reached.insert(subject.interruptedAt > start ? .pagedAfterMaintenance : .pagedAfterParent) }
             let isBehindParent: Bool = parent.map { Self.verdict(of: $0, world) != nil && ($0.page != nil || $0.isInMaintenance) } ?? false
-            let isNeedless: Bool = isBehindParent && outlived <= 60_000 && before.interruptedAt < 0 && parent?.editedAt ?? 0 < start
+            let needsParent: Bool = independentOutage[name] != start
+            let isNeedless: Bool = isBehindParent && needsParent && before.interruptedAt < 0 && parent?.editedAt ?? 0 < start
             if world.now - start < DeliverySimulation.hold { reached.insert(.pagedAfterShortHold) }
             if subject.hold > DeliverySimulation.hold { reached.insert(.pagedAfterLongHold) }
             // In the second of an edit, a round comes before the edit too.
