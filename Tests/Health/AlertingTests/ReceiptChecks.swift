@@ -32,6 +32,9 @@ struct ReceiptChecks {
                 guard let start = alert.name == .noLeader && world.leader == nil ? world.leaderSince : subject?.downSince,
                     alert.name == .noLeader ? world.now - start > 45_000 : world.outage(of: alert) == start
                 else { continue }
+                // An Alertmanager that has got no post since before this loss of the quorum lists only the alert of an earlier loss.
+                let getsNoPosts: Bool = [.redirects, .redirectsAndRefusesReads].contains(server.condition) && server.changedAt < start
+                if alert.name == .noLeader, getsNoPosts { continue }
                 let key = "\(position) \(name) \(start)"
                 stored[key] = storedSince[key] ?? world.now
                 let age = world.now - max(stored[key] ?? 0, server.changedAt)
