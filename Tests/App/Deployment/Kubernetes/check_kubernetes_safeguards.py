@@ -92,7 +92,9 @@ def test_a_survivor_whose_claim_is_being_deleted_keeps_its_data(site):
     correct_modules(site)
     for number in [0, 2]:
         site.wait_without_leader(number)
+    site.run(f"{KUBECTL} create quota full --hard pods=3; {KUBECTL} wait quota/full --for 'jsonpath={{.status.used.pods}}=3'")
     site.interrupt(f"BACKUPS='my backups' {SURVIVOR}", "Recovering the store", keep_lock=True)
+    site.run(f"{KUBECTL} delete quota full")
     assert not site.identities("pvc").items() & before[0][0].items()
     output = site.run(SURVIVOR, answer="y\n")
     assert "Another run has the lock" in output and re.search("A trial has restored .*/my backups/", output)
@@ -104,11 +106,15 @@ def test_only_one_of_several_runs_acts(site):
     install_with_data(site)
     site.run(STOP)
     claims = site.identities("pvc")
-    with site.paused(SURVIVOR, QUESTION) as first, site.paused(SURVIVOR.replace(pod(1), pod(2)), QUESTION) as second:
+    slow_recovery = '[[ $* != *"exporter --yes" ]] || { touch slow; for _ in $(seq 600); do [ -e slow ] || break; sleep 1; done; }'
+    with (site.wrapped_kubectl(slow_recovery), site.paused(SURVIVOR, QUESTION) as first,
+          site.paused(SURVIVOR.replace(pod(1), pod(2)), QUESTION) as second):
         second.stdin.write("y\n")
         second.stdin.flush()
         assert "has taken over" in first.communicate("y\n", timeout=600)[0] and first.returncode == 1
+        eventually(lambda: site.run("test -e slow"), seconds=300, pause=1)
         assert "another run of this script is active" in site.run(SURVIVOR, status=1, answer="y\n")
+        site.run("rm slow")
         assert "The cluster has 3 voters" in second.communicate(timeout=1200)[0]
     site.wait_until_whole(KEPT)
     assert [name for name, _ in site.identities("pvc").items() & claims.items()] == [f"data-{pod(2)}"]
@@ -125,8 +131,9 @@ def test_a_healthy_cluster_and_its_backup_outlast_a_failing_exec(site):
     backup = site.directory / "quorum.backup"
     site.run("umask 022; touch quorum.new\n" + blocks("Backup")[0])
     content, before = backup.read_bytes(), (state(site), containers(site))
-    with site.wrapped_kubectl(CUT_BACKUP):
-        site.follow("Backup", status=1)
+    for cut in [CUT_BACKUP, CUT_BACKUP.replace("--bytes -1", "--bytes 0")]:
+        with site.wrapped_kubectl(cut):
+            assert "is damaged" in site.follow("Backup", status=1)
     assert backup.read_bytes() == content and backup.stat().st_mode & 0o777 == 0o600
 
     for failure in ["echo 'error: unable to upgrade connection' >&2; exit 1", 'kubectl "$@" | head --lines 5; exit 0']:
@@ -140,7 +147,8 @@ def test_a_healthy_cluster_and_its_backup_outlast_a_failing_exec(site):
 
     # Stopping these pods would delete their data, so that advice comes only with a backup.
     site.run(f"{KUBECTL} delete pvc --all --wait=false")
-    assert "--replicas 0" not in site.follow("Recovery", status=1)
+    refusal = site.follow("Recovery", status=1)
+    assert "Do not stop all pods" in refusal and "--replicas 0" not in refusal
     option, command = re.search(r"(--from \S+):\n    (kubectl .*)", site.run(SURVIVOR, status=1)).groups()
     site.run(f"{command}\n{KUBECTL} wait --for delete pvc --all --timeout 2m")
     site.run(f"packaging/kubernetes/recover quorum {option} --yes")
@@ -172,6 +180,37 @@ def test_crashing_pods_are_saved_and_updated_through_an_awkward_kubectl(site, bi
     site.wait_until_whole(KEPT)
 
 
+def test_no_store_is_given_up_for_a_failing_helper_or_an_abandoned_recovery(site):
+    install_with_data(site)
+    site.follow("Backup")
+    site.run(STOP)
+    before = state(site)
+    for failure in ["echo 'command terminated with exit code 137' >&2; exit 137", 'exec kubectl "$@" >/dev/null']:
+        with site.wrapped_kubectl(f'if [[ $* = *"exec quorum-exporter-recover-0"* ]]; then {failure}; fi'):
+            assert f"{pod(0)} may be intact, but its backup has failed" in site.run(SURVIVOR, status=1, answer="y\n")
+    with site.wrapped_kubectl('if [[ $* = *" create "* ]]; then sed "/- image:/s/$/-missing/" | kubectl "$@"; exit; fi'):
+        output = site.run(f"PATIENCE=45 {SURVIVOR}", status=1, answer="y\n")
+    assert "the pod that would save it does not start" in output and "Still waiting. quorum-exporter-recover-0 is Pending" in output
+
+    site.run(f"{KUBECTL} annotate statefulset quorum-exporter "
+             f"""quorum-exporter/recovery-backup="{pod(1)} $(cksum <quorum.backup | tr ' ' -) $PWD/quorum.backup" """)
+    refusal = site.run(SURVIVOR, status=1, answer="y\n")
+    assert "has a store again" in refusal
+    site.run(re.search(r"(?m)^    (kubectl .*)", refusal)[1])
+    assert f"from the store of {pod(1)}" in site.run(SURVIVOR, status=1, answer="n\n") and state(site) == before
+
+
+def test_deleted_claims_of_a_working_cluster_are_replaced_one_at_a_time(site):
+    install_with_data(site)
+    identity, claims = site.wait_until_whole(KEPT), site.identities("pvc")
+    site.run(f"{KUBECTL} delete pvc --all --wait=false")
+    command = blocks("A lost or damaged volume")[0].replace(pod(0), "{other}").replace(pod(2), "{broken}")
+    for number in range(3):
+        site.run(command.format(broken=pod(number), other=pod((number + 1) % 3)))
+        assert site.wait_until_whole(KEPT) == identity
+    assert not site.identities("pvc").items() & claims.items()
+
+
 def test_a_newer_backup_of_another_cluster_gets_a_warning_with_a_way_back(site):
     install_with_data(site)
     site.run(f"{STOP}\n{KUBECTL} delete pvc data-{pod(0)} data-{pod(2)}")
@@ -194,7 +233,8 @@ def test_stopped_stores_that_the_image_cannot_save_are_recovered(site, kubernete
     install_with_data(site)
     site.run(STOP)
     # Without the flag, any later program refuses as 1.3.0 does with it.
-    with site.wrapped_kubectl('for word; do shift; [ "$word" = --stored ] || set -- "$@" "$word"; done'):
+    can_save = "is stopped" in " ".join(subprocess.check_output([os.environ["FORMER_BINARY"], "backup", "--help"], text=True).split())
+    with site.wrapped_kubectl('for word; do shift; [ "$word" = --stored ] || set -- "$@" "$word"; done' if can_save else ""):
         output = site.run(SURVIVOR, answer="y\n")
     assert output.count("Not saved, because an image before 1.4.0") == 3 and "no file to go back to" in output
     site.wait_until_whole(KEPT)
