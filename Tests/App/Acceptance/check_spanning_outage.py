@@ -191,9 +191,18 @@ def test_replicas_agree_on_the_pages_of_targets_with_their_own_hold(cleanup: Exi
     eventually(lambda: expect_remark(False))
     fail("printer", "shop", "usual")
     expect("shop", "usual")
+    assert due["shop"] == cluster.targets()["shop"]["since"]
     lead(cluster, alertmanager, "a")
     expect()
     install(former, "abc", "printer")
     install(binary, "abc")
     fail("again", "last")
     expect("last")
+
+    # When all nodes go back at once, none has the pages that the new version has decided.
+    cluster.command[0] = former
+    for step in cluster.kill, cluster.start:
+        for name in "abc":
+            step(name)
+    due.clear()
+    expect(*holds)

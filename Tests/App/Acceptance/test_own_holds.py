@@ -44,6 +44,11 @@ def seconds(timestamp: str) -> float:
     return datetime.fromisoformat(timestamp).timestamp()
 
 
+def due_since(cluster: Cluster) -> dict[str, float]:
+    targets = cluster.targets(eventually(cluster.leader))
+    return {name: seconds(one["page"]["due_since"]) for name, one in targets.items() if "due_since" in one.get("page", {})}
+
+
 def test_the_clusters_alerts_follow_the_hold_through_restarts_and_edits(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
     webhook = Webhook(cleanup)
     manager = Alertmanager(cleanup, tmp_path / "manager", webhook)
@@ -51,8 +56,8 @@ def test_the_clusters_alerts_follow_the_hold_through_restarts_and_edits(cleanup:
     cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=list.json", "--watch.interval=1s", "--alert.for=5s",
                       f"--alert.alertmanager={manager.url}")
     expect_pages(webhook, "shop", "usual", "invalid", "wiki")
-    waited = {name: seconds(one["page"]["due_since"]) - seconds(one["since"])
-              for name, one in cluster.targets().items() if "due_since" in one.get("page", {})}
+    due = due_since(cluster)
+    waited = {name: due[name] - seconds(one["since"]) for name, one in cluster.targets().items() if name in due}
     assert waited["shop"] == 0 and min(waited["usual"], waited["invalid"]) > 4 and waited["wiki"] > 19
     assert re.search(r"list.json:1:\d+: .*the label quorum_alert_for is ignored", cluster.log())
     assert "(its hold is 1h)" in " ".join(cluster.run("status").stdout.split())
@@ -72,7 +77,8 @@ def test_the_clusters_alerts_follow_the_hold_through_restarts_and_edits(cleanup:
     site.edit(printer="15s", shop="1h", usual="1h", wiki="")
     leader = eventually(cluster.leader)
     cluster.succeed("watch", "apply", "applied.json", name=leader)
-    assert "due_since" in cluster.targets(leader)["printer"]["page"]
+    edited = due_since(cluster)
+    assert "printer" in edited and due.items() <= edited.items()
     expect_pages(webhook, *site.holds)
 
 
@@ -98,6 +104,8 @@ def test_the_essential_the_short_and_the_full_rules_agree(cleanup: ExitStack, tm
     expect("shop")
     site.edit(printer="40s", shop="1h", usual="1h")
     expect("shop", "printer")
+    # The rules would keep the shop's alert for a while even if it were no longer due.
+    assert set(due_since(cluster)) == {"shop", "printer"}
 
 
 def test_a_target_from_prometheus_has_its_hold(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:

@@ -94,6 +94,7 @@ struct BothPathsTests {
             $0.at(200) { world in
                 world.servers.labels["r1-1"] = ["quorum_title": "New", "quorum_public": "true", "quorum_probers": "a,b"]
                 world.servers.labels["r1-2"]?["quorum_slow_above"] = nil
+                world.servers.labels["r1-3"]?["quorum_alert_for"] = "10m"
                 world.servers.labels["r2-1"] = ["team": "db", "quorum_group": "Shop"]
                 world.servers.addresses["r1-1"] = "elsewhere:22"
             }
