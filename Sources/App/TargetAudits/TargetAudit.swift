@@ -15,6 +15,9 @@ package struct TargetAudit {
     let thresholds: ThresholdCheck
 
     private static let maximumLines: Int = 20
+    /// By how much a parent's hold may exceed that of its target. The target waits an extra minute for the parent's alert, and half of that
+    /// is left for a parent whose verdict comes later.
+    private static let toleratedExcess: Duration = .seconds(30)
 
     package init(targets: [Target], modules: ModuleSet, thresholds: ThresholdCheck) {
         (self.targets, self.modules, self.thresholds) = (targets, modules, thresholds)
@@ -95,15 +98,14 @@ package struct TargetAudit {
         let holds = OwnHolds(targets)
         guard !holds.isEmpty else { return [] }
         let dependencies = Dependencies(targets)
-        func hold(_ position: Int) -> String {
-            DurationText.format(.milliseconds(holds.milliseconds(at: position) ?? thresholds.holds.usualMilliseconds))
-        }
+        func hold(_ position: Int) -> Duration { .milliseconds(holds.milliseconds(at: position) ?? thresholds.holds.usualMilliseconds) }
+        func text(_ position: Int) -> String { DurationText.format(hold(position)) }
         return targets.indices.compactMap { position in
             guard let parent = dependencies.parent(of: position), targets[parent].isCritical,
-                holds.doesParent(parent, outlast: position, usual: thresholds.holds)
+                hold(parent) > hold(position) + Self.toleratedExcess
             else { return nil }
-            let cause: String = "the hold is \(hold(position)), but that of the parent \(targets[parent].name.quoted) is \(hold(parent))"
-            let advice: String = "Set \(OwnHolds.label) so that the parent's hold is less than a minute longer"
+            let cause: String = "the hold is \(text(position)), but that of the parent \(targets[parent].name.quoted) is \(text(parent))"
+            let advice: String = "Set \(OwnHolds.label) so that the parent's hold is no longer than the target's"
             return (targets[position].name, "\(cause), so the target can page before its parent. \(advice)")
         }
     }

@@ -32,7 +32,7 @@ extension Documents {
             case .hold: "it has not been down for long enough" + holdNote
             case .flapping: "a flapping target waits at least five minutes" + holdNote
             case .recovering: "it is recovering"
-            case .dependency: "it depends on \(parent ?? "another target")"
+            case .dependency: "it depends on \(parent ?? "another target")" + holdNote
             case .stopped: "after a clean shutdown, a member gets time to return"
             case .duplicate: "it alerts under its former name"
             }

@@ -97,7 +97,7 @@ def test_what_cannot_work_with_its_module_gets_advice(check: Callable, tmp_path:
 
 
 @pytest.mark.parametrize(("parent", "child", "usual", "warns"), [
-    ("quorum_alert_for: 90s", "", "30s", True), ("quorum_alert_for: 89s", "", "30s", False), ("quorum_alert_for: 10m", "", "10m", False),
+    ("quorum_alert_for: 61s", "", "30s", True), ("quorum_alert_for: 60s", "", "30s", False), ("quorum_alert_for: 10m", "", "10m", False),
     ("quorum_alert_for: 1d", "quorum_alert_for: 24h", "30s", False), ("", "quorum_alert_for: 0s", "5m", True),
     ("", "quorum_alert_for: 0s", "30s", False),
 ])
