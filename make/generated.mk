@@ -3,10 +3,11 @@
 .PHONY: docs dashboard kubernetes protobuf scenarios screenshots
 
 # Writes the text between the markers in docs/options.md, docs/metrics.md, docs/commands.md and docs/alerts.md.
+# Also lists the directories of the sources in .dockerignore.
 ## generates the references of options, metrics, commands and alerts
 docs: test-bundle $(PYTHON_READY)
 	QUORUM_WRITE_DOCS=1 $(RUN_TESTS) '(OptionDocumentationTests|MetricDocumentationTests)'
-	QUORUM_WRITE_DOCS=1 $(CHECK) Tests/App/Acceptance/test_{command,alert}_reference.py
+	QUORUM_WRITE_DOCS=1 $(CHECK) Tests/App/Acceptance/test_{command,alert}_reference.py Tests/App/Acceptance/test_build_context.py
 
 ## generates the dashboards' JSON
 dashboard: $(PYTHON_READY)

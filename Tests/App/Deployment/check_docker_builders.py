@@ -35,7 +35,12 @@ def host(swift_root, stack, lan, source, binary):
     shutil.copy(binary, local / "program")
     # These are large, and only a compilation or a download reads them.
     unused = [f"--exclude=./{path}/*" for path in ["usr/include", "usr/lib/gcc", "usr/share/locale", "var/cache/apt/archives", "dev"]]
-    added = [f"usr/local/{name}" for name in [*STAND_INS, "program"]]
+    # A debug build needs the toolchain's libraries.
+    libraries = [path for path in re.findall(r"=> /(\S+)", run("ldd", binary)) if not os.path.lexists(f"{swift_root}/{path}")]
+    for path in libraries:
+        (lan.directory / path).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy("/" + path, lan.directory / path)
+    added = libraries + [f"usr/local/{name}" for name in [*STAND_INS, "program"]]
     run("tar", "-cf", lan.share / "swift.tar", *unused, "--exclude=*.a", "-C", swift_root, ".", "-C", lan.directory, *added)
     host = DockerHost(stack, lan, "a")
     for engine, user in [BUILDERS["classic"], BUILDERS["podman"]]:

@@ -16,7 +16,8 @@ SECRETS = ["setup/ca/cluster/authority.key", "certificates/authority.key", "conf
            "packaging/kubernetes/password", "rules/alertmanager.yml", "Sources/member.key", "Tests/Laboratory/member.pem", ".env",
            "member.key", "Token", "Sources/Token", "Sources/App/id_ed25519", "Sources/App/password", "Sources/App/SetupFiles/Member.KEY",
            "Sources/App/.env", "Sources/App/setup/secrets/notify-1.url", "Sources/App/quorum-exporter/Token", "Sources/Web/API_TOKEN",
-           "Sources/Support/CTLS/include/Token", "Sources/Web/StatusPage/Resources/web.yml", "Tests/Laboratory/TestSupport/password"]
+           "Sources/Support/CTLS/include/Token", "Sources/Web/StatusPage/Resources/web.yml", "Tests/Laboratory/TestSupport/password",
+           "Sources/App/Token", "Sources/Support/TLS/ServerKey"]
 SECRET = "a secret of this test"
 BUILD_SECONDS = 3 * 3600
 GIT = ["git", "-c", "user.name=Test", "-c", "user.email=test@example.com"]
