@@ -182,7 +182,7 @@ services:
           refuse "is not an address of this machine. If NAT forwards it to this machine, add BEHIND_NAT=true."
     volumes: ["./etc/default:/etc/default:ro"]
 
-  # Starts an Alertmanager without a network, because amtool checks neither the flags nor the files that a receiver names.
+  # Starts an Alertmanager without a network, because amtool checks neither the flags nor the certificates.
   check-alertmanager:
     <<: *check
     user: "65534:65534"

@@ -146,7 +146,7 @@ extension SetupChange {
                     + "A redirect is then a failure, and the heartbeat's failures are counted apart.")
         }
         for machine in plan.machines
-        where occasion == .update && !plan.usesDocker && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {
+        where occasion == .update && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {
             notes.append("Edit \(SetupPlan.targetsPath) on \(machine.host). If it is missing there, install fills it from the cluster.")
         }
         if !plan.usesDocker, !openDirectories.isEmpty, !removed.contains(where: { $0.hasSuffix("/" + ComposeFile.name) }) {

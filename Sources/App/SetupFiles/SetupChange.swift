@@ -92,6 +92,10 @@ public struct SetupChange {
         // A list in the directory is the user's, for the first install.
         let lists: [SetupFile] = plan.machines.filter(plan.hasTargets)
             .map { SetupFile($0.name + SetupPlan.targetsPath, SetupPlan.targetsTemplate) }
+        if plan.usesDocker, occasion == .update, !stored.isOnlyChecked, let list = lists.first(where: { !stored.has($0.path) }) {
+            let running: Machine = plan.machines.first { stored.has($0.name) } ?? plan.machines[0]
+            throw SetupChange.missingList(stored.shown(list.path), askingAt: running.host)
+        }
         let formerLists: [String] = try formerMachines.map { $0 + SetupPlan.targetsPath }.filter { path in
             try !lists.contains { $0.path == path } && directory.text(path) == SetupPlan.targetsTemplate + "\n"
         }

@@ -199,7 +199,7 @@ extension Finding {
             FindingRow(
                 scope: .cluster, title: "The Alertmanagers do not reach each other, so they may repeat notifications.",
                 advice: "If 'init' set them up and an IP address has changed, run each machine's 'install' again. "
-                    + "With Docker, correct ADDRESS in .env, and run 'docker compose up --detach'.", inquiry: askFirstName,
+                    + "With Docker, correct ADDRESS in setup/NAME/.env, and run the upgrade in docs/docker.md.", inquiry: askFirstName,
                 holdSeconds: 900, lingeringSeconds: 120, explainedBy: [.alertmanagerFailing, .linkBroken])
         case .outagesInhibited:
             FindingRow(

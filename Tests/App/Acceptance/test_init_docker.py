@@ -45,6 +45,15 @@ def test_an_update_keeps_the_users_variables_and_follows_a_machine_that_moves_or
     assert "can-stop a" in said and "can-stop d" not in said
 
 
+def test_an_update_writes_no_empty_list_in_place_of_a_missing_one(binary, tmp_path):
+    succeed(tmp_path, binary, "init", *MACHINES, "--docker")
+    targets = tmp_path / "setup/a/etc/quorum-exporter/targets.yml"
+    targets.unlink()
+    succeed(tmp_path, binary, "init", "--update", "--check")
+    refused = attempt(tmp_path, binary, "init", "--update")
+    assert refused.returncode and "watch export" in refused.stderr and not targets.exists()
+
+
 def test_the_steps_ask_for_an_address_that_is_not_found(binary, tmp_path):
     said = succeed(tmp_path, binary, "init", "a=127.0.0.1", "b=127.0.0.2", "c=127.0.0.3", "--docker")
     assert "Fill in ADDRESS in setup/b/.env" in said and variables(tmp_path / "setup", "b") == ["ADDRESS="]

@@ -77,8 +77,9 @@ def test_the_printed_steps_start_and_change_a_single_machine(host, lan):
 
     # As in a fresh checkout, which lacks the list.
     host.sh("rm setup/a/etc/quorum-exporter/targets.yml; sed -i 's/^settings:/&\\n  web.listen-address: \":8080\"/' setup/setup.yml")
-    steps = host.sh(re.search(r"and run: (.*)", steps)[1])
-    host.sh(re.search(r"that of the cluster:\n(.*\n)", steps)[1] + printed_commands(steps))
+    update = re.search(r"and run: (.*)", steps)[1]
+    host.sh(re.search(r"ssh .* watch export", host.refuse(update))[0] + " >setup/a/etc/quorum-exporter/targets.yml")
+    host.sh(printed_commands(host.sh(update)))
     host.restart_docker()
     host.wait_for_targets({"a.example:22": "up"}, port=8080)
     assert sorted(host.sh("docker ps --format '{{.Names}}'").split()) == ["quorum-alertmanager", "quorum-dns", "quorum-node"]

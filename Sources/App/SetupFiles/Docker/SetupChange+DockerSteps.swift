@@ -18,24 +18,42 @@ extension SetupChange {
             "\(machine.host) has no usable IP address here. Fill in ADDRESS in \(directory.shown(EnvironmentFiles.path(of: machine.name)))."
         }
         guard !changedMachines.isEmpty else { return addresses }
-        let commands: String = changedMachines.flatMap(commands).map { "     " + $0 }.joined(separator: " &&\n")
-        return addresses + fetchingLists + ["Copy, check and start one machine after the other. This stops at a failure:\n" + commands]
+        // All machines, because the steps of the former update may have stopped before some.
+        let machines: [Machine] = plan.machines.filter { !isStaying($0) } + plan.machines.filter(isStaying)
+        // The first machine can stop only if the others have a quorum without it.
+        let all: [String] = machines.flatMap(commands) + (machines.count > 1 ? [canStop(machines[0])] : [])
+        var lines: [String] = [
+            "Copy, check and start one machine after the other. This stops at a failure:",
+            all.map { "     " + $0 }.joined(separator: " &&\n"),
+        ]
+        if occasion == .update {
+            lines.append("   Correct a failed check at once, because that machine would not restart with the copied files.")
+            if machines.count > 1 {
+                lines.append("   Leave out a machine's can-stop if its node does not run, or no cluster has formed yet.")
+            }
+        }
+        return addresses + [lines.joined(separator: "\n")]
     }
 
-    /// The copy of a new, empty list would remove all targets of a running cluster.
-    private var fetchingLists: [String] {
-        guard let source = plan.machines.first(where: isStaying) else { return [] }
-        return written.filter { $0.path.hasSuffix(SetupPlan.targetsPath) }.map { list in
-            "The target list is empty, so first fetch that of the cluster:\n"
-                + "     ssh root@\(source.host) \(Self.inNodeContainer) watch export >\(shellWord(directory.shown(list.path)))"
-        }
+    /// An update must not write an empty list in place of a missing one, because its copy would remove all targets of the cluster.
+    static func missingList(_ path: String, askingAt host: String) -> SetupError {
+        SetupError(
+            """
+            \(path) is missing, and an empty list would remove the cluster's targets. Save the output of this command as that file:
+              ssh root@\(host) \(inNodeContainer) watch export
+            If there are no targets yet, create an empty file. Nothing was written.
+            """)
+    }
+
+    private func canStop(_ machine: Machine) -> String {
+        "ssh root@\(machine.host) \(Self.inNodeContainer) members can-stop \(machine.name) --wait 2m"
     }
 
     private func commands(for machine: Machine) -> [String] {
         let ssh: String = "ssh root@\(machine.host)"
         let mustKeepQuorum: Bool = isStaying(machine) && plan.machines.count > 1
         var commands: [String] = ["docker save quorum-exporter | \(ssh) docker load"]
-        if mustKeepQuorum { commands.append("\(ssh) \(Self.inNodeContainer) members can-stop \(machine.name) --wait 2m") }
+        if mustKeepQuorum { commands.append(canStop(machine)) }
         return commands + [
             "scp -r \(shellWord(directory.shown(machine.name))) \(destination(machine))",
             "\(ssh) 'cd \(machine.name) && docker compose up --attach-dependencies check",
