@@ -37,6 +37,16 @@ def test_a_forgotten_first_container_stops_the_loop_with_its_cause(hosts):
     hosts["a"].sh(remove)
 
 
+def test_the_loop_fails_if_the_machines_form_no_cluster(hosts):
+    for host in hosts.values():
+        host.sh("iptables --insert INPUT --protocol tcp --dport 10311 --jump DROP")
+    said = hosts["a"].refuse("cd clone; " + blocks("Three machines")[1][1].replace("--wait 2m", "--wait 5s"))
+    assert said.count("All checks have passed") == 3
+    for host in hosts.values():
+        host.start_times()
+        host.sh("iptables --delete INPUT 1")
+
+
 def test_the_cluster_starts_and_pages_about_a_dead_url(hosts, lan):
     _, (_, loop), (_, test_page) = blocks("Three machines")
     hosts["a"].sh(f"cd clone; {loop}{test_page}")
@@ -120,6 +130,7 @@ def test_a_damaged_backup_deletes_nothing_and_a_good_one_restores_the_cluster(ho
     assert "2, 1 in maintenance" in eventually(lambda: admin.sh(saving), pause=1)
     admin.follow("Restoring a backup", "clone")
     assert wait_until_whole(hosts) != cluster
+    assert later in admin.sh("docker run --rm -i quorum-exporter watch export --backup - <$(ls -t clone/stores.*/c.backup | head -1)")
     hosts["c"].wait_for_targets({DEAD: "maintenance", later: "down"})
     assert "from-the-backup" in hosts["c"].sh(f"{NODE} maintenance list")
 

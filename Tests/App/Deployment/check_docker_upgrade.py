@@ -3,6 +3,7 @@
 Each test continues with the cluster of the one before.
 """
 
+import json
 import os
 import threading
 import time
@@ -19,6 +20,8 @@ RESOLVED = """rm /etc/resolv.conf; mkdir -p /run/systemd/resolved.conf.d
     echo $! >/run/resolved.pid
     for _ in $(seq 300); do [ ! -e /run/systemd/resolve/stub-resolv.conf ] || break; sleep 0.1; done
     ln -sf /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf"""
+API = ("curl --silent --show-error --fail --cacert alertmanager-authority.pem --cert alertmanager-client.pem --key alertmanager-client.key "
+       "https://localhost:9093/api/v2")
 LEASE = "printf 'nameserver 10.77.0.1\\nsearch example\\n'"
 # How each machine boots, and what its DHCP client does later: it rewrites resolv.conf, replaces it, or tells systemd-resolved.
 BOOTS = {
@@ -51,6 +54,11 @@ def hosts(machines, lan, request):
 def pages(lan, since):
     return sorted((alert["labels"]["alertname"], alert["labels"].get("member"), alert["status"])
                   for one in lan.webhook.notifications if one["at"] > since for alert in one["alerts"])
+
+
+def has_all_peers(host):
+    peers = json.loads(host.sh(f"cd {host.name}/etc/quorum-exporter; {API}/status"))["cluster"]["peers"]
+    assert len({peer["address"] for peer in peers}) == 3
 
 
 def test_a_typo_stops_the_upgrade_before_any_service_restarts(hosts):
@@ -110,7 +118,13 @@ def test_machines_that_boot_before_their_router_form_their_cluster_and_page(host
     for host in hosts.values():
         # The short name needs the search domain.
         eventually(lambda host=host: host.sh(f"{NODE} probe hooks:443"))
-        host.sh("docker exec quorum-alertmanager nslookup -type=a hooks.example")
+    for name, host in hosts.items():
+        # Alertmanagers do not pass alerts on, so only this one can deliver it.
+        alert = json.dumps([{"labels": {"alertname": f"Only_{name}", "severity": "critical"}}])
+        host.sh(f"cd {name}/etc/quorum-exporter; {API}/alerts --json '{alert}'")
+    for name, host in hosts.items():
+        lan.webhook.wait_for("firing", f"Only_{name}")
+        eventually(lambda host=host: has_all_peers(host))
     began = time.monotonic()
     hosts["c"].sh(f"{NODE} alerts test")
     lan.webhook.wait_for("firing", "QuorumTest", after=began)
