@@ -6,20 +6,21 @@ import RaftCore
 struct CertificateMemory: Sendable {
     /// The latest certificates that were expiring, until they are gone.
     private var expiring: ShownCertificates?
-    /// Of the latest certificates that were not expiring.
+    /// The earliest expiry of the latest certificates that were not expiring.
     private var healthyExpiry: Int64?
-    /// The last probe with an expiring certificate, or else the first probe, and how many have had none since.
+    /// The time of the last probe that saw an expiring certificate, or else of the first probe. `probesWithout` counts the probes since.
     private var since: MonotonicInstant?
     private var probesWithout: Int = 0
-    /// Whether the expiring certificate has come after one that lasts longer, which no plain renewal does.
+    /// Whether the expiring certificate was seen after one that lasts longer. That means that servers alternate, as no
+    /// plain renewal does so.
     private var takesTurns: Bool = false
     /// False while a new prober has seen too few certificates to contradict the others.
     private(set) var isSure: Bool = false
 
     private static let afterRenewal: (probes: Int, time: Duration) = (10, .seconds(60))
-    /// One old server among ten escapes so many probes once in 500 times.
+    /// How long an alternating certificate must stay unseen. This many probes miss one old server among ten only once in 500 times.
     private static let afterTurns: (probes: Int, time: Duration) = (60, .seconds(600))
-    /// For a target that is probed rarely.
+    /// After this time an unseen certificate counts as gone, even if the target is probed too rarely to reach the number of probes.
     private static let longestWait: Duration = .seconds(86_400)
 
     var isExpiring: Bool { expiring != nil }

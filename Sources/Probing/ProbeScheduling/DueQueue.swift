@@ -2,7 +2,7 @@ import RaftCore
 
 /// The positions of targets, by the instant at which their next probe is due.
 ///
-/// - Complexity: O(log n) to add one or to take the first one.
+/// - Complexity: O(log n) to add a target or to take the first one.
 struct DueQueue: Sendable {
     private var items: [Item] = []
 
@@ -11,7 +11,7 @@ struct DueQueue: Sendable {
         var position: Int32
     }
 
-    /// The earliest one; nil when there is none.
+    /// The item that is due first; nil if the queue is empty.
     var first: Item? { items.first }
 
     mutating func removeAll() { items.removeAll(keepingCapacity: true) }
@@ -29,7 +29,7 @@ struct DueQueue: Sendable {
         items[child] = item
     }
 
-    /// Makes each target due at the latest at the instant that `latest` gives for its position.
+    /// Moves each target's due time to the instant that `latest` returns for it, if that instant is earlier.
     ///
     /// - Complexity: O(n log n)
     mutating func bringForward(to latest: (Int, _ due: MonotonicInstant) -> MonotonicInstant) {

@@ -4,7 +4,7 @@ import RaftCore
 /// Tells a lasting overload from single pauses of the process.
 struct OverloadWatch: Sendable {
     private let timing: RosterTiming
-    /// The first and the last sign of the latest overload, and how many there were. Those within a second are one.
+    /// The first and the last sign of the latest overload, and the number of signs. Signs within one second count as one.
     private var signs: (first: MonotonicInstant, last: MonotonicInstant, count: Int)?
 
     init(timing: RosterTiming) { self.timing = timing }

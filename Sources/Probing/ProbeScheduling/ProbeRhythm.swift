@@ -18,13 +18,14 @@ struct ProbeRhythm: Sendable {
     /// Catching up adds at most 200 probes a second, because a long interval may have been chosen to save CPU.
     private static let catchUpSpacing: Int64 = 5_000_000
 
-    /// The rhythms of all targets, at the positions of their timings.
+    /// Returns one rhythm for each target, in the order of `timings`.
     ///
-    /// Only the targets of one set of probers are on the list of each of them. So each set is spread by itself, or they would not take turns.
+    /// The targets of each prober set are spread separately, because they are the only targets that all probers of the set have in common.
+    /// Otherwise those probers would compute different slots, and would not take turns.
     ///
     /// - Parameters:
-    ///   - sets: for each target, its position in `turns`.
-    ///   - turns: the position of this prober in each set, and the size of that.
+    ///   - sets: for each target, the index of its prober set in `turns`.
+    ///   - turns: for each prober set, this prober's position in the set, and the set's size.
     /// - Complexity: O(n log n)
     static func spread(_ timings: [TargetTiming], sets: [Int], turns: [(turn: Int, probers: Int)]) -> [ProbeRhythm] {
         let intervals = timings.map(\.interval.wholeNanoseconds)
@@ -52,7 +53,7 @@ struct ProbeRhythm: Sendable {
     /// Whether more than one confirmation fits between two regular probes.
     var isLong: Bool { interval / 2 > confirmation }
 
-    /// With a margin, because the target may see the first of two probes late.
+    /// One interval after `instant`, plus a margin, because the first of two probes may reach the target late.
     func wholeInterval(after instant: MonotonicInstant) -> MonotonicInstant { instant.moved(byNanoseconds: interval + confirmation / 8) }
 
     /// When to probe a target that has no result.
@@ -62,21 +63,22 @@ struct ProbeRhythm: Sendable {
         now.moved(byNanoseconds: ProbeRhythm.wait(for: catchUpSlot &- wallOffset, in: catchUp, after: now))
     }
 
-    /// When to probe a target that is one of `count` with a request. A few need not wait for the slots of all the others.
+    /// When to send one of `count` probes that the view has requested. They are spread over a period that grows with `count`, so a few
+    /// requests need not wait for the slots of all other targets.
     func requested(after earliest: MonotonicInstant, among count: Int, wallOffset: Int64) -> MonotonicInstant {
         let period: Int64 = min(catchUp, max(2 * confirmation, Self.catchUpSpacing * Int64(count)))
         return earliest.moved(byNanoseconds: ProbeRhythm.wait(for: catchUpSlot &- wallOffset, in: period, after: earliest))
     }
 
-    /// An interval after the last regular probe, and closer to the slot. Never before `now`.
+    /// When the next regular probe is due: an interval after the last one, moved towards the target's slot, and never before `now`.
     func next(after regular: MonotonicInstant, now: MonotonicInstant, wallOffset: Int64) -> MonotonicInstant {
         let plain = regular.moved(byNanoseconds: interval)
         let ahead = ProbeRhythm.wait(for: slot &- wallOffset, in: interval, after: plain)
         let error = ahead > interval / 2 ? ahead - interval : ahead
-        // A probe that has caught up is far from its slot. The next one comes early rather than late.
+        // With a long interval, a catch-up probe is far from its slot. The next probe then comes early rather than late.
         let step = isLong ? (ahead > confirmation / 4 ? ahead - interval : ahead) : min(max(error, -interval / 8), interval / 8)
         let next = plain.moved(byNanoseconds: step)
-        // Long past after a slow probe, or after the process stood still.
+        // After a slow probe or a pause of the process, `next` may be long past. The target then waits for its next slot.
         guard now.nanoseconds - next.nanoseconds > confirmation / 2 else { return max(next, now) }
         return now.moved(byNanoseconds: ProbeRhythm.wait(for: slot &- wallOffset, in: interval, after: now))
     }

@@ -12,28 +12,28 @@ extension Prober {
         var recovery: RecoveryClock = RecoveryClock()
         /// When the last probe of the normal rhythm began.
         var regular: MonotonicInstant
-        /// When the last probe of all began.
+        /// When the last probe began, whether regular or not.
         var began: MonotonicInstant
-        /// The last answer, or the first probe when there was none.
+        /// When the target last responded, or when its first probe began if it has not responded yet.
         var silentSince: MonotonicInstant
-        /// When its last disturbance ended.
+        /// When the last disturbance (see `Prober`) that affected this target ended.
         var anewSince: MonotonicInstant
-        /// It was not probed since then, so `history` is void.
+        /// Whether the target has not been probed since `anewSince`, so that `history` is void.
         var isOwed: Bool
-        /// Its position in `sights`.
+        /// The index of the target's prober set in `sights`.
         var sight: Int = 0
         /// When the last probe that succeeded began.
         var succeeded: MonotonicInstant?
-        /// Whether `silentSince` is an answer.
+        /// Whether `silentSince` is the time of a response.
         var hasResponded: Bool = false
         var isUnderWay = false
-        /// The next probe, or the one under way, was put off to a whole interval after that one.
+        /// Whether the next probe, or the one in flight, was postponed to a whole interval after `succeeded`.
         var isPutOff = false
-        /// The next probe, or the one under way, only confirms the one before it.
+        /// Whether the next probe, or the one in flight, only confirms the one before it.
         var confirms = false
-        /// When to probe it because it is about to page. Any probe that begins sooner serves as well.
+        /// When to recheck the target because it is about to page. Any probe that begins sooner serves as well.
         var recheckAt: MonotonicInstant?
-        /// The next probe, or the one in flight, has only that reason.
+        /// Whether the next probe, or the one in flight, is sent only because of `recheckAt`.
         var isRecheck: Bool = false
         /// When the view last announced the target's page; `.never` before that.
         var announcedAt: MonotonicInstant = .never
@@ -42,15 +42,15 @@ extension Prober {
         /// Whether its machine answered the last probe in any way; nil before the first result.
         var isSeen: Bool?
         var failedSlowly = false
-        /// Since its last timely success, a probe has been put down to a pause of this process. If another one takes too long, the target
-        /// is the likelier cause, so its failure counts.
+        /// Whether a pause of this process has been blamed for a probe since the target's last timely success. If another probe takes too
+        /// long, the target is the likelier cause, so that failure counts.
         var wasExcused: Bool = false
         /// Set while probes end without a result.
         var noResultSince: MonotonicInstant?
         var isInMaintenance: Bool = false
-        /// As in `TargetException`.
+        /// The value for `TargetException.isFromMaintenance`.
         var isFromMaintenance: Bool = false
-        /// When its last maintenance ended.
+        /// When the target's last maintenance ended.
         var releasedAt: MonotonicInstant?
 
         /// A probe that begins so long after the announcement is surely confirmed before the page.
@@ -101,16 +101,17 @@ extension Prober {
                 if isInMaintenance {
                     history.answeredInMaintenance()
                 } else {
-                    // After a failure of a lost target, only a recheck or an awaited probe is no regular one.
+                    // After a failure of a lost target, `confirms` is set only for an extra probe: a recheck, or a
+                    // probe that the view awaits.
                     history.answered(mayBeLuck: confirms)
                 }
                 (silentSince, succeeded) = (now, began)
             }
         }
 
-        /// Puts a recheck or an awaited probe before the one that is due, if either comes sooner.
+        /// Returns the earliest of `due`, the recheck and the probe that the view awaits. The last two are extra probes.
         ///
-        /// An extra probe is no regular one, so a rate limit that refuses it neither raises a warning nor shifts the rhythm.
+        /// An extra probe does not count as regular, so a rate limit that refuses it neither raises a warning nor shifts the rhythm.
         mutating func hasten(_ due: MonotonicInstant, awaited: MonotonicInstant, at now: MonotonicInstant) -> MonotonicInstant {
             let recheck: MonotonicInstant = history.stage == .lost ? max(recheckAt ?? .never, now) : .never
             guard min(recheck, awaited) < due else { return due }

@@ -2,7 +2,8 @@ public import ClusterHealth
 public import RaftCore
 
 extension Prober {
-    /// What the place says of all targets now. A place that cannot judge names none of them: after its start, that would be all.
+    /// This prober's current report. While the prober warms up or is late, the report names no targets, because after a start it would have
+    /// to name them all.
     ///
     /// - Complexity: O(n), with a small factor.
     public func report(observer: NodeID, at now: MonotonicInstant) -> TargetReport {
@@ -32,7 +33,7 @@ extension Prober {
         return report
     }
 
-    /// Empty for a target that is not on the list.
+    /// The target's recent probes; empty for a target that is not on the list.
     public func recent(of target: TargetID) -> RecentProbes { ids.position(of: target).map { qualities[$0].recent } ?? RecentProbes() }
 
     /// The expiring certificates of a target whose servers show different ones in turn.
@@ -40,7 +41,7 @@ extension Prober {
         ids.position(of: target).flatMap { qualities[$0].certificate.alternating }
     }
 
-    /// Nil for a target that is reached.
+    /// The target's stage in the report; nil for a target that is reached.
     private func stage(at position: Int) -> TargetException.Stage? {
         guard !targets[position].isOwed, targets[position].noResultSince == nil else { return .unprobed }
         switch targets[position].history.stage {

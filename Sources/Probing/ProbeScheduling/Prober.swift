@@ -1,7 +1,7 @@
 public import ClusterHealth
 public import RaftCore
 
-/// Decides when one place probes each target, and says what the results mean.
+/// Decides when one prober probes each target, and says what the results mean.
 ///
 ///     var prober = Prober(timing: .standard, startedAt: now)
 ///     prober.watch(roster.rows.map(\.id), knownThrough: roster.lastID, turn: 0, of: 3, at: now, wall: wall)
@@ -14,12 +14,12 @@ public import RaftCore
 /// **Times.** Each target has a `ProbeRhythm`. The monotonic clock drives the schedule, and each probe moves towards its slot by the wall
 /// clock. So a wall clock that jumps costs only some evenness for a while.
 ///
-/// **Fitness.** The place can judge once it has probed every target since its last disturbance, or has had the time that plain targets
-/// need. Disturbances are its start, a miss of its own deadlines by half the default interval, and a time in which it saw almost no target.
-/// During and right after such a time, its report is provisional. That time concerns only the targets of one `Sight`.
+/// **Readiness.** The prober is ready once it has probed every target since its last disturbance, or `warmUp` has passed. Disturbances are
+/// its start, a miss of its own deadlines by half the default interval, and a time in which it reached almost no target. During and right
+/// after such a time, its report is provisional. That time concerns only the targets of one `Sight`.
 public struct Prober: Sendable {
     public let timing: RosterTiming
-    /// Probes that may be under way at once. Others are late then.
+    /// The most probes that may be in flight at once. Further probes wait, and become late.
     public let maximumAtOnce: Int
     /// Rises when the report has changed in more than its times.
     public private(set) var revision: UInt64 = 0
@@ -30,12 +30,12 @@ public struct Prober: Sendable {
     /// The targets of the latest `takeDue` whose names must be looked up afresh, because they are about to page.
     public private(set) var freshLookups: [(target: TargetID, lookup: FreshLookup)] = []
 
-    /// Ascending.
+    /// The targets' IDs in ascending order.
     private(set) var ids: [TargetID] = []
-    /// At the same positions as their numbers.
+    /// The state of each target, in the order of `ids`.
     private(set) var targets: [Probed] = []
     private(set) var qualities: [TargetQuality] = []
-    /// Those that are not being probed right now.
+    /// The targets that have no probe in flight.
     private var queue = DueQueue()
     private(set) var requests: RequestedProbes = RequestedProbes()
     private var lastWishes: ProbeWishes = ProbeWishes()
@@ -46,22 +46,22 @@ public struct Prober: Sendable {
     /// The wall clock minus the monotonic one, in nanoseconds.
     private var wallOffset: Int64 = 0
 
-    /// Targets that were not probed since their last disturbance.
+    /// The number of targets that were not probed since their last disturbance.
     private var owed = 0
-    /// When the prober stops waiting for those; nil once it has.
+    /// When the prober stops waiting for the targets that `owed` counts; nil once it has stopped.
     private var readyBy: MonotonicInstant?
-    /// That of all voters, then one for each part of the share.
+    /// One entry for the targets that all voters probe, then one for each part of the `ProberShare`.
     private var sights: [Sight] = []
-    /// The positions of those among them that speak for this machine's network.
+    /// The indices of the `sights` with the most probers. Only these show whether this machine's network works.
     private var widest: [Int] = []
-    /// The last disturbance was only the end of a blindness, so the report goes on.
+    /// Whether the last disturbance was only a time in which almost no target was reached. The report then still has results.
     private var isRecovering = false
     private(set) var lastShortage: MonotonicInstant?
     private(set) var overload: OverloadWatch
 
-    /// Every target of the longest list, because a silent one is nearly always in flight when its timeout exceeds its interval.
+    /// Allows a probe of every target at once, because one that times out is nearly always in flight if its timeout exceeds its interval.
     public static let standardMaximumAtOnce = TargetList.maximumTargets
-    /// Probes that begin together. The host handles events before it begins more.
+    /// The most probes that begin together. The host handles events before it begins more.
     public static let maximumPerTurn = 256
 
     public init(timing: RosterTiming, startedAt: MonotonicInstant, maximumAtOnce: Int = Prober.standardMaximumAtOnce) {
@@ -74,22 +74,22 @@ public struct Prober: Sendable {
     /// The default interval, in nanoseconds.
     private let interval: Int64
 
-    /// A round of plain probes and their timeout.
+    /// The time for one round of probes with the default timing, including their timeout.
     private var warmUp: Duration { timing.ofPlainTarget.pace * 13 / 10 }
 
     // MARK: The list
 
-    /// Takes another list, or another turn. Targets that stay keep their history and their next probe. New ones are due soon.
+    /// Sets the list of targets and this prober's turn. Targets that stay keep their history and their next probe. New ones are due soon.
     ///
     /// - Parameters:
-    ///   - wanted: ascending.
-    ///   - timings: at the same positions; nil when all targets are plain ones.
-    ///   - thresholds: at the same positions; nil for the defaults.
-    ///   - settings: what the timings follow from, for the leader.
+    ///   - wanted: the targets' IDs, ascending.
+    ///   - timings: in the order of `wanted`; nil if all targets have the default timing.
+    ///   - thresholds: in the order of `wanted`; nil for the defaults.
+    ///   - settings: the settings behind the timings, which are reported to the leader.
     ///   - maintained: the targets in maintenance, ascending. Their failures count neither for flapping nor for warnings.
-    ///   - share: the sets of those targets that have named probers.
-    ///   - knownThrough: the greatest number of a target that this list takes into account.
-    ///   - turn: the position of this place among the `places` that probe, from 0.
+    ///   - share: the prober sets of the targets that name their probers.
+    ///   - knownThrough: the greatest target ID that this list takes into account.
+    ///   - turn: the position of this prober, from 0. `places` is the number of probers.
     /// - Complexity: O(n log n)
     public mutating func watch(
         _ wanted: [TargetID], timings: [TargetTiming]? = nil, thresholds: [WarningThresholds]? = nil, settings: ProberTiming? = nil,
@@ -147,7 +147,7 @@ public struct Prober: Sendable {
         countSights(sets, share, at: now)
     }
 
-    /// Takes the view's wishes. Only a target with a long interval needs an extra probe for them.
+    /// Takes the view's requests for probes. Only a target with a long interval needs an extra probe for them.
     ///
     /// - Complexity: O(n log n)
     public mutating func ask(_ wishes: ProbeWishes, at now: MonotonicInstant) {
@@ -205,10 +205,10 @@ public struct Prober: Sendable {
         return due
     }
 
-    /// A probe has ended, with a problem or with an answer.
+    /// Records the result of a probe. `problem` is nil for a success.
     ///
     /// - Parameter facts: nil when nothing was measured but the time since `takeDue`.
-    /// - Returns: whether it counts as a regular probe.
+    /// - Returns: whether the probe counts as a regular one.
     /// - Complexity: O(log n), and O(n) when the prober finds itself isolated.
     @discardableResult
     public mutating func ended(_ target: TargetID, _ problem: TargetProblem?, facts: ProbeFacts? = nil, at now: MonotonicInstant) -> Bool {
@@ -219,7 +219,7 @@ public struct Prober: Sendable {
         let longest = max(interval, 3 * targets[position].rhythm.timeout + interval / 2)
         let isOverlong: Bool = now.nanoseconds - began.nanoseconds > longest
         if isOverlong, !targets[position].wasExcused, began >= targets[position].anewSince { beginAnew(at: now) }
-        // The process stood still while this probe was under way. So it was perhaps not the target that was silent.
+        // Excuse a failure if the prober was disturbed while the probe was in flight, because the target may not be at fault.
         guard problem == nil || began >= targets[position].anewSince else {
             targets[position].excuseFailure(at: now)
             return false
@@ -241,12 +241,12 @@ public struct Prober: Sendable {
         return isRegular
     }
 
-    /// A probe has ended without a result, because of trouble at the prober. The prober has no opinion of this one target until the next.
+    /// Records a probe without a result, caused by trouble at the prober. The prober has no opinion of the target until its next result.
     ///
     /// - Parameters:
     ///   - isShortage: the machine lacks descriptors or the like. The report is then provisional for a while, because a leader of an
     ///     earlier version cannot mark single targets unknown, and would keep their last state.
-    ///   - isOverload: the prober had no time for it.
+    ///   - isOverload: the prober had no time for the probe.
     public mutating func endedWithoutResult(
         _ target: TargetID, isShortage: Bool = false, isOverload: Bool = false, at now: MonotonicInstant
     ) {
@@ -294,13 +294,13 @@ public struct Prober: Sendable {
 
     /// Whether almost no target has responded to its last probe, so that this machine's network may be the cause.
     ///
-    /// Only the targets with the most probers count, so a private network neither hides that nor feigns it.
+    /// Only the targets with the most probers count, so a private network can neither hide an isolation nor look like one.
     public var isIsolated: Bool {
         let seen: Int = widest.reduce(0) { $0 + sights[$1].seen }
         return ProberReach.isIsolated(reached: seen, missed: widest.reduce(-seen) { $0 + sights[$1].withResult })
     }
 
-    /// Whether the place can judge, as long as it meets its deadlines.
+    /// Whether the prober is ready to judge targets, provided that it meets its deadlines.
     var isFit: Bool { isWarm && !widest.contains { sights[$0].isBlind } }
     /// Whether the report has results.
     var isReady: Bool { isWarm || isRecovering }
@@ -312,7 +312,7 @@ public struct Prober: Sendable {
         return now.nanoseconds - first.nanoseconds > interval / 2
     }
 
-    /// - Parameter sight: whose targets are concerned; nil for all.
+    /// - Parameter sight: the index of the `Sight` whose targets must be probed anew; nil for all targets.
     private mutating func beginAnew(in sight: Int? = nil, at now: MonotonicInstant) {
         if isReady { revision += 1 }
         isRecovering = false
@@ -321,7 +321,7 @@ public struct Prober: Sendable {
         }
         owed = targets.count { $0.isOwed }
         readyBy = now + warmUp
-        // Their results are forgotten, and a target with a long interval must not stay without one.
+        // The earlier results are void, so probe soon any affected target with a long interval.
         queue.bringForward { [targets, wallOffset] position, _ in
             let target: Probed = targets[position]
             return target.isOwed && target.rhythm.isLong ? target.rhythm.soon(after: now, wallOffset: wallOffset) : .never
@@ -340,7 +340,7 @@ public struct Prober: Sendable {
         for sight in sights.indices { updateSight(sight, at: now) }
     }
 
-    /// A place that saw almost nothing has called targets lost that are not. When it sees again, it begins anew.
+    /// A prober that reached almost no targets has wrongly called them lost. When it reaches them again, it discards those results.
     private mutating func updateSight(_ sight: Int, at now: MonotonicInstant) {
         guard sights[sight].update() else { return }
         let wasReady = isReady
@@ -372,17 +372,17 @@ public struct Prober: Sendable {
         queue.add(position, at: hastened(max(due, earliest, confirmation), of: position, at: now))
     }
 
-    /// - Returns: an earlier time if the view wishes for a probe.
+    /// - Returns: `due`, or an earlier time if the view has requested a probe.
     private mutating func hastened(_ due: MonotonicInstant, of position: Int, at now: MonotonicInstant) -> MonotonicInstant {
         guard targets[position].rhythm.isLong, targets[position].history.isSettled else { return due }
         guard requests.isOpen(for: ids[position]) else { return targets[position].hasten(due, awaited: .never, at: now) }
-        // Requests can repeat without end, so their probes keep a distance.
+        // Requests can repeat without end, so a requested probe waits at least 15 s after the previous probe.
         let earliest: MonotonicInstant = max(now, targets[position].began + timing.second * 15)
         let extra: MonotonicInstant = targets[position].rhythm.requested(after: earliest, among: requests.count, wallOffset: wallOffset)
         return targets[position].hasten(due, awaited: extra, at: now)
     }
 
-    /// After the process stood still, everything is due at once. Each target then waits for its slot.
+    /// Gives each target a new slot after a pause of the process, because all would otherwise be due at once.
     private mutating func spreadAnew(at now: MonotonicInstant) {
         queue.removeAll()
         for position in targets.indices where !targets[position].isUnderWay {

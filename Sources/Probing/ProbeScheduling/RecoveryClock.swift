@@ -2,11 +2,11 @@ import RaftCore
 
 /// Measures the time by which the prober's own caution would lengthen the outage of an unsteady target.
 ///
-/// Two failures in a row lose a steady target, and two successes bring it back. An unsteady one needs more of both. So its outage is over
-/// at the second success of an unbroken run, plus the time by which the extra failures have delayed its start.
+/// A steady target is lost after two failures in a row, and back after two successes. An unsteady target needs more of both. So its outage
+/// ends at the second success of an unbroken run, plus the time by which the extra failures delayed the outage's start.
 struct RecoveryClock: Sendable {
     private var hasSucceededLast: Bool?
-    /// When the second of the latest equal outcomes came.
+    /// When the current run of successes or failures had its second probe.
     private var repeatedAt: MonotonicInstant?
     private var delayNanoseconds: Int64 = 0
 
@@ -18,7 +18,7 @@ struct RecoveryClock: Sendable {
 
     var isRunning: Bool { hasSucceededLast == true && repeatedAt != nil }
 
-    /// As `TargetException.recoveryTenths`, of a target that is lost.
+    /// The value of `TargetException.recoveryTenths` for a target that is lost.
     func tenths(at now: MonotonicInstant) -> Int32? {
         guard isRunning, let repeatedAt else { return nil }
         return Int32(clamping: (now.nanoseconds - repeatedAt.nanoseconds - delayNanoseconds) / 100_000_000)

@@ -5,24 +5,24 @@ import ClusterHealth
 /// A probe answers the request that the prober knew when the probe began. So no clocks are compared, and a prober whose view lags cannot
 /// pass an older result off as a newer one.
 struct RequestedProbes: Sendable {
-    /// Ascending by target.
+    /// The requests, ascending by target.
     private var items: [Item] = []
 
     private struct Item: Sendable {
         var request: WantedProbe
-        /// The request that stood when the latest probe began.
+        /// The time of the request that was current when the latest probe began.
         var begun: ClusterTime?
         var answered: ClusterTime?
     }
 
     var count: Int { items.count }
 
-    /// As in `TargetReport`.
+    /// The answered requests, for `TargetReport.answers`.
     var answers: [WantedProbe] {
         items.compactMap { item in item.answered.map { WantedProbe(target: item.request.target, askedAt: $0) } }
     }
 
-    /// A target that is asked for again keeps its answer, because another page may wait for the earlier request.
+    /// Replaces the requests. A target that is asked for again keeps its answer, because another page may wait for the earlier request.
     mutating func replace(with requests: [WantedProbe]) {
         items = requests.map { request in
             var item: Item = index(of: request.target).map { items[$0] } ?? Item(request: request)
@@ -37,9 +37,9 @@ struct RequestedProbes: Sendable {
         if let index = index(of: target) { items[index].begun = items[index].request.askedAt }
     }
 
-    /// The latest probe has had a result that needs no confirmation.
+    /// Records that the target's latest probe has a result that needs no confirmation.
     ///
-    /// - Returns: whether that answers another request.
+    /// - Returns: whether the probe answers a request that was not answered before.
     mutating func settle(_ target: TargetID) -> Bool {
         guard let index = index(of: target), items[index].answered != items[index].begun else { return false }
         items[index].answered = items[index].begun

@@ -3,22 +3,22 @@ import RaftCore
 
 /// How many of the targets of one `ProberSet` respond to this prober. Sets may lie on different networks, so each is counted apart.
 struct Sight: Sendable {
-    /// Nil for all voters.
+    /// Nil for the targets that all voters probe.
     let set: ProberSet?
     private var count: Int = 0
-    /// Targets with a result, and those among them whose machine answered the last probe in any way.
+    /// `withResult` counts the targets with a result, and `seen` those whose machine responded to the last probe in any way.
     private(set) var withResult: Int = 0
     private(set) var seen: Int = 0
     private(set) var isBlind: Bool = false
     /// The last time at which `isIsolated` held.
     var isolatedUntil: MonotonicInstant?
 
-    /// With fewer targets, a place that reaches none of them can still judge.
+    /// With fewer targets than this, a prober stays ready even if it reaches none of them.
     private static let fewTargets: Int = 10
 
-    /// One without targets yet.
+    /// Creates a count that has no targets yet.
     ///
-    /// - Parameter former: those of the previous list.
+    /// - Parameter former: the sights of the previous list. The one for the same set passes on `isBlind` and `isolatedUntil`.
     init(of set: ProberSet?, after former: [Sight]) {
         self.set = set
         guard let known = former.first(where: { $0.set?.voters == set?.voters && $0.set?.fewest == set?.fewest }) else { return }
@@ -27,10 +27,10 @@ struct Sight: Sendable {
 
     var isIsolated: Bool { ProberReach.isIsolated(reached: seen, missed: withResult - seen) }
 
-    /// Greater for a set of more probers, whose targets are less likely to be private.
+    /// Ranks the sets by their number of probers, because the targets of a larger set are less likely to be on a private network.
     var width: Int { count == 0 ? 0 : set?.voters.count ?? .max }
 
-    /// - Parameter isSeen: nil without a result.
+    /// - Parameter isSeen: whether the added target responded to its last probe; nil if it has no result.
     mutating func add(isSeen: Bool?) {
         count += 1
         if let isSeen { record(isSeen: isSeen, was: nil) }
@@ -41,7 +41,7 @@ struct Sight: Sendable {
         seen += (isSeen ? 1 : 0) - (former == true ? 1 : 0)
     }
 
-    /// - Returns: whether a blindness has ended.
+    /// - Returns: whether `isBlind` has just turned false, so that the prober no longer counts as cut off from these targets.
     mutating func update() -> Bool {
         let wasBlind: Bool = isBlind
         isBlind = withResult >= Sight.fewTargets && withResult >= count / 2 && seen < (withResult + 9) / 10

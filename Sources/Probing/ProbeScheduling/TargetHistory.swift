@@ -1,40 +1,41 @@
 import ClusterHealth
 
-/// Turns the outcomes of one target's probes into a lasting state, as one place sees it.
+/// Turns the outcomes of one target's probes into a lasting state, as one prober sees it.
 ///
-/// - Two failures in a row lose a target, and two answers in a row bring it back.
-/// - One that is lost again soon after it came back is unsteady. Each return makes the next change harder, up to 8 failures and 16 answers
-///   in a row. So a target that loses packets ends in one state: in which one depends on how many it loses.
-/// - Two refused connections in a row always lose it, because packet loss refuses nothing.
-/// - After 64 answers in a row, that is forgotten. So it is in maintenance, where one answer brings a target back.
-/// - The probe after a lost target's answer comes early, and a rate limit may refuse it. So its failure only ends the early probes, and
-///   leaves one answer standing. Status 429 or 503 and a refused connection are no packet loss, so after these each answer counts as 8.
-///   Any other failure may be chance, so the early probes get a second try.
-/// - An answer to an extra probe that the view has asked for must be the first of 6 in a row. A target that keeps crashing could give two
-///   by luck, and would then count as up for a whole interval. The page waits for such a run as it does for that of an unsteady target.
+/// - A target is lost after two failures in a row, and back after two successes in a row.
+/// - A target that is lost again soon after it came back is unsteady. Each return makes the next change harder, up to 8 failures and 16
+///   successes in a row. So a target with packet loss settles in one state, which depends on the loss rate.
+/// - A target is always lost after two refused connections in a row, because packet loss causes no refusals.
+/// - Earlier returns are forgotten after 64 successes in a row. They are also forgotten in maintenance, where one
+///   success brings a target back.
+/// - After a lost target's success, the next probe comes early, and a rate limit may refuse it. So that probe's failure only ends the early
+///   probes, and one success still counts. Status 429 or 503 and a refused connection are not packet loss, so after these each success
+///   counts as 8. Any other failure may be chance, so the early probes get a second try.
+/// - If the first success is an extra probe that the view has requested, 6 in a row are needed. A target that keeps crashing could pass two
+///   by luck, and would then count as up for a whole interval. The page waits for this run as it does for an unsteady target's.
 struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
-    /// Of the last probe that failed.
+    /// The problem of the last probe that failed.
     private(set) var problem = TargetProblem.silent
     private(set) var hasFailedLast = false
     /// Equal outcomes at the end, at most 255.
     private var run: UInt8 = 0
     /// How often the target came back and was not steady afterwards.
     private var returns: UInt8 = 0
-    /// Set from the failure of an early probe until the target is back or fails again: what each answer counts meanwhile.
+    /// How much each success adds to `run` after an early probe has failed. Nil again once the target is back or fails again.
     private var limitedWeight: UInt8?
     /// Whether the early probes have had their second try since the last regular failure.
     private var hasRetried: Bool = false
-    /// Whether the present run of answers began with an extra probe.
+    /// Whether the current run of successes began with an extra probe.
     private var mayBeLuck: Bool = false
 
     enum Stage: UInt8, Sendable {
         case unprobed, reached, failing, wavering, lost
     }
 
-    /// As many answers in a row make the next failure a surprise.
+    /// After this many successes in a row, a target counts as steady.
     static let steadyRun: UInt8 = 16
-    /// As many answers in a row make earlier returns irrelevant.
+    /// After this many successes in a row, `returns` is reset.
     static let forgetfulRun: UInt8 = 64
 
     /// Failures in a row that lose the target.
@@ -51,13 +52,13 @@ struct TargetHistory: Equatable, Sendable {
         }
     }
 
-    /// Whether the last outcome agrees with the stage. After any other, the next probe has its time, and none may come sooner.
+    /// Whether the last outcome agrees with the stage. If it does not, no extra probe may come before the scheduled one.
     var isSettled: Bool { stage == .reached || stage == .lost && hasFailedLast }
 
-    /// Whether the next probe must come a whole interval after the last answer, so that no rate limit can be the cause of its failure.
+    /// Whether the next probe must come a whole interval after the last success, so that no rate limit can be the cause of its failure.
     ///
-    /// A first failure without a response, or with a refused connection, is confirmed at once. That is how servers die, and firewalls
-    /// that answer so let a few probes through.
+    /// A first failure without a response, or with a refused connection, is still confirmed at once. Dead servers fail that way, and
+    /// firewalls that limit the rate that way let a few probes through.
     var needsWholeInterval: Bool {
         let isRejected = (problem.isAnswer && problem != .refused) || !problem.reason.isEmpty
         return limitedWeight != nil || (isRejected && (stage == .failing || stage == .wavering))
@@ -69,7 +70,7 @@ struct TargetHistory: Equatable, Sendable {
         hasFailedLast = false
         switch stage {
         case .unprobed:
-            // The past is unknown. A target that answers is taken for a steady one.
+            // The target's past is unknown, so a first success counts as a steady run.
             run = TargetHistory.steadyRun
             stage = .reached
         case .reached, .failing, .wavering: stage = .reached

@@ -7,27 +7,28 @@ import RaftCore
 struct TargetQuality: Sendable {
     var thresholds: WarningThresholds = WarningThresholds()
     private(set) var recent: RecentProbes = RecentProbes()
-    /// Of all kinds but `partial`, which changes between probes.
+    /// The opinion on all warnings except `partial`, which changes between probes.
     private var settled: WarningOpinion = WarningOpinion()
     /// A bit for each of the last regular probes, the newest lowest: whether the target failed it.
     private var failures: UInt64 = 0
-    /// The same with the excused ones. Those are no evidence, but they do not split one outage into two runs either.
+    /// Like `failures`, but including excused failures. These are no evidence, but they must not split one outage into two runs.
     private var misses: UInt64 = 0
-    /// How many of those bits are evidence for the target.
+    /// How many of the latest bits of `failures` may count towards clearing the warning. An excused failure resets the count.
     private var counted: Int = 0
     private var lostSince: MonotonicInstant?
     private var hasFailedLast: Bool = false
     private(set) var certificate: CertificateMemory = CertificateMemory()
 
     private static let window: UInt64 = 1 << UInt64(RecentProbes.maximumCount) - 1
-    /// A restart of the target is one run of failures, or two.
+    /// The separate runs of failures that `unreliable` needs. A restart of the target causes only one or two.
     private static let fewestRuns: Int = 3
-    /// The median is above the limit with more than half. The gap to clearing keeps a target near the limit from flapping.
+    /// `slow` clears with at most this many slow probes, but is raised only when more than half are slow, and so the median is. The gap
+    /// keeps a target near the limit from flapping.
     private static let mostSlowWhenClear: Int = 3
 
     /// - Parameters:
     ///   - isExcused: maintenance or the prober's own network may be the cause of a failure.
-    ///   - isLost: by `TargetHistory`, after this probe.
+    ///   - isLost: whether `TargetHistory` considers the target lost after this probe.
     mutating func record(_ probe: ProbeFacts, isSuccess: Bool, isRegular: Bool, isExcused: Bool, isLost: Bool, at now: MonotonicInstant) {
         hasFailedLast = !isSuccess
         lostSince = isLost && !isExcused ? lostSince ?? now : nil
@@ -47,7 +48,7 @@ struct TargetQuality: Sendable {
         if isRegular { recent.append(isSuccess: nil, duration: .zero) }
     }
 
-    /// The prober has just found itself isolated, so the present run of failures is its own.
+    /// Excuses the current run of failures, because the prober has just found that it is isolated.
     mutating func excuseLatestFailures() {
         guard failures & 1 == 1 else { return }
         (failures, counted, lostSince) = (failures & (failures + 1), 0, nil)
@@ -65,7 +66,7 @@ struct TargetQuality: Sendable {
 
     private mutating func judgeFailures() {
         guard let limit = thresholds.unreliableFailures else { return settled.set(.unreliable, raises: false, clears: true) }
-        // The sum carries one bit out of each run of misses that has a failure.
+        // Count the runs by addition: the sum carries one bit out of each run of `misses` that contains a failure.
         let (count, runs): (Int, Int) = (failures.nonzeroBitCount, ((misses + failures) & ~misses).nonzeroBitCount)
         settled.set(
             .unreliable, raises: count >= limit && runs >= TargetQuality.fewestRuns,
@@ -89,7 +90,7 @@ struct TargetQuality: Sendable {
 
     private mutating func judgeFallback(_ isNeeded: Bool?) {
         guard thresholds.warnsOfFallback else { return settled.set(.fallback, raises: false, clears: true) }
-        // An unreliable target fails three visits in a row by chance.
+        // An unreliable target gets no fallback warning, because three probes of another address can fail in a row by chance.
         settled.set(.fallback, raises: isNeeded == true && !settled.raises.contains(.unreliable), clears: isNeeded == false)
     }
 }
@@ -99,11 +100,11 @@ public struct ProbeFacts: Sendable {
     let duration: Duration
     let certificates: ShownCertificates?
     let endedAt: WallTime
-    /// Whether it has begun with an address or a compression that the other probes avoid.
+    /// Whether the probe began with an address or a compression that the other probes avoid.
     public var isVisit: Bool = false
-    /// Nil when the prober cannot tell yet.
+    /// Whether one of the target's addresses, or gzip, keeps failing; nil when the prober cannot tell yet.
     public var needsFallback: Bool? = false
-    /// Whether `certificates` has those of each address.
+    /// Whether `certificates` covers all of the target's addresses.
     public var knowsAllAddresses: Bool = true
 
     public init(duration: Duration, certificates: ShownCertificates? = nil, endedAt: WallTime = WallTime(milliseconds: 0)) {

@@ -13,10 +13,10 @@ import Synchronization
 ///     probes.watch(targets, knownThrough: roster.lastID, turn: 0, of: 3)
 ///     probes.stop()
 ///
-/// `Prober` decides when a target is probed and what its answers mean. `ProbeScheduler` hosts it on one thread, and
+/// `Prober` decides when a target is probed and what the results mean. `ProbeScheduler` hosts it on one thread, and
 /// `ProbeThreads` runs the probes. Nothing that a target does can block those threads.
 public final class ProbeLoop: Sendable {
-    /// How a place probes.
+    /// How this prober probes.
     public struct Settings: Sendable {
         public var observer: NodeID
         public var timing: RosterTiming
@@ -24,7 +24,7 @@ public final class ProbeLoop: Sendable {
         public var thresholds: @Sendable (Target) -> WarningThresholds = { _ in WarningThresholds() }
         /// Gets a target's first failure, each change of its cause, and the first success afterwards. It must not block.
         public var causeChanged: (@Sendable (Target, ProbeResult) -> Void)?
-        /// Gets the failure of one way to a target that is up, and its return. It must not block.
+        /// Called when one address, or gzip, begins to fail for a target that is up, and when it works again. The callback must not block.
         public var wayChanged: (@Sendable (Target, FallbackSurvey.Way, ProbeResult) -> Void)?
 
         public init(
@@ -45,7 +45,7 @@ public final class ProbeLoop: Sendable {
     private let changes = Mutex(Changes())
     private let life = Mutex((thread: LoopThread<ProbeScheduler>?.none, isStopped: false))
 
-    /// What the scheduler has not taken yet. Only the newest of each matters.
+    /// The changes that the scheduler has not applied yet. Only the newest of each kind matters.
     struct Changes {
         var order: Order?
         var modules: ModuleSet?
@@ -81,7 +81,7 @@ public final class ProbeLoop: Sendable {
         self.notice = notice
     }
 
-    /// Starts the thread; once. Reports begin with the first list.
+    /// Starts the scheduler's thread, on the first call only. Reports begin with the first list.
     ///
     /// - Throws: `ProbeLoopError` when this process has no descriptor left.
     public func start() throws(ProbeLoopError) {
@@ -97,13 +97,13 @@ public final class ProbeLoop: Sendable {
         applyChanges()
     }
 
-    /// Takes another list, or another turn among the places. Targets that stay keep their history.
+    /// Sets the list of targets and this node's turn among the probers. Targets that stay keep their history.
     ///
     /// - Parameters:
-    ///   - targets: ascending by number.
-    ///   - maintained: those in maintenance, ascending.
-    ///   - share: that the targets were chosen by.
-    ///   - knownThrough: `Roster.lastID` of the roster that they come from.
+    ///   - targets: ascending by ID.
+    ///   - maintained: the targets in maintenance, ascending.
+    ///   - share: the prober sets by which the targets were chosen.
+    ///   - knownThrough: `Roster.lastID` of the target set that the targets come from.
     ///   - turn: the position of this node among the voters, from 0.
     ///   - places: how many voters there are.
     public func watch(
@@ -122,7 +122,7 @@ public final class ProbeLoop: Sendable {
         applyChanges()
     }
 
-    /// Takes other modules, from each target's next probe on. Until the first call there are only the built-in ones.
+    /// Replaces the modules, from each target's next probe on. Until the first call there are only the built-in ones.
     public func use(_ modules: ModuleSet) {
         changes.withLock { $0.modules = modules }
         applyChanges()
@@ -138,7 +138,7 @@ public final class ProbeLoop: Sendable {
         environment.resolver.stop()
     }
 
-    /// Counts since the start.
+    /// The counts of probes since the start.
     public var statistics: ProbeStatistics { results.withLock { $0.statistics } }
 
     /// The latest probe of each target. Cheap to take, whatever the number of targets.

@@ -4,9 +4,9 @@ public import RaftCore
 
 /// The latest probes of each target.
 public struct ProbeMeasurements: Sendable {
-    /// Ascending.
+    /// The targets' IDs in ascending order.
     public private(set) var ids: [TargetID] = []
-    /// At the same positions.
+    /// One entry for each target, in the order of `ids`.
     private var entries: [Entry] = []
 
     /// A result behind one reference, so that copying the table is cheap.
@@ -16,10 +16,11 @@ public struct ProbeMeasurements: Sendable {
 
         init(_ result: ProbeResult, survey: FallbackSurvey? = nil) { (self.result, self.survey) = (result, survey) }
 
-        /// Of this probe, and of the name's other addresses.
+        /// The certificates of this probe, and of the name's other addresses.
         var certificates: ShownCertificates? { survey?.certificates?.joined(with: result.certificates) ?? result.certificates }
 
-        /// The address is no part of a cause, because a name may have another one at each probe.
+        /// Whether both probes failed for the same cause, or neither failed. The address does not count, because it may
+        /// differ with each probe.
         fileprivate func hasCause(of other: Latest?) -> Bool {
             guard let problem = result.problem else { return other?.result.problem == nil }
             guard let other, problem == other.result.problem else { return false }
@@ -44,13 +45,13 @@ public struct ProbeMeasurements: Sendable {
         var recent: RecentProbes = RecentProbes()
         var lastFailure: Failure?
         var latest: Latest?
-        /// The latest one that had a result.
+        /// The latest probe that succeeded or failed.
         var conclusive: Latest?
         var timing: TargetTiming
         var certificate: (shown: ShownCertificates, shownAt: MonotonicInstant)?
     }
 
-    /// Nil until its first probe has ended.
+    /// The target's latest result; nil until its first probe has ended.
     /// - Complexity: O(log n)
     public func result(of target: TargetID) -> ProbeResult? { ids.position(of: target).flatMap { entries[$0].latest?.result } }
 
@@ -64,17 +65,17 @@ public struct ProbeMeasurements: Sendable {
     /// - Complexity: O(log n)
     public func survey(of target: TargetID) -> FallbackSurvey? { ids.position(of: target).flatMap { entries[$0].conclusive?.survey } }
 
-    /// Of the latest probe that succeeded or failed.
+    /// The result of the latest probe that succeeded or failed.
     /// - Complexity: O(log n)
     public func conclusiveResult(of target: TargetID) -> ProbeResult? {
         ids.position(of: target).flatMap { entries[$0].conclusive?.result }
     }
 
-    /// With the timeout of its module on this node.
+    /// The target's timing, with the timeout of its module on this node.
     /// - Complexity: O(log n)
     public func timing(of target: TargetID) -> TargetTiming? { ids.position(of: target).map { entries[$0].timing } }
 
-    /// Nil when they are not known.
+    /// The certificates that the target has shown recently; nil if they are not known.
     /// - Complexity: O(log n)
     public func certificates(of target: TargetID) -> ShownCertificates? {
         ids.position(of: target).flatMap { entries[$0].certificate?.shown }
@@ -89,7 +90,7 @@ public struct ProbeMeasurements: Sendable {
         }
     }
 
-    /// The same for the earliest expiry of each known `certificates(of:)`, in seconds since 1970.
+    /// Calls `body` with the position among `rows` and the earliest expiry, in seconds since 1970, of each target with known certificates.
     public func forEachCertificateEnd(of rows: [TargetRow], _ body: (Int, Int64) -> Void) {
         forEachEntry(of: rows) { row, entry in if let expiry = entries[entry].certificate?.shown.earliest.expiry { body(row, expiry) } }
     }
@@ -104,7 +105,7 @@ public struct ProbeMeasurements: Sendable {
         }
     }
 
-    /// Takes another list. Targets that stay keep their results.
+    /// Replaces the list of targets. Targets that stay keep their results.
     mutating func keep(_ wanted: [TargetID], timings: [TargetTiming]) {
         entries = zip(wanted, timings).map { id, timing in
             var entry: Entry = ids.position(of: id).map { entries[$0] } ?? Entry(timing: timing)
@@ -126,7 +127,7 @@ public struct ProbeMeasurements: Sendable {
         if let shown = latest.certificates {
             entries[position].certificate = (shown, now)
         } else if let shownAt = entries[position].certificate?.shownAt, now - shownAt > entries[position].timing.interval * 2 {
-            // It may have another one by now, which this prober cannot see.
+            // Forget the certificate, because the target may have another one by now, which this prober cannot see.
             entries[position].certificate = nil
         }
         return hasChanged

@@ -4,11 +4,11 @@ import RaftCore
 
 /// A fact about this machine that keeps it from probing, and its remedy.
 public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
-    /// Given once. Targets that are to be probed by echoes have no opinion from this place.
+    /// This prober has no opinion of ICMP targets, because it may not send echo requests. The notice is given once.
     case echoesNotPermitted
-    /// Given once. The same for `https`.
+    /// This prober has no opinion of `https` targets, because it has no CA certificates. The notice is given once.
     case noAuthorities
-    /// Given once a minute at most. This prober has no opinion of the targets that it affects.
+    /// This prober has no opinion of the targets that the trouble affects. The notice is given at most once a minute.
     case localTrouble(String)
 
     init?(_ obstacle: ProbeObstacle) {

@@ -40,7 +40,8 @@ extension OneOffProbes {
         guard let problem = result.problem, request.avoidsCompression else { return result }
         // The nodes would judge the target by a second probe without compression.
         let second: ProbeResult = await run(request)
-        // Of two failures, the second could hide a TLS error or an error response. It counts only if the first points to compression.
+        // If both probes fail, the second could hide a TLS error or an error response. So it counts only if the first
+        // points to compression.
         let pointsToCompression: Bool = problem == .silent || ["compression", "status 406"].contains(problem.label)
         return second.isSuccess || pointsToCompression ? second : result
     }

@@ -15,9 +15,9 @@ final class ProbeScheduler {
     private var prober: Prober
     private var order: ProbeLoop.Order?
     private var modules = ModuleSet.builtIn
-    /// Ascending.
+    /// The targets' IDs in ascending order.
     private var ids: [TargetID] = []
-    /// At the same positions.
+    /// One plan for each target, in the order of `ids`.
     private var plans: [ProbePlan] = []
     private var timer: IOLoop.Timer?
     private var lastStart: Int64 = 0
@@ -28,7 +28,7 @@ final class ProbeScheduler {
     private var startSpacing = ProbeScheduler.shortSpacing
 
     private static let shortSpacing = 10 * MonotonicClock.millisecond
-    /// Fewer wake-ups save CPU, and the delay does not matter from the default interval on.
+    /// The spacing if no interval is below the default. Fewer wake-ups save CPU, and the delay does not matter then.
     private static let longSpacing = 25 * MonotonicClock.millisecond
     private static let reportSpacing = 100 * MonotonicClock.millisecond
     private static let reportInterval = MonotonicClock.second
@@ -48,7 +48,7 @@ final class ProbeScheduler {
     private var nextStart: Int64 { max(prober.nextDue.nanoseconds, lastStart + startSpacing) }
     private var nextReport: Int64 { lastReport + (prober.revision == reportedRevision ? Self.reportInterval : Self.reportSpacing) }
 
-    /// Takes another list or other modules. Probes in flight end as they began.
+    /// Applies a new list, new modules or new requests for probes. Probes in flight finish with their old settings.
     func apply(_ changes: ProbeLoop.Changes) {
         if let requests = changes.requests {
             prober.ask(requests, at: now)
@@ -66,7 +66,7 @@ final class ProbeScheduler {
         (order, ids) = (new, new.targets.map { $0.0 })
         let timings = plans.map { $0.timing }
         startSpacing = timings.contains { $0.interval < RosterTiming.standard.interval } ? Self.shortSpacing : Self.longSpacing
-        // Outside the lock, for which the node's event loop may wait.
+        // Rebuild the table outside the lock, because the node's event loop may wait for that lock.
         var measurements = owner.measurements
         measurements.keep(ids, timings: timings)
         owner.results.withLock { swap(&$0.measurements, &measurements) }
@@ -129,7 +129,7 @@ final class ProbeScheduler {
         prober.endedWithoutResult(target, isShortage: isShortage, isOverload: obstacle == .overloaded, at: now)
     }
 
-    /// - Returns: how many it has started.
+    /// - Returns: the number of probes started.
     private func startDue() -> Int {
         lastStart = loop.now
         let due = prober.takeDue(at: now, wall: wall).compactMap { id in ids.position(of: id).map { (target: id, plan: plans[$0]) } }

@@ -6,17 +6,17 @@ import RaftCore
 public struct ProbeStatistics: Equatable, Sendable {
     public internal(set) var begun: UInt64 = 0
     public internal(set) var answered: UInt64 = 0
-    /// By `TargetProblem.Kind.rawValue`.
+    /// The counts of failures, indexed by `TargetProblem.Kind.rawValue`.
     private var failures = [UInt64](repeating: 0, count: 256)
     /// Probes that say nothing about their target: not permitted, or this machine lacked something.
     public internal(set) var withoutResult: UInt64 = 0
-    /// Those among them that the prober had no time or no socket for, and one for each time that it dropped overdue probes.
+    /// The probes in `withoutResult` that the prober had no time or no socket for, plus one for each time that it dropped overdue probes.
     public internal(set) var overloaded: UInt64 = 0
     /// Failures with a reason of their own, such as a body that does not match. `failed` leaves them out.
     public private(set) var rejected: UInt64 = 0
     /// Probes that began late by more than an eighth of the interval.
     public internal(set) var late: UInt64 = 0
-    /// Probes that ended with an answer or a problem, by their duration: as many buckets as `durationBounds`, and one for longer ones.
+    /// A histogram of the durations of probes that succeeded or failed: one bucket for each of `durationBounds`, and one for longer probes.
     public private(set) var durations = [UInt64](repeating: 0, count: ProbeStatistics.durationBounds.count + 1)
     public private(set) var durationSum = Duration.zero
 

@@ -20,10 +20,11 @@ final class ProbeThreads {
     private var nextThread = 0
 
     private static let batchSize = 16
-    /// In probes a second. Both leave a thread mostly idle, so that measured times include little waiting.
+    /// The probes a second for each worker thread, and the light probes a second for the scheduler's thread. Both rates leave a thread
+    /// mostly idle, so that measured times include little waiting.
     private static let (ratePerThread, maximumLocalRate) = (100.0, 5_000.0)
 
-    /// It holds at most one result for each probe in flight.
+    /// The results that wait for the scheduler: at most one for each probe in flight.
     private final class Outbox: Sendable {
         let state = Mutex((ended: [Ended](), nextTick: Int64.min))
         private let wake: @Sendable () -> Void
@@ -73,10 +74,10 @@ final class ProbeThreads {
         if !batch.isEmpty { handOver(batch) }
     }
 
-    /// Nothing wakes the scheduler from now until `sleep`.
+    /// Takes the waiting results. New results do not wake the scheduler until it calls `sleep`.
     func takeEnded() -> [Ended] { outbox.state.withLock { exchange(&$0, with: ([], .min)).ended } }
 
-    /// - Returns: when the scheduler must tick: as it wants, or `soon` when results have come meanwhile.
+    /// - Returns: when the scheduler must tick: at `wanted`, or by `soon` if results have arrived meanwhile.
     func sleep(until wanted: Int64, soon: Int64) -> Int64 {
         outbox.state.withLock { state in
             state.nextTick = state.ended.isEmpty ? wanted : min(wanted, soon)
