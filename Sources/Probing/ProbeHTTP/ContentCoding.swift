@@ -10,7 +10,7 @@ public enum ContentCoding: Equatable, Sendable {
 
     /// A body after `decode`.
     public struct Decoded: Sendable {
-        /// Nil when it exceeds the limit, or does not fit into the memory budget.
+        /// Nil if the decoded body exceeds the limit, or does not fit into the memory budget.
         public let content: ResponseBody.Content?
         public let length: Int
         public let exceedsLimit: Bool
@@ -33,13 +33,13 @@ public enum ContentCoding: Equatable, Sendable {
     /// The most that one compressed byte can become.
     public var largestExpansion: Int { if case .stacked(_, let inner) = self { 1_032 * inner.largestExpansion } else { 1_032 } }
 
-    /// Decodes a whole body as far as it is sound, as browsers do. Never call it on a loop.
+    /// Decodes a whole body up to any damage, as browsers do. Never call this on an event loop.
     ///
     /// - Returns: nil when the bytes are not in this coding at all.
     public func decode(_ bytes: [UInt8], limit: Int, reserved: MemoryBudget.Reservation?) -> Decoded? {
         if case .stacked(let outer, let inner) = self {
             let peeled: Decoded? = outer.decode(bytes, limit: limit, reserved: reserved)
-            // Some proxies only repeat the header.
+            // If the inner coding fails, keep the outer one's result, because some proxies only repeat the header.
             return peeled?.content.flatMap { inner.decode($0.bytes, limit: limit, reserved: reserved) } ?? peeled
         }
         guard self != .unsupported, bytes.count >= 2 else { return nil }

@@ -4,7 +4,7 @@ import Addresses
 ///
 /// There is no list of public suffixes, so a server may set a cookie for `co.uk`. It reaches only hosts that this server redirects to.
 struct CookieJar {
-    /// Beyond either limit the oldest cookies go.
+    /// If the jar exceeds this count or `maximumBytes`, the oldest cookies are dropped.
     static let maximumCount = 64
     static let maximumBytes = 32 << 10
 
@@ -39,7 +39,7 @@ struct CookieJar {
             case ("path", let value?) where value.hasPrefix("/"): cookie.path = Array(value.utf8)
             case ("domain", let value?) where !value.isEmpty:
                 cookie.domain = value.drop { $0 == "." }.lowercased()
-                // Neither a top-level domain nor a part of a numeric address.
+                // A cookie may not cover a whole top-level domain, or a part of a numeric address.
                 cookie.includesSubdomains = cookie.domain.contains(".") && host.utf8.last?.isDigit == false
             default: break
             }

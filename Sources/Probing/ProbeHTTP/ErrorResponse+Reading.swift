@@ -4,9 +4,10 @@ import Redaction
 
 extension ErrorResponse {
     private static let shownBytes: Int = 512
-    /// More than is shown, so that a secret at the edge is still recognised, and a compressed body yields enough.
+    /// How much of a body is kept. It is more than is shown, so that a secret at the cut is still recognised, and a
+    /// compressed body yields enough text.
     private static let (plainBytes, compressedBytes): (Int, Int) = (640, 1_024)
-    /// The text of a page may follow a long head.
+    /// More of a compressed HTML page is kept, because its text may follow a long `<head>`.
     private static let compressedPageBytes: Int = 8 << 10
     private static let maximumHeaderScalars: Int = 128
     private static let harmlessHeaders: [String] = [
@@ -26,14 +27,15 @@ extension ErrorResponse {
         if head.headers["Content-Type"]?.lowercased().hasPrefix("text/html") == true { page = VisibleText(limit: Self.plainBytes) }
     }
 
-    /// Takes bytes that the probe reads anyway.
+    /// Keeps the beginning of the body, from the bytes that the probe reads anyway.
     mutating func append(_ bytes: ArraySlice<UInt8>) {
         let limit: Int = decode == nil ? Self.plainBytes : page == nil ? Self.compressedBytes : Self.compressedPageBytes
         body += bytes.prefix(limit - body.count)
         if decode == nil { page?.append(bytes) }
     }
 
-    /// The head, an empty line and the beginning of the body, with secrets masked. They may have control characters. Never call it on a loop.
+    /// The head, an empty line and the beginning of the body, with secrets masked. The lines may have control characters. Never call this
+    /// on an event loop.
     public var lines: [String] {
         let shownHead: [String] = head.map(masked)
         guard !body.isEmpty else { return shownHead }
@@ -46,7 +48,8 @@ extension ErrorResponse {
         return shownHead + [""] + shown.split { $0 == "\n" || $0 == "\r\n" }.map { String($0) }
     }
 
-    /// A page's text, or else the decoded body. Many servers call any text HTML, and such a text keeps its lines.
+    /// The visible text of an HTML page, or else the decoded body. Many servers declare plain text as HTML, so a body
+    /// without tags keeps its lines.
     private var content: [UInt8]? {
         guard let decoded = (decode ?? { $0 })(body) else { return nil }
         guard var page, decoded.contains(UInt8(ascii: "<")) else { return decoded }

@@ -10,9 +10,9 @@ public struct FetchedResponse: Sendable {
     public let date: String?
     /// Where a redirect leads that was not followed.
     fileprivate let location: String?
-    /// Decompressed.
+    /// The decompressed body.
     public var body: [UInt8] { content.bytes }
-    /// It counts against the budget while the caller reads it.
+    /// Holds the body, which counts against the memory budget while the caller reads it.
     fileprivate let content: ResponseBody.Content
 }
 
@@ -23,7 +23,7 @@ public struct FetchError: Error, CustomStringConvertible {
     public var isShortOfMemory = false
 }
 
-/// One for the process, so that its resolver keeps a name's last good addresses while the name server fails.
+/// Runs all downloads of the process. They share one resolver, which keeps a name's last good addresses while the name server fails.
 private let downloads: OneOffProbes = {
     var settings: ProbeSettings = ProbeSettings()
     settings.systemScope = .allNames
@@ -67,7 +67,7 @@ private func fetchKeepingMethod(
         }
         guard let location = response.location else { return response }
         guard let url = request.url.resolving(location) else { throw FetchError(description: "it redirects to no valid URL") }
-        // A path or a query may hold a token.
+        // Show only the origin, because a path or a query may hold a token.
         redirect = "it redirects to \(url.origin): "
         guard options.followsRedirects, response.status != 303, url.isSameServer(as: first.url) else {
             throw FetchError(description: redirect + "a \(first.method) does not follow that; give the final URL")
@@ -102,7 +102,7 @@ extension HTTPClient {
     }
 }
 
-/// The response leaves the loop in place of a probe's measurements.
+/// A download returns its response in `ProbeResult.metrics`, in place of a probe's measurements.
 extension FetchedResponse: ProbeMetrics {
     public func samples(of result: ProbeResult) -> [ProbeSample] { [] }
 }

@@ -5,7 +5,7 @@ import Addresses
 /// It accepts what browsers and Go accept and strict parsers do not: bare line feeds, extra spaces, unknown versions, folded headers, odd
 /// bytes in headers, and a length that is empty, repeated or contradicted by chunking.
 struct HTTP1Parser {
-    /// What came behind a response with status 101, and belongs to the next protocol.
+    /// The bytes that followed a response with status 101. They belong to the next protocol.
     private(set) var upgradedBytes: [UInt8] = []
     private let isHeadRequest: Bool
     private var state: State = .statusLine
@@ -45,7 +45,7 @@ struct HTTP1Parser {
         state == .done ? [] : state == .untilClose ? [.end(trailers: HeaderFields())] : [.failure(.incomplete)]
     }
 
-    /// - Returns: how many bytes it has used.
+    /// - Returns: how many of the bytes were consumed.
     private mutating func take(_ bytes: ArraySlice<UInt8>, into parts: inout [ResponsePart]) throws(HTTPFailure) -> Int {
         switch state {
         case .untilClose:
@@ -60,7 +60,7 @@ struct HTTP1Parser {
         case .statusLine, .headers, .chunkSize, .chunkEnd, .trailers, .done:
             let piece: ArraySlice<UInt8> = bytes.firstIndex(of: .lineFeed).map { bytes[...$0] } ?? bytes
             unfinished += piece
-            // Another protocol may never end its line.
+            // Check the prefix at once, because a server of another protocol may never send a line feed.
             guard state != .statusLine || "HTTP/".utf8.starts(with: unfinished.prefix(5)) else { throw Self.invalid("status line") }
             guard piece.last == .lineFeed else { return piece.count }
             try take(line: unfinished[...], into: &parts)
@@ -103,7 +103,7 @@ struct HTTP1Parser {
         let (name, value): (ArraySlice<UInt8>, ArraySlice<UInt8>) = (field[..<colon], field[(colon + 1)...].trimmed)
         mayFold = !name.isEmpty && !name.contains(.space)
         guard mayFold else { return }
-        // Text would lose the bytes of a path in another encoding.
+        // Percent-encode a `Location` that is not UTF-8, because converting it to a string would lose bytes of the path.
         let isForeign: Bool = name.equals(lowercase: "location") && String(validating: value, as: UTF8.self) == nil
         fields.append((name.text, isForeign ? value.percentEncoded { $0 < 128 } : value.text))
     }
@@ -129,7 +129,7 @@ struct HTTP1Parser {
             version: version, status: status, headers: headers, contentLength: isEmpty && !isHeadRequest ? 0 : length, phrase: phrase)
     }
 
-    /// Without a sign.
+    /// Parses a number that has no sign.
     private static func number(_ digits: ArraySlice<UInt8>, radix: Int) -> Int? {
         digits.first.map { $0.isDigit || $0.isLetter } == true ? Int(digits.text, radix: radix) : nil
     }

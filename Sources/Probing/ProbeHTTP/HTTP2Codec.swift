@@ -2,7 +2,7 @@
 final class HTTP2Codec: HTTPCodec {
     /// Source: RFC 9113, §8.2.2.
     private static let forbiddenHeaders: [String] = ["connection", "proxy-connection", "keep-alive", "upgrade"]
-    /// In a row.
+    /// The most empty DATA frames that a server may send in a row.
     private static let maximumEmptyFrames: Int = 100
 
     /// nil when the request cannot be encoded.
@@ -15,7 +15,7 @@ final class HTTP2Codec: HTTPCodec {
 
     private enum State: Equatable {
         case head, done
-        /// Without a count when no length was announced.
+        /// `missingBytes` is nil if no length was announced for the body.
         case body(missingBytes: Int?)
     }
 

@@ -4,16 +4,17 @@ import CNghttp2
 ///
 /// nghttp2 does the framing, header compression and flow control. What the headers mean is left to the caller.
 @safe final class HTTP2Session {
-    /// Bytes that may be in flight. They wait in the network, so the size costs no memory here.
+    /// The flow-control window in bytes. Data in flight waits in the network, so a large window costs no memory here.
     private static let window: Int32 = 4 << 20
     private static let stream: Int32 = 1
     /// Enough for `ResponseHead.maximumBytes` in half-full frames. nghttp2's default is 8.
     private static let maximumContinuations: Int = 32
     private static let frameHeaderBytes: Int = 9
-    /// More than one read can ask for, so the result does not depend on how pings arrive. The connection bounds the unsent bytes.
+    /// The most acknowledgements that nghttp2 may queue. One read cannot hold this many pings, so the result does not depend on how they
+    /// arrive. The connection bounds the unsent bytes.
     private static let maximumAcknowledgements: Int = 10_000
     private static let maximumRequestHeaderBytes: Int = 4 << 20
-    /// What a field counts besides its name and value. Source: RFC 9113, §6.5.2.
+    /// The bytes that each header field adds to the size, besides its name and value. Source: RFC 9113, §6.5.2.
     private static let fieldOverhead: Int = 32
     /// The result by which a callback makes nghttp2 stop.
     private static let stop: Int32 = NGHTTP2_ERR_CALLBACK_FAILURE.rawValue
@@ -24,7 +25,7 @@ import CNghttp2
     private(set) var unfinishedHeaderBytes: Int = 0
     private var session: OpaquePointer?
     private var unsentBody: ArraySlice<UInt8>
-    /// Of a request that waits for the server's settings.
+    /// The headers of a request that waits for the server's settings.
     private var heldHeaders: [Field]?
     private var fields: [Field] = []
     private var continuations: Int = 0
@@ -46,7 +47,8 @@ import CNghttp2
 
     /// Queues the preface and the request. Fails when memory is short or the headers are too large.
     ///
-    /// - Parameter awaitsSettings: costs a round trip. nginx with a small window refuses a body that comes before its settings are known.
+    /// - Parameter awaitsSettings: whether the request waits for the server's settings, which costs a round trip. nginx with a small window
+    ///   refuses a body that is sent earlier.
     init?(headers: [Field], body: [UInt8], awaitsSettings: Bool = false) {
         heldHeaders = awaitsSettings ? headers : nil
         unsentBody = body[...]
@@ -82,7 +84,7 @@ import CNghttp2
         }
         guard unsafe nghttp2_session_callbacks_new(&callbacks) == 0, unsafe nghttp2_option_new(&options) == 0 else { return false }
         unsafe Self.register(in: callbacks)
-        // Proxies pass on headers such as `connection` by mistake, and Go accepts them.
+        // Turn off nghttp2's HTTP checks, because proxies pass on headers such as `connection` by mistake, and Go accepts them.
         unsafe nghttp2_option_set_no_http_messaging(options, 1)
         // nghttp2 counts a frame again for each read that has a part of its header, so `began` enforces the exact limit.
         unsafe nghttp2_option_set_max_continuations(options, (Self.maximumContinuations + 1) * Self.frameHeaderBytes)
@@ -192,7 +194,7 @@ import CNghttp2
         if kind == NGHTTP2_PUSH_PROMISE { fail(.malformed("the server pushes a response that was not requested")) }
     }
 
-    /// nghttp2 announces the limit but does not enforce it, and one byte on the wire can repeat a field of 4 KiB.
+    /// Enforces the size limit of headers, which nghttp2 only announces. One byte on the wire can repeat a field of 4 KiB.
     private func received(_ field: Field) {
         unfinishedHeaderBytes += field.name.utf8.count + field.value.utf8.count + Self.fieldOverhead
         guard finishedHeaderBytes + unfinishedHeaderBytes <= ResponseHead.maximumBytes else { return fail(.headersTooLarge) }
@@ -204,7 +206,7 @@ import CNghttp2
         fields.append(field)
     }
 
-    /// Only the flag ends a response. To nghttp2's callback for closed streams, a reset with `NO_ERROR` looks the same.
+    /// Only the END_STREAM flag ends a response. nghttp2's callback for closed streams could not tell it from a reset with `NO_ERROR`.
     private func received(_ frame: nghttp2_frame) {
         let header: nghttp2_frame_hd = unsafe frame.hd
         switch header.kind {

@@ -4,7 +4,7 @@ public import ProbeRuntime
 
 /// How servers are reached: addresses, proxies, TLS and the version of HTTP. Every request gets a new connection.
 public struct HTTPClient: Sendable {
-    /// Its proxies count only as they were at `init`.
+    /// Changing the proxies in these options after `init` does not change which proxy is used.
     public var options: HTTPClientOptions
     /// Selects one address of the first host. With nil, and after a redirect to a named host, any address may respond.
     public var preference: IPPreference?
@@ -18,9 +18,9 @@ public struct HTTPClient: Sendable {
     public var toleratesEmptyBody: Bool = false
     /// Whether a proxy is asked for a tunnel also without TLS, because it would not forward an upgrade.
     public var alwaysTunnels: Bool = false
-    /// Takes every request, in place of its host and of any proxy.
+    /// If set, every request goes to this Unix socket instead of its host or a proxy.
     public var socket: UnixAddress?
-    /// Of the first host. Unless empty, they replace its lookup.
+    /// Addresses of the first host. If there are any, the host is not looked up.
     public var knownAddresses: [NetworkAddress] = []
     private let httpProxy: Proxy?
     private let httpsProxy: Proxy?

@@ -1,6 +1,6 @@
 /// One version of HTTP, as bytes in and out.
 protocol HTTPCodec: AnyObject {
-    /// What the response has sent besides its body.
+    /// The size of what the response has sent besides its body.
     var headerBytes: Int { get }
 
     func takeOutput() throws -> [UInt8]

@@ -7,7 +7,7 @@ final class HTTPExchange {
     private let reservation = MemoryBudget.Reservation(of: .shared)
     private var active: (codec: any HTTPCodec, handle: (ResponsePart) -> Bool)?
 
-    /// - Parameter handle: returns whether it wants more.
+    /// - Parameter handle: gets each part of the response, and returns whether to go on reading.
     static func start(
         _ codec: any HTTPCodec, on connection: ProbeConnection, of run: ProbeRun, handle: @escaping (ResponsePart) -> Bool
     ) {

@@ -23,11 +23,11 @@ extension ResponseHandler {
 /// One request with its redirects, on the loop of its run. A failure before the final response finishes the run.
 public final class HTTPTransfer {
     public let run: ProbeRun
-    /// Counts also a last one that is not followed.
+    /// The number of redirects received, including a last one that is not followed.
     public private(set) var redirects = 0
     /// Whether the first host has an address, or needs none.
     public private(set) var isResolved = false
-    /// Of the final response.
+    /// The head of the final response.
     public private(set) var head: ResponseHead?
     public private(set) var body = ResponseBody(limit: 0)
     public private(set) var trailers = HeaderFields()
@@ -83,7 +83,7 @@ public final class HTTPTransfer {
         return (connection, received)
     }
 
-    /// Call it when the final response is not acceptable, because a revoked token may be the cause.
+    /// Reports that the final response is not acceptable. The OAuth2 token may then be replaced, because it may have been revoked.
     public func doubtToken() { token?.doubt() }
 
     private func send(isRepeated: Bool = false) {

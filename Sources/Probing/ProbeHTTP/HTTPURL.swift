@@ -41,7 +41,7 @@ public struct HTTPURL: Equatable, Sendable {
         return port.map { name + ":" + String($0) } ?? name
     }
 
-    /// A step up to TLS may change the port.
+    /// Whether both URLs have the same host, scheme and port. An upgrade from `http` to `https` also counts, on any port.
     func isSameServer(as known: HTTPURL) -> Bool {
         known.host.lowercased() == host.lowercased() && (isSecure == known.isSecure ? port == known.port : isSecure)
     }
@@ -78,8 +78,8 @@ public struct HTTPURL: Equatable, Sendable {
         requestTarget = "/" + kept.joined(separator: "/") + requestTarget.dropFirst(path.count)
     }
 
-    /// The path as Go sends it: as written if it is valid, and otherwise decoded and encoded anew. The query loses only what would break
-    /// the request line.
+    /// Escapes the path as Go does: a valid path stays as written, and any other is decoded and encoded anew. In the query, only bytes that
+    /// would break the request line are escaped.
     private static func escaped(_ bytes: ArraySlice<UInt8>) -> String {
         let path: ArraySlice<UInt8> = bytes.prefix { $0 != .questionMark }
         func isPlain(_ byte: UInt8) -> Bool { byte.isLetter || byte.isDigit || "/-_.~$&+,:;=@".utf8.contains(byte) }

@@ -3,12 +3,12 @@ import Synchronization
 /// Bounds the bytes of responses that all probes together keep in memory.
 ///
 /// The larger a response, the smaller the part of the budget that it may use, so huge responses cannot crowd out ordinary ones.
-/// Those of the largest size class are counted apart, so that ordinary ones which overlap without end cannot starve them either.
+/// The largest size class is counted separately, so that a steady stream of ordinary responses cannot starve it either.
 /// Responses of one size class that do not fit together take turns.
 public final class MemoryBudget: Sendable {
     /// The budget of all probes in this process.
     public static let shared = MemoryBudget(bytes: 64 << 20)
-    /// The budget of all downloads. Those above 16 MiB have 256 MiB together.
+    /// The budget of all downloads. Downloads above 16 MiB share 256 MiB.
     static let downloads = MemoryBudget(bytes: 512 << 20)
     /// A reservation up to this size always succeeds.
     static let freeBytes = 16 << 10
@@ -19,11 +19,11 @@ public final class MemoryBudget: Sendable {
     private struct State {
         var used: Int = 0
         var usedByLargest: Int = 0
-        /// At most one for each probe in flight.
+        /// The reservations that wait for their turn, at most one for each probe in flight.
         var waiting: [ObjectIdentifier: (ceiling: Int, since: ContinuousClock.Instant)] = [:]
     }
 
-    /// A share of the budget, which returns when the object goes.
+    /// A share of the budget. It is given back when this object is released.
     public final class Reservation: Sendable {
         private let budget: MemoryBudget
         private let held = Atomic(0)
@@ -42,13 +42,14 @@ public final class MemoryBudget: Sendable {
             guard size > max(MemoryBudget.freeBytes, held.load(ordering: .relaxed)) else { return true }
             let ceiling: Int = budget.ceiling(forSize: size)
             return budget.state.withLock { state in
-                // One that has had its turn may grow, because a body is rarely as long as the one before.
+                // A reservation that has had its turn may grow although others wait, because a body's size varies between probes.
                 let mustYield: Bool = !hasQueued.load(ordering: .relaxed) && state.waiting.values.contains { $0.ceiling == ceiling }
                 return !mustYield && take(size, from: &state)
             }
         }
 
-        /// Reserves a whole body in advance, unless another has waited longer. After a refusal it is in the queue, and should ask again.
+        /// Reserves a whole body in advance, unless another of its size class has waited longer. After a refusal the reservation is queued,
+        /// and the caller should ask again.
         func takeTurn(for size: Int, waitingSince since: ContinuousClock.Instant) -> Bool {
             let ceiling: Int = budget.ceiling(forSize: size)
             hasQueued.store(true, ordering: .relaxed)
@@ -77,10 +78,10 @@ public final class MemoryBudget: Sendable {
         }
     }
 
-    /// Ordinary responses share `bytes`, and the largest ones half as much again.
+    /// Ordinary responses share `bytes`. The largest size class has a further `bytes / 2`.
     public init(bytes: Int) { self.bytes = bytes }
 
-    /// Whether it depends on other responses if one of this size fits.
+    /// Whether waiting can help a response of this size: it needs a reservation, and fits once other responses have released theirs.
     func isWorthWaiting(forSize size: Int) -> Bool { size > MemoryBudget.freeBytes && size <= ceiling(forSize: size) }
 
     private func ceiling(forSize size: Int) -> Int {

@@ -1,12 +1,14 @@
 public import ProbeRuntime
 
-/// Probes come in a fixed order, so the same targets would find the memory for bodies taken each time.
+/// Lets targets with large bodies take turns. Probes come in a fixed order, so the same targets would otherwise always
+/// find the memory for bodies taken.
 ///
-/// A target that was left out therefore waits for its memory before it connects. It holds none meanwhile, so no two wait for each other.
+/// A target whose body did not fit waits for its memory before it connects. It holds none meanwhile, so no two targets wait for each other.
 extension ProbeRun {
     private static let turnCheckInterval: Duration = .milliseconds(50)
 
-    /// - Parameter then: gets no reservation if the target needs none, or has waited in vain. It is probed anyway, because it may be dead.
+    /// - Parameter then: gets nil if the target needs no reservation, or has waited in vain. The target is probed
+    ///   anyway, because it may be dead.
     public func awaitMemoryTurn(then: @escaping (MemoryBudget.Reservation?) -> Void) {
         guard let body = withLessons({ $0.largeBody }) else { return then(nil) }
         ask(MemoryBudget.Reservation(of: .shared), for: body, until: .now + remaining, then: then)

@@ -30,7 +30,7 @@ struct ProxyExceptions: Sendable {
         case domain(suffix: String, includesItself: Bool, port: UInt16?)
     }
 
-    /// Loopback is among them, unless `proxy_url` stands alone.
+    /// Loopback addresses also bypass the proxy, unless `proxy_url` is set without `no_proxy`.
     init(_ options: ProxyOptions) {
         let list = options.noProxy.isEmpty && !options.isFromEnvironment ? "" : options.noProxy + ",localhost,127.0.0.0/8,::1"
         rules = list.lowercased().split(separator: ",").compactMap { Self.rule($0.filter { !$0.isWhitespace }) }

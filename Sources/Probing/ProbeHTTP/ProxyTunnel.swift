@@ -6,7 +6,7 @@ struct ProxyTunnel {
     let proxy: Proxy
     let host: String
     let port: UInt16
-    /// For `CONNECT`.
+    /// Extra headers for the `CONNECT` request.
     let headers: [HeaderOption]
 
     /// A failure finishes the run.

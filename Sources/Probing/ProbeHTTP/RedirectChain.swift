@@ -20,7 +20,7 @@ struct RedirectChain {
         self.request = request
     }
 
-    /// nil unless the response is a redirect.
+    /// The `Location` header; nil unless the response is a redirect.
     static func location(of head: ResponseHead) -> String? {
         guard [301, 302, 303, 307, 308].contains(head.status), let location = head.headers["Location"], !location.isEmpty else {
             return nil
@@ -63,7 +63,7 @@ struct RedirectChain {
         }
         headers["Cookie"] = cookies.header(for: url, host: request.hostName, configured: headers["Cookie"])
         if headers["Referer"] == nil, url.isSecure || !former.url.isSecure {
-            // A path or a query may hold a token.
+            // Another origin is told only the former origin, because a path or a query may hold a token.
             headers["Referer"] = former.url.origin + (former.url.origin == url.origin ? former.url.requestTarget : "/")
         }
         request.headers = headers

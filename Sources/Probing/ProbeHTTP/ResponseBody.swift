@@ -5,9 +5,9 @@ public struct ResponseBody {
     /// The bytes that one step decompresses, so that other probes get their turn.
     static let stepBytes = 64 << 10
 
-    /// After decompression; at most the limit.
+    /// The body's size in bytes after decompression; at most the limit.
     public private(set) var length = 0
-    /// nil when it is not wanted, or does not fit into the memory budget.
+    /// Nil if the body is only counted, exceeds the limit, or does not fit into the memory budget.
     public private(set) var content: Content?
     public private(set) var exceedsLimit = false
     /// Whether `step` has work to do.
@@ -25,7 +25,7 @@ public struct ResponseBody {
 
     /// - Parameters:
     ///   - budget: nil when the body is only counted.
-    ///   - reserved: what the body has of that budget already.
+    ///   - reserved: a share of that budget that was reserved for this body in advance.
     public init(
         limit: Int, compression: Inflater.Format? = nil, keptIn budget: MemoryBudget? = nil, reserved: MemoryBudget.Reservation? = nil
     ) {
@@ -37,10 +37,10 @@ public struct ResponseBody {
     /// Whether the body may end here.
     var isComplete: Bool { compression == nil || inflater?.isComplete == true }
 
-    /// Whether any of it was sound.
+    /// Whether any part of the body could be decoded.
     public var hasDecoded: Bool { length > 0 || inflater?.salvaged.isEmpty == false }
 
-    /// Whether none of it has arrived.
+    /// Whether no byte of the body has arrived.
     var isEmpty: Bool { length == 0 && inflater == nil && !hasBacklog }
 
     mutating func append(_ bytes: ArraySlice<UInt8>) {
@@ -61,7 +61,7 @@ public struct ResponseBody {
     /// After `step` has thrown, takes what it had decompressed before the damage.
     mutating func salvage() { accept(inflater?.salvaged ?? []) }
 
-    /// Counting goes on without memory, because an endless body must fail whatever other probes do.
+    /// Counts the bytes even if there is no memory to keep them, because an endless body must fail whatever other probes do.
     private mutating func accept(_ bytes: some Collection<UInt8>) {
         if bytes.count > limit - length { exceedsLimit = true }
         length += min(bytes.count, limit - length)

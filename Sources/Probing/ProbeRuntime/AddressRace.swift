@@ -4,26 +4,27 @@ import NameResolution
 
 /// Makes a built-in probe succeed when any address of the name does, and likewise for each name to which it is redirected.
 ///
-/// The addresses that won last time go first, so a healthy target gets one probe. When it fails or is slow, all others are probed too.
-/// Whole probes race, not only connections, because a dead server behind a port forwarder still accepts. Each further address gets one run,
-/// which repeats the way to its host. So the runs grow with the sum of the hosts' addresses, and not with their product.
+/// The addresses that won last time go first, so a healthy target gets one run. If that run fails or is slow, all other addresses are
+/// probed too. Whole probes race, not only connections, because a dead server behind a port forwarder still accepts. Each further address
+/// gets one run, which repeats the redirects to its host. So the runs grow with the sum of the hosts' addresses, not with their product.
 final class AddressRace {
     private let first: ProbeRun
     /// The routes of the runs that have not begun.
     private var waiting: [[Choice]] = []
-    /// Those whose addresses are in the race.
+    /// The hosts whose addresses are in the race. Nil stands for the target's own host.
     private var hosts: [String?] = []
     private var runs: [ProbeRun]
     private var results: [ProbeResult] = []
     private var completion: ((ProbeResult) -> Void)?
 
-    /// What a run takes at one of the hosts that it meets.
+    /// The address that a run uses at one host of its route.
     struct Choice {
         let hop: Hop
         /// The position of the address among those of the host.
         let rank: Int
 
-        /// Each request may be redirected to another name. A run then takes the corresponding address of that name, and adds no runs.
+        /// The address to use at `host`. A site may redirect each request to another name. The run then takes that name's address of the
+        /// same rank, and adds no runs.
         func address(of host: String?, among addresses: [NetworkAddress]) -> NetworkAddress {
             hop.host == host || addresses.contains(hop.address) ? hop.address : addresses[rank % addresses.count]
         }
@@ -41,7 +42,7 @@ final class AddressRace {
 
     /// Enters a host's other addresses into the race of a run. A new race takes over the run's completion.
     ///
-    /// - Parameter own: where the run goes itself.
+    /// - Parameter own: the host and address that `run` itself probes.
     static func enter(_ addresses: [NetworkAddress], besides own: Hop, of run: ProbeRun) {
         let race: AddressRace = run.race ?? AddressRace(first: run)
         guard !race.hosts.contains(own.host) else { return }
@@ -53,7 +54,7 @@ final class AddressRace {
         run.whenSlow(race.startOthers)
     }
 
-    /// Each has the whole timeout.
+    /// Starts the waiting runs. Each run gets the whole timeout.
     private func startOthers() {
         while completion != nil, let route = waiting.popLast() {
             let run = first.worker.makeRun(first.request, completion: ended)
@@ -82,7 +83,8 @@ final class AddressRace {
         completion(chosen)
     }
 
-    /// An address without a result might have responded. Among failures, a response says most, and a missing route least.
+    /// The race reports the result with the highest rank. No result beats a failure, because that address might have responded. Among
+    /// failures, a response says most, and a missing route least.
     private static func rank(_ result: ProbeResult) -> Int {
         switch result.outcome {
         case .success: 4
@@ -93,7 +95,7 @@ final class AddressRace {
 }
 
 extension ProbeRun {
-    /// Calls `body` when the run's next connection has had its head start in vain, and when a quarter of its timeout is over.
+    /// Calls `body` if the run's next connection is not open after its head start, and also when a quarter of the timeout is over.
     func whenSlow(_ body: @escaping () -> Void) {
         schedule(after: min(request.connectTimeout / 4, Dialer.headStart)) { [connections] in if self.connections == connections { body() }
         }

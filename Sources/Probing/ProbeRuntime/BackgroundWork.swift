@@ -18,7 +18,7 @@ final class BackgroundWork: Sendable {
 
     init() { pending = Mutex(queues.map { _ in 0 }) }
 
-    /// - Returns: false when too much is waiting; the work does not run then.
+    /// - Returns: false if the queue is full. The work does not run then.
     func submit(cost: Int, _ work: @escaping @Sendable () -> Void) -> Bool {
         let chosen: Int? = pending.withLock { pending in
             guard let index = Self.costs.firstIndex(where: { cost <= $0 }), pending[index] < Self.maximumPerQueue else { return nil }

@@ -25,7 +25,7 @@ public struct HostPort: Equatable, Sendable {
 }
 
 extension NetworkAddress {
-    /// The IPv4 address that `::ffff:a.b.c.d` stands for, as in Go; any other as it is.
+    /// The IPv4 address that `::ffff:a.b.c.d` stands for, as in Go. Any other address is returned unchanged.
     public var unmapped: NetworkAddress {
         guard isIPv6, bytes.0 == 0, octets[8..<12] == [0, 0, 0xFF, 0xFF] else { return self }
         return NetworkAddress(octets: octets[12...]) ?? self

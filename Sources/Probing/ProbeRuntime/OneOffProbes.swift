@@ -19,7 +19,7 @@ public final class OneOffProbes: Sendable {
         var isStopped = false
     }
 
-    /// Another thread is used for each so many probes in flight, up to one for each CPU.
+    /// The number of probes in flight that adds another thread, up to one thread for each CPU.
     private static let probesPerThread = 32
     private static let maximumThreads = IOLoop.cpuCount
 

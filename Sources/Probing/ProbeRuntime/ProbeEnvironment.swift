@@ -1,6 +1,6 @@
 public import NameResolution
 
-/// What holds for all probes of a process.
+/// The settings that apply to all probes of a process.
 public struct ProbeSettings: Sendable {
     public var userAgent: String
     /// A PEM file that replaces the system's CAs.
@@ -41,7 +41,7 @@ public final class ProbeEnvironment: Sendable {
     let background = BackgroundWork()
     let sockets: SocketBudget
 
-    /// - Parameter maximumSockets: beyond them, probes have no result.
+    /// - Parameter maximumSockets: the most sockets open at once. A probe that needs a further one has no result.
     public init(_ settings: ProbeSettings, maximumSockets: Int) {
         resolver = Resolver(ResolverSettings(server: settings.nameServer, systemScope: settings.systemScope))
         userAgent = settings.userAgent

@@ -1,13 +1,13 @@
-/// What the probes of one target pass on to its next ones. No lesson lasts while the probes fail, because it may be their cause.
+/// What the probes of one target pass on to its next probes. No lesson outlasts failing probes, because the lesson may be their cause.
 public struct ProbeLessons: Sendable {
     public var compression: CompressionChoice = CompressionChoice()
-    /// Set once its body has not fitted into the memory for checks: the body's size, and since when it has not been checked.
+    /// Set once the target's body has not fitted into the memory for checks: the body's size, and since when it has not been checked.
     public var largeBody: (bytes: Int, since: ContinuousClock.Instant)?
-    /// See `AddressRace`.
+    /// The route that won the last `AddressRace`. The next probe tries it first.
     var lastWinners: [Hop] = []
     /// Nil while the target has no fallback.
     var survey: FallbackSurvey?
-    /// Nil until a trial has ended.
+    /// What `SocketCloser` has learned about the server; nil until a trial has ended.
     var closing: SocketCloser.Lesson?
     /// The names that the latest failed probe has looked up.
     var doubtedNames: [String] = []
@@ -25,9 +25,9 @@ public struct CompressionChoice: Sendable {
 
     public mutating func succeeded() { wasLastPlainSuccess = !isAllowed }
 
-    /// A request has failed.
+    /// Records a failed request, and chooses whether the next one asks for compression.
     public mutating func failed() {
-        // A plain request that has just worked gets a second try. Otherwise a broken compressor would make two failures of each one.
+        // Plain requests that have just worked get a second try. Otherwise a broken compressor would turn each single failure into two.
         (isAllowed, wasLastPlainSuccess) = (!isAllowed && !wasLastPlainSuccess, false)
     }
 }

@@ -6,7 +6,7 @@ import Synchronization
 public final class ProbeRequest: Sendable {
     let address: String
     let hostname: String
-    /// In nanoseconds.
+    /// The timeout of the whole probe, in nanoseconds.
     let timeout: Int64
     let connectTimeout: Int64
     let connectAdvice: String?
@@ -26,19 +26,19 @@ public final class ProbeRequest: Sendable {
     public var doubtedNames: [String] { lessons.withLock { $0.doubtedNames } }
 
     /// - Parameters:
-    ///   - connectTimeout: for the first connection, when that has less time than the whole probe.
+    ///   - connectTimeout: the timeout of the first connection, if that has less time than the whole probe.
     ///   - connectAdvice: how to raise `connectTimeout`, for the detail of a probe that exceeds it.
-    ///   - isBuiltIn: any address of a name may respond, the lookup is excluded, and a certificate without
-    ///     alternative names is valid for its common name.
+    ///   - isBuiltIn: if true, any address of a name may respond, the first lookup does not count towards the timeout, and a certificate
+    ///     without alternative names is valid for its common name.
     ///   - isScheduled: the timeouts start again after the first lookup, so that a slow resolver cannot make the target look slow.
-    ///   - secrets: they are masked in the detail.
+    ///   - secrets: the texts to mask in the result's detail.
     public init(
         address: String, hostname: String = "", timeout: Duration, connectTimeout: Duration? = nil, connectAdvice: String? = nil,
         isBuiltIn: Bool = false, isScheduled: Bool = false, secrets: [Secret] = [], start: @escaping @Sendable (ProbeRun) -> Void
     ) {
         self.address = address
         self.hostname = hostname
-        // A year keeps sums of times far from overflowing.
+        // Capping the timeout at a year keeps sums of times far from overflowing.
         self.timeout = min(timeout, .seconds(365 * 86_400)).wholeNanoseconds
         self.connectTimeout = min(connectTimeout?.wholeNanoseconds ?? .max, self.timeout)
         self.connectAdvice = connectAdvice

@@ -14,20 +14,20 @@ extension AddressChoice {
 
 extension ProbeRun {
     struct Lookup {
-        /// Of the first lookup.
+        /// When the first lookup began and ended.
         var began: Int64?
         var ended: Int64?
         var firstHost: String?
-        /// `AddressRace` sets it beforehand.
+        /// The address of the first host. `AddressRace` sets it in advance for the runs that it starts.
         var address: NetworkAddress?
-        /// The first of `choices`, as `AddressRace` prescribes them.
+        /// The addresses that `AddressRace` prescribes for the first hosts of this run.
         var given: [AddressRace.Choice] = []
-        /// Empty until a built-in probe looks up a second host.
+        /// The hosts that the run has passed, with their addresses. Empty until a built-in probe looks up a second host.
         var route: [Hop] = []
-        /// The same hosts, in the order in which the run has first met them.
+        /// The hosts of `route`, in the order in which the run first met them.
         var choices: [AddressRace.Choice] = []
         var isWaiting = false
-        /// They are looked up anew when the probe fails, because the target may have moved.
+        /// The names that the run has resolved. They are looked up anew when the probe fails, because the target may have moved.
         var names: [String] = []
     }
 
@@ -92,7 +92,8 @@ extension ProbeRun {
             lookup.route = [Hop(host: nil, address: first)]
             lookup.choices = [AddressRace.Choice(hop: lookup.route[0], rank: 0)]
         }
-        // A run's result counts for its address. So it stays there after a redirect to https, also if DNS now gives another part of a pool.
+        // A run keeps its address for a host, because its result counts for that address. This holds after a redirect to https too, even if
+        // DNS now gives another part of a pool.
         let hop: Hop = lookup.route.first { $0.host == host } ?? meet(host, among: addresses)
         lookup.route = lookup.route.filter { $0.host != host } + [hop]
         return hop.address
@@ -127,7 +128,7 @@ extension ProbeRun {
 
     /// Tells the `IPv6Watch` of the addresses that have responded over IPv6, or have not.
     func reportIPv6(of result: ProbeResult) {
-        // Another module may go through a proxy, or follow a redirect to any address.
+        // A module that is not built in may go through a proxy, or follow a redirect to any address.
         let isDirect: Bool = request.isBuiltIn || dialled == lookup.address
         guard isScheduled, isDirect else { return }
         if result.problem?.isAnswer == false, let last = result.route.last { worker.environment.ipv6.fellSilent(last.address) }

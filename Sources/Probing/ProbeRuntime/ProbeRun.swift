@@ -11,11 +11,11 @@ import Synchronization
 /// are closed and all closures are dropped, so callbacks may hold the run and each other strongly.
 public final class ProbeRun {
     public var metrics: (any ProbeMetrics)?
-    /// Of the latest completed handshake.
+    /// The facts of the latest completed handshake.
     public var tls: TLSFacts?
     /// False when the first lookup is that of a proxy, which says nothing about the target.
     public var reportsLookup = true
-    /// Set while a response may be a proxy's own. It says nothing about the way to the target then.
+    /// Set while a response may come from a proxy itself. Such a response does not show that the target is reachable.
     public var speaksToProxy = false
     /// Runs once however the run ends, before the result is made.
     public var onFinish: (() -> Void)?
@@ -23,21 +23,21 @@ public final class ProbeRun {
     public var onTimeout: (() -> Void)?
     /// Runs at the first failure before the timeout, with the sockets closed. Returns whether it has begun another attempt.
     public var retry: ((TargetProblem) -> Bool)?
-    /// Masked like those of the module, such as a token.
+    /// Secrets obtained during the run, such as a token. They are masked like the module's secrets.
     public var learnedSecrets: [Secret] = []
     /// See `ProbeScene`.
     public var errorResponse: ErrorResponse?
     private var redirectHost: String?
-    /// Nil for a proxy.
+    /// The address that the current request has dialled; nil for a proxy.
     var dialled: NetworkAddress?
     public var traffic: ProbeTraffic = ProbeTraffic()
-    /// The target's choice when the probe began. All runs of an `AddressRace` have the same, so that they count as one probe.
+    /// The target's choice of compression when the probe began. All runs of an `AddressRace` share it, so that they count as one probe.
     public internal(set) lazy var compression: CompressionChoice = withLessons { $0.compression }
-    /// Whether it has got as far as the size of a body that a check needs.
+    /// Whether the run has learned the size of a body that a check needs.
     public var hasMeasuredBody: Bool = false
-    /// Whether its failure is one that browsers overlook.
+    /// Whether the run's failure is one that browsers overlook, such as a damaged end of a compressed body.
     public var isBlemish: Bool = false
-    /// Set from `onFinish` on.
+    /// How the run has ended. It is set just before `onFinish` runs.
     public private(set) var outcome: ProbeResult.Outcome?
     public private(set) var isFinished = false
 
@@ -45,9 +45,9 @@ public final class ProbeRun {
     let request: ProbeRequest
     let worker: ProbeWorker
     var completion: ((ProbeResult) -> Void)?
-    /// Set until the finish, if the run is the visit itself and not its rescue.
+    /// The `Visit` that this run carries out, until the run finishes. Nil for the ordinary probe that backs up a visit.
     var visit: Visit?
-    /// Set until the finish, once the run has met a host with several addresses.
+    /// The run's race, from when the run meets a host with several addresses until it finishes.
     var race: AddressRace?
     var sockets: [ProbeSocket] = []
     var lookup = Lookup()
@@ -65,10 +65,10 @@ public final class ProbeRun {
     private var lastStep: Int64
     private var deadlineTimer: IOLoop.Timer?
     private var timers: [IOLoop.Timer] = []
-    /// What goes on when another thread has answered; nil once it has.
+    /// The callbacks that wait for another thread. Each becomes nil when that thread has responded.
     private var continuations: [((any Sendable) -> Void)?] = []
 
-    /// The last one takes the time of any further phases.
+    /// The most phases that a run records. The last one takes the time of any further phases.
     private static let maximumPhases = 96
 
     private final class Prepared<Value: Sendable>: Sendable {
@@ -89,19 +89,19 @@ public final class ProbeRun {
 
     /// The target as it is listed.
     public var address: String { request.address }
-    /// Replaces the host in the `Host` header and in the handshake, unless it is empty.
+    /// If not empty, this name replaces the host in the `Host` header and in the TLS handshake.
     public var hostname: String { request.hostname }
     public var userAgent: String { worker.environment.userAgent }
     /// `ProbeSettings.followsRedirects`.
     public var followsRedirects: Bool { worker.environment.followsRedirects }
     /// `ProbeSettings.allowsCompression`.
     public var allowsCompression: Bool { worker.environment.allowsCompression }
-    /// Whether it is one of a listed target's regular probes, so that another follows.
+    /// Whether this run is a scheduled probe of a listed target, so that another probe follows.
     public var isScheduled: Bool { request.isScheduled }
     /// `ProbeSettings.keepsErrorResponses`.
     public var keepsErrorResponses: Bool { worker.environment.keepsErrorResponses }
     public var isVisit: Bool { visit != nil }
-    /// Until the timeout.
+    /// The time left until the timeout.
     public var remaining: Duration { .nanoseconds(max(0, clockStart + request.timeout - loop.now)) }
     public var connectTimeout: Duration { .nanoseconds(request.connectTimeout) }
     var loop: IOLoop { worker.loop }
@@ -109,7 +109,7 @@ public final class ProbeRun {
     /// Only the regular probes of healthy targets are frequent enough to fill a firewall's table.
     var mayReset: Bool { outcome == .success && isScheduled && worker.environment.resets.isOn }
 
-    /// A value that is made once for all probes of a target, such as its parsed address. A target has room for one.
+    /// Caches a value for all probes of a target, such as its parsed address. Each target can cache only one value.
     public func prepared<Value: Sendable>(_ make: () -> Value) -> Value {
         if let known = request.prepared.withLock({ $0 as? Prepared<Value> }) { return known.value }
         let made = Prepared(make())
@@ -127,7 +127,7 @@ public final class ProbeRun {
         phases.append(ProbePhase(name: phase, duration: carried))
     }
 
-    /// Forgets the scene of the request before.
+    /// Forgets the previous request's address and error response (see `ProbeScene`).
     ///
     /// - Parameter host: the server to which a redirect has led; nil for the target's own.
     public func beginRequest(redirectedTo host: String?) { (redirectHost, dialled, errorResponse) = (host, nil, nil) }
@@ -143,12 +143,12 @@ public final class ProbeRun {
 
     // MARK: Long work
 
-    /// Goes on in the loop's next turn, so that other probes have theirs.
+    /// Runs `body` in the loop's next turn, so that other probes can run first.
     public func later(_ body: @escaping () -> Void) {
         loop.later { [self] in if !isFinished { step(body) } }
     }
 
-    /// Goes on after a pause, unless the run has finished.
+    /// Runs `body` after a pause, unless the run has finished.
     public func after(_ pause: Duration, _ body: @escaping () -> Void) { schedule(after: pause.wholeNanoseconds) { self.step(body) } }
 
     /// Gives the target its whole timeout again, after a wait that it has not caused. A wait before the first phase is not measured.
@@ -189,7 +189,7 @@ public final class ProbeRun {
 
     // MARK: Finishing
 
-    /// - Parameter note: what the success does not show.
+    /// - Parameter note: a caveat for the result's detail, such as that a redirect was not followed.
     public func succeed(note: String = "") { finish(.success, note) }
 
     /// - Parameter detail: the cause in a few words. It is shortened and loses control characters and credentials.
@@ -198,7 +198,7 @@ public final class ProbeRun {
             for socket in sockets { socket.close() }
             if retry(problem) { return }
         }
-        // The detail of a wrong status names the server itself.
+        // Name the redirect's host, unless the detail already does, as it does for a wrong status.
         let place: String? = redirectHost.flatMap { detail.contains("://" + $0) ? nil : ", after a redirect to \($0)" }
         finish(.failure(speaksToProxy ? problem.withoutResponse : problem), detail + (place ?? ""))
     }
@@ -257,7 +257,7 @@ public final class ProbeRun {
         watchDeadline()
     }
 
-    /// Handles an event. The lag is taken afterwards, because the process may also stand still in the middle.
+    /// Handles an event. The lag is measured afterwards, because the process may also be paused while `body` runs.
     func step(_ body: () -> Void) {
         body()
         guard !isFinished else { return }
@@ -271,7 +271,7 @@ public final class ProbeRun {
     private var toleratedLag: Int64 { timeout / 2 }
     private var deadline: Int64 { clockStart + timeout + min(lag, toleratedLag) }
 
-    /// Call it when the deadline may have come closer.
+    /// Sets the timer for the deadline. Call this whenever the deadline may have moved earlier.
     func watchDeadline() {
         guard !isFinished else { return }
         loop.cancel(deadlineTimer)

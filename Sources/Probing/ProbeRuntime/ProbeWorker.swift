@@ -8,14 +8,14 @@ public final class ProbeWorker {
     let loop: IOLoop
     let environment: ProbeEnvironment
     let closer: SocketCloser
-    /// The thread's owner sets it before the first probe.
+    /// The thread's owner sets the mailbox before the first probe.
     public var mailbox: Mailbox?
     private(set) var runs: [UInt64: ProbeRun] = [:]
     private var lastRun: UInt64 = 0
-    /// For one read from a socket or from TLS.
+    /// The buffer for one read from a socket or from TLS.
     var scratch = [UInt8](repeating: 0, count: ProbeWorker.bytesPerTurn)
 
-    /// What one socket may read before the others have their turn. It also holds the largest datagram.
+    /// How much one socket may read before the others have their turn. The largest datagram also fits into this size.
     static let bytesPerTurn = 65_536
 
     public init(_ loop: IOLoop, _ environment: ProbeEnvironment) {
@@ -32,7 +32,8 @@ public final class ProbeWorker {
     }
 
     /// - Parameters:
-    ///   - submittedAt: when another thread handed it over. One that has waited for too long is shed, so that the thread catches up.
+    ///   - submittedAt: when another thread submitted the request. A request that has waited too long is shed, so that
+    ///     the thread catches up.
     ///   - completion: runs exactly once, perhaps before this returns.
     public func start(_ request: ProbeRequest, submittedAt: Int64? = nil, completion: @escaping (ProbeResult) -> Void) {
         if let submittedAt, loop.now - submittedAt > max(request.timeout / 2, MonotonicClock.second) {

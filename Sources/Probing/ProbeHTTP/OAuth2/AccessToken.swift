@@ -6,16 +6,16 @@ import ProbeOptions
 struct AccessToken: Equatable, Sendable {
     let value: Secret
     private let type: String
-    /// At half of its lifetime, so that the token server may be away for the other half.
+    /// The token is renewed at half of its lifetime, so that the token server may be down for the other half.
     let renewAt: ContinuousClock.Instant
     private let usableUntil: ContinuousClock.Instant
 
-    /// A token must not expire on its way to the target.
+    /// How long before its expiry a token goes out of use, so that it does not expire on its way to the target.
     private static let marginSeconds: Double = 10
-    /// When the server names no lifetime. Some targets answer an expired token with a login page.
+    /// The assumed lifetime if the server states none. It is finite, because some targets respond to an expired token with a login page.
     private static let defaultSeconds: Double = 300
     private static let maximumSeconds: Double = 365 * 86_400
-    /// Other texts of a server are not shown, because they may repeat the credentials. Source: RFC 6749, §5.2.
+    /// The error codes that may be shown. Any other text from the server may repeat the credentials. Source: RFC 6749, §5.2.
     private static let knownErrors: Set<String> = [
         "invalid_request", "invalid_client", "invalid_grant", "unauthorized_client", "unsupported_grant_type", "invalid_scope",
     ]
@@ -39,7 +39,7 @@ struct AccessToken: Equatable, Sendable {
 
     func isUsable(at now: ContinuousClock.Instant) -> Bool { now < usableUntil }
 
-    /// Those with a text that is not empty.
+    /// The fields of a JSON or form body that have a non-empty text value.
     private static func fields(of body: [UInt8]) -> [String: String] {
         let bytes: ArraySlice<UInt8> = body.dropFirst(body.starts(with: "\u{FEFF}".utf8) ? 3 : 0).trimmed
         var fields: [String: String] = [:]

@@ -5,27 +5,27 @@ import Synchronization
 
 /// The token that all probes of a module share, on any thread. At most one request for it is in flight.
 ///
-/// `TokenSupply` and `TokenRefusals` decide, and this makes their requests.
+/// `TokenSupply` and `TokenRefusals` decide when a token is needed, and this class sends the requests.
 final class TokenCache: Sendable {
     private let state: Mutex<State> = Mutex(State())
 
     private struct State {
         var supply: TokenSupply = TokenSupply()
         var refusals: TokenRefusals = TokenRefusals()
-        /// Nil unless a request is in flight. They also learn its timeout.
+        /// The probes that wait for the request in flight; nil if there is no request. Each gets the request's outcome and timeout.
         var waiters: [@Sendable ((Outcome, Duration)) -> Void]?
     }
 
     enum Outcome: Sendable {
-        /// It is fresh if it was issued while the probe waited.
+        /// The token is fresh if it was issued while the probe waited.
         case token(TokenSupply.Issued, isFresh: Bool)
-        /// With the result of the request, and whether listed targets have lacked a token for too long.
+        /// There is no token. The result is that of the failed request. `isOverdue` means that listed targets have lacked one for too long.
         case missing(ProbeResult, isOverdue: Bool)
     }
 
-    /// The token that a probe can have without waiting, or why there is none. Nil when it should call `wait`.
+    /// The token that a probe can have without waiting, or why there is none. Nil means that the probe should call `wait`.
     ///
-    /// - Parameter refused: the number of a token that will not do. Other targets go on with it until a new one has arrived.
+    /// - Parameter refused: the number of a token that this target has refused. Other targets keep using it until a new one arrives.
     func available(for run: ProbeRun, _ options: OAuth2Options, besides refused: Int?) -> Outcome? {
         let (now, isScheduled): (ContinuousClock.Instant, Bool) = (.now, run.isScheduled)
         let outcome: Outcome? = state.withLock { state in
@@ -87,7 +87,7 @@ final class TokenCache: Sendable {
     }
 
     private func request(in run: ProbeRun, _ options: OAuth2Options, after pause: Duration) {
-        // It ends before the probe, which can then tell a slow server from trouble at the prober.
+        // The request times out before the probe does, so that the probe can tell a slow token server from trouble at the prober.
         let timeout: Duration = run.remaining * 0.9
         let styles: [TokenRequest.Style] = state.withLock { $0.supply.style }.map { [$0] } ?? TokenRequest.Style.allCases
         run.startShared(timeout: timeout) { shared in

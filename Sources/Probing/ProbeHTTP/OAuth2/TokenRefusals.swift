@@ -1,17 +1,17 @@
-/// Decides whether a 401 or 403 is the target's failure or the token's, and how often a module's token is replaced for such a doubt.
+/// Decides whether a 401 or 403 is the target's failure or the token's, and how often a module's suspect token is replaced.
 ///
-/// A refusal is the target's own once it has refused three tokens in a row. The pause between replacements grows while they do not
+/// A target that has refused three tokens in a row counts as failing. The pause between replacements grows while they do not
 /// help, because some services issue only 1,000 tokens a month.
 ///
-/// Where each new token revokes the last, nodes with one client revoke each other's. The token is then *contested*: even a new one may
-/// be revoked on its way, so a target must refuse several new ones.
+/// Some token servers revoke a client's last token with each new one, so nodes that share a client revoke each other's tokens. The token is
+/// then *contested*: even a new one may be revoked before it arrives, so a target fails only after refusing several new ones.
 struct TokenRefusals {
     typealias Instant = ContinuousClock.Instant
 
-    /// Of the targets whose latest response was a refusal.
+    /// The current run of refusals of each target whose latest response was a refusal.
     private var streaks: [String: Streak] = [:]
     private var replacedAt: Instant?
-    /// Replacements since one has last helped.
+    /// How often the token has been replaced since a replacement last helped.
     private var futile: Int = 0
     /// The last two tokens that a target accepted after it had refused the one before, oldest first.
     private var helpful: [(token: Int, at: Instant)] = []
@@ -26,23 +26,24 @@ struct TokenRefusals {
         case targetFails
         /// The token may be revoked, and can be replaced after this pause.
         case replace(after: Duration)
-        /// The probe has had its new token, which may be revoked too.
+        /// The probe has already used a new token, but that one may have been revoked too.
         case unknown
     }
 
     private static let maximumTargets: Int = 40_000
     private static let contestedFor: Duration = .seconds(600)
-    /// So long after a contest, the pause between replacements for a failure does not grow. That costs at most 120 tokens.
+    /// For this long after the token was contested, `pausesInFailure` stays at its first step. That costs at most 120 tokens.
     private static let contestRememberedFor: Duration = .seconds(7_200)
     private static let refusalsWhenContested: Int = 8
-    /// In seconds, by `futile`. A target has no result during the first kind of pause, and fails during the second.
+    /// The pauses between replacements in seconds, indexed by `futile`. `pausesInDoubt` applies while the token may be at fault and the
+    /// target has no result. `pausesInFailure` applies while the target counts as failing.
     private static let pausesInDoubt: [Int] = [1, 4, 4, 15, 30]
     private static let pausesInFailure: [Int] = [60, 60, 120, 240, 900, 3_600, 21_600]
 
     /// - Parameters:
-    ///   - token: its number, which rises with each grant.
-    ///   - isFresh: it was issued while the probe waited.
-    ///   - isUrgent: for `/probe`, which has no later probe to wait for. Two tokens are enough then.
+    ///   - token: the number of the refused token, which rises with each grant.
+    ///   - isFresh: whether the token was issued while the probe waited.
+    ///   - isUrgent: true for `/probe`, which has no later probe to wait for. Two refused tokens are enough then.
     mutating func refused(_ token: Int, isFresh: Bool, isUrgent: Bool = false, by target: String, at now: Instant) -> Verdict {
         if streaks.count >= Self.maximumTargets { streaks = [:] }
         var streak: Streak = streaks[target] ?? Streak()
@@ -61,16 +62,17 @@ struct TokenRefusals {
         (futile, helpful) = (0, helpful.suffix(1) + [(token, now)])
     }
 
-    /// Whether a target that fails is worth another token. Some respond to a revoked one with an error or a login page.
+    /// Whether the token may be replaced for a failing target. Some targets respond to a revoked token with an error or a login page.
     func allowsReplacementForFailure(at now: Instant) -> Bool {
-        // Where nodes revoke each other's tokens, most hold a revoked one when the target is repaired.
+        // Keep the pause short where nodes revoke each other's tokens, because most nodes hold a revoked one when the target is repaired.
         let wasContested: Bool = helpful.count == 2 && helpful[1].at < helpful[0].at + Self.contestedFor
         let isRecent: Bool = helpful.last.map { now < $0.at + Self.contestRememberedFor } ?? false
         return rest(of: Self.pausesInFailure, level: wasContested && isRecent ? 0 : futile, at: now) == .zero
     }
 
     mutating func replaces(at now: Instant) {
-        // Failures that go on cause a replacement after the longest pause. So after twice that time, these are new ones.
+        // A lasting failure replaces the token after the longest pause. So a gap of twice that time means a new
+        // failure: reset the back-off.
         if let replacedAt, let longest = Self.pausesInFailure.last, now > replacedAt + .seconds(2 * longest) { futile = 0 }
         (replacedAt, futile) = (now, futile + 1)
     }

@@ -6,7 +6,7 @@ import ProbeRuntime
 /// Asks for a token with the client's credentials, and finishes its run. Source: RFC 6749, §4.4.
 struct TokenRequest: ResponseHandler, Sendable {
     let options: OAuth2Options
-    /// The first is tried now, and the others if the server refuses it.
+    /// The ways to send the credentials. The first is tried now, and the others if the server refuses it.
     let styles: [Style]
     /// A server that wants the other style often reports only that, so the first refusal is shown too.
     var formerRefusal: String?
@@ -17,7 +17,7 @@ struct TokenRequest: ResponseHandler, Sendable {
         case header, form
     }
 
-    /// It leaves the run in place of a probe's measurements.
+    /// An issued token. The run returns it in `ProbeResult.metrics`, in place of a probe's measurements.
     struct Grant: ProbeMetrics {
         let token: AccessToken
         let style: Style
@@ -25,11 +25,11 @@ struct TokenRequest: ResponseHandler, Sendable {
         func samples(of result: ProbeResult) -> [ProbeSample] { [] }
     }
 
-    /// Likewise: how long the server wants no further request. Source: RFC 9110, §10.2.3.
+    /// The server's `Retry-After`, which the run returns in `ProbeResult.metrics`. Source: RFC 9110, §10.2.3.
     struct Pause: ProbeMetrics {
         let duration: Duration
 
-        /// A server's wrong clock must not end all probes for good.
+        /// The pause is capped, so that a server's wrong clock cannot stop all probes for good.
         private static let maximumSeconds: Int = 86_400
 
         init?(_ headers: HeaderFields) {

@@ -8,14 +8,14 @@ import ProbeRuntime
 struct TokenSupply {
     typealias Instant = ContinuousClock.Instant
 
-    /// It stays in use while requests for the next one fail.
+    /// The latest token. It stays in use while requests for the next one fail.
     private(set) var latest: Issued?
-    /// Of the latest request; nil if that has succeeded.
+    /// The result of the latest token request if it failed; nil if it succeeded.
     private(set) var failure: ProbeResult?
-    /// What the server has accepted last.
+    /// The way of sending the credentials that the server accepted last.
     private(set) var style: TokenRequest.Style?
     private var failedAt: Instant?
-    /// Doubles with each failure in a row.
+    /// The pause before the next request, which doubles with each failure in a row.
     private var pause: Duration = .zero
     /// Since when probes have needed a token and have got none.
     private var lackingSince: Instant?
@@ -28,7 +28,7 @@ struct TokenSupply {
 
     /// How long listed targets have no result, before they are down for lack of a token.
     private static let grace: Duration = .seconds(300)
-    /// Thousands of targets must not each ask a server that refuses.
+    /// The bounds of the pause after a failure. Without a pause, each of thousands of targets would ask a server that refuses.
     private static let pauses: ClosedRange<Duration> = Duration.seconds(1)...Duration.seconds(30)
 
     func usable(at now: Instant) -> Issued? { latest?.token.isUsable(at: now) == true ? latest : nil }
@@ -38,7 +38,7 @@ struct TokenSupply {
     /// - Parameter isUrgent: for `/probe`, whose result should be that of a request of its own, as in blackbox_exporter.
     func allowsRequest(isUrgent: Bool = false, at now: Instant) -> Bool {
         guard let failure, let failedAt else { return true }
-        // Such a request says nothing about the next one.
+        // A request that the prober cancelled or had no time for says nothing about the server.
         if failure.obstacle == .stopped || failure.obstacle == .overloaded { return true }
         let wasAnswered: Bool = failure.problem != nil && failure.problem != .silent
         let own: Duration = !isUrgent ? pause : wasAnswered ? Self.pauses.lowerBound : .zero
@@ -57,7 +57,7 @@ struct TokenSupply {
 
     /// Notes that a listed target has got no token.
     ///
-    /// - Returns: whether that has lasted too long.
+    /// - Returns: whether listed targets have lacked a token for `grace` or longer.
     mutating func noteLack(at now: Instant) -> Bool {
         let since: Instant = lackingSince ?? now
         lackingSince = since

@@ -17,11 +17,11 @@ final class TokenUse {
 
     init(_ options: OAuth2Options, in run: ProbeRun) { (self.options, self.run, cache) = (options, run, options.shared { TokenCache() }) }
 
-    /// Nil without a token.
+    /// The value of the `Authorization` header; nil without a token.
     var authorization: String? { if case .token(let issued, _) = outcome { issued.token.authorization } else { nil } }
     var hasAsked: Bool { outcome != nil }
 
-    /// - Parameter then: for a listed target, it also runs without a token, so that a dead server is still found.
+    /// - Parameter then: continues the probe. For a listed target it runs even without a token, so that a dead target is still detected.
     func obtain(then: @escaping () -> Void) {
         if let known = cache.available(for: run, options, besides: nil) {
             proceed(with: known, then)
@@ -38,7 +38,7 @@ final class TokenUse {
 
     /// The target has responded with an unexpected 401 or 403.
     ///
-    /// - Returns: nil when that is its failure. Otherwise a step that finishes the run, or calls `repeatRequest`.
+    /// - Returns: nil if the refusal is the target's failure. Otherwise a step that finishes the run, or calls `repeatRequest`.
     func refused(with status: Int, repeatRequest: @escaping () -> Void) -> (() -> Void)? {
         guard case .token(let issued, let isFresh) = outcome else { return nil }
         let verdict: TokenRefusals.Verdict = cache.withRefusals {
@@ -56,7 +56,7 @@ final class TokenUse {
                 return { [self] in
                     replacements += 1
                     if let known { return proceed(with: known, repeatRequest) }
-                    // Probers keep in step, so without chance another node could revoke each new token just before its use.
+                    // Probers run in step, so without jitter another node could revoke each new token just before its use.
                     let jitter: Duration = run.isScheduled ? affordable * Double.random(in: 0...1) : .zero
                     wait(besides: issued.number, pause: min(pause, affordable) + jitter, repeatRequest)
                 }
@@ -98,12 +98,12 @@ final class TokenUse {
             if run.isScheduled { run.restartTimeout() }
             proceed(with: outcome, next)
         }
-        // The request in flight may be that of a probe with more time.
+        // Stop waiting just before this probe's timeout, because the request in flight may belong to a probe with more time.
         run.after(run.remaining * 0.95) { end(with: .missing(ProbeResult(outcome: .failure(.silent)), isOverdue: false)) }
         let resume: @Sendable ((TokenCache.Outcome, Duration)) -> Void = run.waitForShared {
             [run] (reply: (TokenCache.Outcome, Duration)) in
             guard case .missing(let result, _) = reply.0 else { return end(with: reply.0) }
-            // The request of a probe with less time, or of a thread that has stopped, says nothing about this one.
+            // Ask again if the request timed out with less time than this probe has left, or if its thread has stopped.
             let wasCut: Bool = result.problem == .silent && run.remaining > reply.1 || result.obstacle == .stopped
             end(with: wasCut ? nil : reply.0)
         }

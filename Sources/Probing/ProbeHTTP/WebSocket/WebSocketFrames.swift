@@ -1,6 +1,6 @@
 /// Turns a server's bytes into whole messages, and makes a client's frames. It knows no extensions. Source: RFC 6455, §5.
 public struct WebSocketFrames {
-    /// Received, and not used yet.
+    /// The received bytes. Parsing continues at `position`.
     private var buffer: [UInt8] = []
     private var position: Int = 0
     /// The fragments so far; nil between messages.
@@ -14,7 +14,7 @@ public struct WebSocketFrames {
     }
 
     public enum Event: Equatable, Sendable {
-        /// Text or binary.
+        /// A whole text or binary message.
         case message([UInt8])
         case ping([UInt8])
         case close(code: Int?)
@@ -25,7 +25,7 @@ public struct WebSocketFrames {
 
     public init() {}
 
-    /// - Returns: false when other responses leave no memory for them.
+    /// - Returns: false if other responses leave no memory for the bytes.
     public mutating func append(_ bytes: [UInt8]) -> Bool {
         buffer.removeFirst(position)
         position = 0
@@ -33,7 +33,7 @@ public struct WebSocketFrames {
         return reservation.grow(to: buffer.count + (message?.count ?? 0))
     }
 
-    /// - Returns: nil when it needs more bytes.
+    /// - Returns: nil if more bytes are needed for the next event.
     public mutating func next() throws(HTTPFailure) -> Event? {
         while let (opcode, isFinal, payload) = try nextFrame() {
             switch opcode {
@@ -64,7 +64,7 @@ public struct WebSocketFrames {
     private mutating func nextFrame() throws(HTTPFailure) -> (Opcode, isFinal: Bool, ArraySlice<UInt8>)? {
         guard buffer.count - position >= 2 else { return nil }
         let (first, second): (UInt8, UInt8) = (buffer[position], buffer[position + 1])
-        // With the reserved bits, which only an extension may set.
+        // The mask includes the reserved bits, so a frame that sets one is refused. Only an extension may set them.
         guard let opcode = Opcode(rawValue: first & 0x7F) else { throw Self.invalid("a frame of an unknown type") }
         guard second < 0x80 else { throw Self.invalid("a masked frame") }
         let start: Int = position + (second == 127 ? 10 : second == 126 ? 4 : 2)

@@ -8,7 +8,7 @@ public struct WebSocketHandshake {
     private let key: String
     private let expectedAccept: String
 
-    /// In lower case. The handshake sets them, or could not keep their promise.
+    /// The headers that a module may not set, in lower case. The handshake sets them itself, or does not support what they announce.
     public static let ownHeaders: Set<String> = [
         "upgrade", "connection", "sec-websocket-key", "sec-websocket-version", "sec-websocket-extensions",
     ]
@@ -27,7 +27,7 @@ public struct WebSocketHandshake {
         request.headers["Sec-WebSocket-Version"] = "13"
     }
 
-    /// Nil when the server has accepted.
+    /// Why the response does not open a WebSocket; nil if the server has accepted the upgrade.
     public func failure(of head: ResponseHead) -> HTTPFailure? {
         guard head.status == 101 else {
             return HTTPFailure(TargetProblem(status: UInt16(head.status)), "status \(head.status); expected: 101")

@@ -2,20 +2,21 @@ public import ClusterHealth
 import NameResolution
 public import RaftCore
 
-/// What one prober knows of each way to a target. It chooses the next `Visit`, and says whether the target needs a fallback.
+/// What one prober knows of each *way* to reach a target: an address, or a request for gzip. The survey chooses the next `Visit`, which
+/// probes a way that the ordinary probes avoid, and says whether the target needs a fallback.
 public struct FallbackSurvey: Sendable {
-    /// In the order of their next visits. A host that has had only one address of late has no entry.
+    /// The ways, in the order of their next visits. A host that has recently had only one address has no entry.
     public private(set) var entries: [Entry] = []
-    /// The ways that have begun to fail while the target was up, or have returned, for the record.
+    /// The ways that have begun to fail while the target was up, or have recovered, for the event record.
     public internal(set) var changes: [(way: Way, result: ProbeResult)] = []
     /// The name of the target's own host, and what the other targets show about IPv6. Each lookup sets them.
     var context: (name: String, ipv6: IPv6Watch)?
     private let began: MonotonicInstant
     private var nextVisit: MonotonicInstant
-    /// Only an ordinary success is followed by a visit. So visits delay no confirmation, and a target with a long interval keeps
-    /// probes that count for `slow` and `unreliable`.
+    /// Whether the last probe was an ordinary success, which alone may be followed by a visit. So visits delay no confirmation, and a
+    /// target with a long interval still gets probes that count for `slow` and `unreliable`.
     private var mayVisit: Bool = false
-    /// Once this prober has seen a cause of the warning, it no longer suspects the addresses that it has never seen working.
+    /// Whether a way has raised the warning on this prober. From then on, addresses that it has never seen working are not suspected.
     private var hasSeenCause: Bool = false
     /// The way that the last visit has not found in DNS. The next probe looks for it again.
     private var missed: Way?
@@ -32,44 +33,45 @@ public struct FallbackSurvey: Sendable {
 
     public struct Entry: Sendable {
         public let way: Way
-        /// Of the last result; nil before the first.
+        /// When the last probe of this way ended; nil before the first.
         public fileprivate(set) var ended: MonotonicInstant?
         public fileprivate(set) var problem: TargetProblem?
         public fileprivate(set) var certificates: ShownCertificates?
-        /// Whether its failure is the prober's own: it has no IPv6, or has lost it.
+        /// Whether the way fails because this prober has no IPv6, or has lost it.
         public fileprivate(set) var isOutOfReach: Bool = false
-        /// Whether it may be the cause of a warning from before this prober's start.
+        /// Whether this way may be the cause of a warning from before this prober's start.
         fileprivate let isInherited: Bool
         /// When DNS last gave the address.
         fileprivate var givenAt: MonotonicInstant
-        /// Whether the address is in the latest answer, and the probes still pass its host.
+        /// Whether the address is in the latest DNS response, and the probes still pass its host.
         fileprivate var isPresent: Bool = true
         fileprivate var workedAt: MonotonicInstant?
         fileprivate var failingSince: MonotonicInstant?
-        /// Whether its last result is a failure that customers would meet.
+        /// Whether the way's last result is a failure that the target's users would see too.
         fileprivate var isSuspect: Bool = false
         fileprivate var failedVisits: UInt8 = 0
         fileprivate var isInRecord: Bool = false
 
-        /// Whether it raises the warning.
+        /// Whether this way raises the fallback warning.
         public var isFailing: Bool { failedVisits >= FallbackSurvey.visitsToWarn }
     }
 
-    /// A little under a minute, so that the probe which is due after a minute is never too early.
+    /// The time between visits. It is a little under a minute, so that the probe which is due after a minute is never too early.
     private static let spacing: Duration = .seconds(57)
-    /// So many span two minutes, which a server's restart does not.
+    /// The failed visits that raise the warning. They span two minutes, which is longer than a server's restart.
     private static let visitsToWarn: UInt8 = 3
     private static let memory: Duration = .seconds(86_400)
     private static let absence: Duration = .seconds(3_600)
-    /// DNS may give only a part of a pool at a time. A little under a quarter of an hour, so that a warning ends within that time.
+    /// How long an address is remembered after DNS last gave it, because DNS may give only a part of a pool at a time. The time is a little
+    /// under a quarter of an hour, so that a warning ends within that.
     private static let addressMemory: Duration = .seconds(885)
-    /// Of the addresses that are not present, for a pool that changes with each answer.
+    /// How many absent addresses are remembered, besides suspect ones. This bounds a pool that changes with each DNS response.
     private static let maximumAbsent: Int = 64
     private static let maximumMisses: Int = 3
 
     init(at now: MonotonicInstant) { (began, nextVisit) = (now, now + Self.spacing) }
 
-    /// Of all remembered addresses.
+    /// The certificates of all remembered addresses.
     public var certificates: ShownCertificates? {
         entries.reduce(nil) { all, entry in all?.joined(with: entry.certificates) ?? entry.certificates }
     }
@@ -77,13 +79,13 @@ public struct FallbackSurvey: Sendable {
     /// False while a way that this prober has not tried yet may be the cause of a warning.
     public var isComplete: Bool { !entries.contains { $0.isInherited && $0.ended == nil } }
 
-    /// Nil when this prober cannot tell yet.
+    /// Whether a way keeps failing, so that the target depends on a fallback; nil when this prober cannot tell yet.
     public var needsFallback: Bool? {
         if entries.contains(where: \.isFailing) { return true }
         return isComplete && !entries.contains { $0.isSuspect || mayHaveWorked($0) } ? false : nil
     }
 
-    /// Takes the result of a lookup.
+    /// Updates a host's entries with the addresses that a lookup has found.
     mutating func keep(_ found: [NetworkAddress], of host: String?, at now: MonotonicInstant) {
         var fresh: [NetworkAddress] = found
         var isKnownHost: Bool = false
@@ -107,7 +109,8 @@ public struct FallbackSurvey: Sendable {
         if let way = missed.take() { return way }
         guard now >= nextVisit else { return nil }
         let others: [Int] = entries.indices.filter { position in
-            // Answers may alternate in step with the probes, so the latest one alone could hide an address from each visit.
+            // Recently seen addresses count too. DNS responses may alternate in step with the probes, and so hide an
+            // address from each visit.
             let isExpected: Bool = entries[position].isPresent || now - entries[position].givenAt < Self.spacing
             return isExpected && entries[position].way.hop.map(winners.contains) != true
         }
@@ -118,7 +121,7 @@ public struct FallbackSurvey: Sendable {
         return entry.way
     }
 
-    /// - Parameter verdict: of the probe that has begun with this visit.
+    /// - Parameter verdict: the result of the whole probe that began with this visit.
     mutating func record(visit result: ProbeResult, of way: Way, verdict: ProbeResult) {
         let looksAgain: Bool = result.isSuccess && !way.isTaken(by: result) && missesInARow < Self.maximumMisses
         (missed, missesInARow) = looksAgain ? (way, missesInARow + 1) : (nil, 0)
@@ -133,7 +136,7 @@ public struct FallbackSurvey: Sendable {
         entry.failingSince = result.isSuccess ? nil : entry.failingSince ?? result.ended
         let culprit: IPv6Watch.Culprit = culprit(of: result, at: entry, isUp: isUp)
         (entry.ended, entry.problem) = (result.ended, result.problem)
-        // A server that is away for a while comes back with the same certificate.
+        // Keep the certificate of a server that is briefly down, because the server will come back with the same one.
         let isAway: Bool = !result.isSuccess && entry.workedAt.map { result.ended - $0 < Self.absence } == true
         if way != .gzip { entry.certificates = result.certificates ?? (isAway ? entry.certificates : nil) }
         entry.isOutOfReach = culprit == .prober
@@ -155,7 +158,8 @@ public struct FallbackSurvey: Sendable {
         mayVisit = verdict.isSuccess && !verdict.isVisit
         if verdict.problem?.kind == .nameNotFound, verdict.address == nil { keep([], of: nil, at: verdict.ended) }
         if verdict.isSuccess { for hop in verdict.route { record(verdict, of: .address(hop), isUp: true) } }
-        // A failed probe may not have come far, so it counts only against a site that redirects to ever new names.
+        // A failed probe may have stopped before the later hosts. So its route counts only if the entries pile up, as with a site that
+        // redirects to ever new names.
         if verdict.isSuccess || entries.count > Self.maximumAbsent { leaveHosts(outside: verdict.route) }
         forget(at: verdict.ended)
         guard verdict.isSuccess, avoidsGzip != entries.contains(where: { $0.way == .gzip }) else { return }
@@ -181,7 +185,7 @@ public struct FallbackSurvey: Sendable {
         entries.removeAll { entry in entry.way.hop.map { own in hops.count { $0.host == own.host } == 1 } ?? false }
     }
 
-    /// Whose fault a failure is. Only the silence of an IPv6 address can be the prober's.
+    /// Whose fault a failure is. The prober can be at fault only if an IPv6 address times out or is unreachable.
     private func culprit(of result: ProbeResult, at entry: Entry, isUp: Bool) -> IPv6Watch.Culprit {
         guard let hop = entry.way.hop, hop.address.isIPv6, let kind = result.problem?.kind else { return .target }
         let hasSentRequest: Bool = ["processing", "transfer"].contains(result.phases.last?.name)

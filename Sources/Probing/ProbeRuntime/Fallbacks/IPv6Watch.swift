@@ -2,14 +2,15 @@ import NameResolution
 public import RaftCore
 import Synchronization
 
-/// Tells the loss of this prober's IPv6 from that of a target. The route usually stays, so only the other targets can show whose loss it is.
+/// Decides whether this prober or a target has lost IPv6. The route usually stays, so only the other targets can show which it is.
 public final class IPv6Watch: Sendable {
-    /// Private networks go on working without the uplink, so their addresses are no evidence for public ones.
+    /// The evidence from all addresses, and from public ones alone. Private networks work without the uplink, so they say nothing about
+    /// public addresses.
     private let state: Mutex<(any: Evidence, global: Evidence)> = Mutex((Evidence(), Evidence()))
 
     enum Culprit {
         case target, prober
-        /// The other names have not been tried since.
+        /// The other sites have not been probed since this one began to fail.
         case undecided
     }
 
@@ -21,7 +22,7 @@ public final class IPv6Watch: Sendable {
 
         fileprivate var address: NetworkAddress { hop.address }
 
-        /// Those that share a name, a redirect's host or an address may have failed for one cause of their own.
+        /// Whether two sites are independent. Sites that share a name, a redirect's host or an address may have failed for a common cause.
         fileprivate func isApart(from other: Site) -> Bool {
             name != other.name && hop.host ?? name != other.hop.host ?? other.name && address != other.address
         }
@@ -31,9 +32,9 @@ public final class IPv6Watch: Sendable {
     }
 
     private struct Evidence {
-        /// The sites that have responded last. One that has fallen silent since may only have met a brief return of IPv6.
+        /// The sites that responded most recently. `isSilent` marks a site that has failed since, so IPv6 may have been back only briefly.
         var witnesses: [(site: Site, respondedAt: MonotonicInstant, isSilent: Bool)] = []
-        /// Some of the sites that have fallen silent since the last response, and how long that counts.
+        /// Some of the sites that have stopped responding since the last IPv6 response, each with the time at which that evidence expires.
         var silent: [(site: Site, until: MonotonicInstant)] = []
 
         func isLost(at now: MonotonicInstant) -> Bool {
@@ -47,11 +48,11 @@ public final class IPv6Watch: Sendable {
     }
 
     private static let maximumSites: Int = 8
-    /// The other names may have left the list, or be probed rarely.
+    /// How long a failure may stay `undecided`. The other sites may have left the list, or be probed rarely.
     private static let longestWait: Duration = .seconds(600)
     private static let shortestMemory: Duration = .seconds(900)
 
-    /// Whether several sites that have worked over IPv6 are silent, and none has responded since.
+    /// Whether several sites that have worked over IPv6 have stopped responding, and no site has responded since.
     public func isLost(at now: MonotonicInstant) -> Bool { state.withLock { $0.any.isLost(at: now) || $0.global.isLost(at: now) } }
 
     func responded(_ site: Site, at now: MonotonicInstant) {
@@ -74,12 +75,12 @@ public final class IPv6Watch: Sendable {
         }
     }
 
-    /// Takes the silence of an address that has worked before.
+    /// Records that an address which has worked before does not respond, and decides whose fault that is.
     ///
     /// - Parameters:
-    ///   - since: its first failure.
-    ///   - pause: between its last two results, which tells when the next one is overdue.
-    ///   - hasWarned: whether its failure is established. A later loss of IPv6 does not end that.
+    ///   - since: when the address first failed.
+    ///   - pause: the time between the address's last two results, which tells when the next one is overdue.
+    ///   - hasWarned: whether the address already raises the warning. A later loss of IPv6 does not end that warning.
     func judgeSilence(of site: Site, since: MonotonicInstant, pause: Duration, hasWarned: Bool, at now: MonotonicInstant) -> Culprit {
         func judge(by evidence: inout Evidence) -> Culprit {
             if evidence.witnesses.contains(where: { $0.respondedAt > since && (hasWarned || !$0.isSilent) }) { return .target }

@@ -11,7 +11,7 @@ extension ProbeRequest {
         lessons.withLock { ($0.compression, $0.lastWinners, $0.survey) = (learned.compression, learned.lastWinners, learned.survey) }
     }
 
-    /// Call it with each verdict of a scheduled probe.
+    /// Updates the survey. Call this with the final result of each scheduled probe.
     ///
     /// - Returns: the survey, with its changes since the last call.
     public func survey(after verdict: ProbeResult) -> FallbackSurvey? {

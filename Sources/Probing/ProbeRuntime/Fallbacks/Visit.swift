@@ -1,4 +1,4 @@
-/// A probe that begins with a way which the target's other probes avoid: another address, or gzip.
+/// A probe that first tries what the target's other probes avoid: another address, or gzip.
 ///
 /// When the visit fails or is slow, an ordinary probe gives the verdict, so a visit changes no state. The visit still runs to its own
 /// timeout, because an address that is merely slower has not failed.
@@ -8,7 +8,8 @@ final class Visit {
     private let worker: ProbeWorker
     private var completion: ((ProbeResult) -> Void)?
     private var rescue: ProbeRun?
-    /// The survey gets these two together, because a failure says nothing about one way while the whole target fails.
+    /// The visit's own result. The survey gets it together with `verdict`, because a failure says nothing about one way
+    /// while the whole target fails.
     private var own: ProbeResult?
     private var verdict: ProbeResult?
 

@@ -8,7 +8,7 @@ public struct Hop: Equatable, Sendable {
 }
 
 extension ProbeResult {
-    /// Each host once. The probe has ended at the last one.
+    /// The hosts that the probe has passed, each listed once. The probe ended at the last one.
     var route: [Hop] { redirectedRoute.isEmpty ? address.map { [Hop(host: nil, address: $0)] } ?? [] : redirectedRoute }
 
     /// The hops that this result says something about.
@@ -16,7 +16,7 @@ extension ProbeResult {
     /// A success speaks for all its hops. A failure counts against the last hop where the probe's successful run has taken another address.
     /// So an address that redirects to a broken server is not blamed for it, unless the other addresses redirect elsewhere.
     ///
-    /// - Parameter verdict: of the whole probe, of which this is one run.
+    /// - Parameter verdict: the result of the whole probe. `self` is the result of one of its runs.
     func judgedHops(beside verdict: ProbeResult) -> [Hop] {
         guard !isSuccess else { return route }
         guard verdict.isSuccess else { return route.suffix(1) }

@@ -11,27 +11,27 @@ public struct ProbeResult: Sendable {
     public internal(set) var isVisit: Bool = false
     /// See `ProbeRun.isBlemish`.
     var isBlemish: Bool = false
-    /// Why it did not succeed, or a note on a success: one line of bounded length, without secrets. It may hold text from the target.
+    /// Why the probe did not succeed, or a note on a success: one line of bounded length, without secrets. It may quote the target.
     public var detail: String
     public var duration: Duration
-    /// In order. Names repeat after a redirect. A probe that did not succeed ended in the last one.
+    /// The phases in order. Names repeat after a redirect. A probe that did not succeed ended in the last phase.
     public var phases: [ProbePhase]
-    /// Of the first lookup; nil when the probe did not get that far.
+    /// The duration of the first lookup; nil when the probe did not get that far.
     public var lookupDuration: Duration?
     /// The address that the first lookup chose.
     public var address: NetworkAddress?
     /// Empty unless a built-in probe has looked up a second host. See `route`.
     var redirectedRoute: [Hop] = []
-    /// Of the latest completed handshake.
+    /// The facts of the latest completed handshake.
     public var tls: TLSFacts?
-    /// Refused ones count too.
+    /// The certificates that the servers have shown, including refused ones.
     public var certificates: ShownCertificates?
     public var metrics: (any ProbeMetrics)?
-    /// Of a failure, and of an unscheduled probe that has accepted an error response.
+    /// Where the probe failed. It is also set for an unscheduled probe that has accepted an error response.
     public var scene: ProbeScene?
     public var traffic: ProbeTraffic = ProbeTraffic()
     public var endedAt = WallTime(milliseconds: MonotonicClock.wallMilliseconds)
-    /// The same on the monotonic clock.
+    /// When the probe ended, on the monotonic clock.
     public var ended = MonotonicInstant(nanoseconds: MonotonicClock.now)
 
     public enum Outcome: Equatable, Sendable {
@@ -40,7 +40,7 @@ public struct ProbeResult: Sendable {
         case noResult(ProbeObstacle)
     }
 
-    /// In Unicode scalars.
+    /// The greatest length of `detail`, in Unicode scalars.
     public static let maximumDetail = 300
     private static let maximumQuote = 60
     private static let maximumMasked: Int = 4_096
@@ -52,7 +52,7 @@ public struct ProbeResult: Sendable {
         self.phases = phases
     }
 
-    /// Of a probe that could not begin.
+    /// The result of a probe that could not begin.
     public init(_ obstacle: ProbeObstacle) { self.init(outcome: .noResult(obstacle), detail: obstacle.description) }
 
     public var isSuccess: Bool { outcome == .success }

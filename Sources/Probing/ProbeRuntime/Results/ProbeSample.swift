@@ -27,7 +27,7 @@ public struct ProbeSample: Equatable, Sendable {
 }
 
 extension ProbeResult {
-    /// Those that every probe has, and those of its kind.
+    /// The samples that every probe has, and those of this probe's kind.
     public var samples: [ProbeSample] {
         [
             ProbeSample("probe_success", help: "Whether the probe succeeded.", value: isSuccess ? 1 : 0),

@@ -1,9 +1,9 @@
 public import NameResolution
 public import ProbeOptions
 
-/// Where a probe has failed, and what it was told there. It is a class, so that a healthy target's result pays one word for it.
+/// Where a probe has failed, and the error response that it got. This is a class, so that it adds only one word to a healthy result.
 public final class ProbeScene: Sendable {
-    /// The last one that the probe has dialled.
+    /// The last address that the probe has dialled.
     public let address: NetworkAddress?
     /// The server to which a redirect has led, unless that is the target's own.
     public let host: String?
@@ -19,11 +19,11 @@ public struct ErrorResponse: Sendable {
     /// The status line, and the harmless headers.
     public let head: [String]
     public var body: [UInt8] = []
-    /// Set for HTML. It takes an uncompressed page as that arrives.
+    /// The visible text of an HTML response; nil for other types. An uncompressed page is fed in as it arrives.
     public var page: VisibleText?
     /// Undoes the body's compression, as far as that is possible. Nil for a plain body.
     public let decode: (@Sendable ([UInt8]) -> [UInt8]?)?
-    /// Those of the probe, which the response may echo.
+    /// The probe's secrets, which the response may echo.
     public internal(set) var secrets: [Secret] = []
 
     public init(head: [String], decode: (@Sendable ([UInt8]) -> [UInt8]?)?) { (self.head, self.decode) = (head, decode) }

@@ -4,7 +4,7 @@ import Synchronization
 public struct ProbeTraffic: Equatable, Sendable {
     public var sentBytes: Int = 0
     public var receivedBytes: Int = 0
-    /// With those for redirects and further attempts.
+    /// The number of HTTP requests, including redirects and retries.
     public var httpRequests: Int = 0
 
     mutating func add(_ other: ProbeTraffic) {

@@ -1,7 +1,7 @@
 /// The first text that a browser would show of an HTML page. It takes the page in pieces, and keeps none of the markup, because thousands
 /// of targets can fail at once.
 public struct VisibleText: Sendable {
-    /// One line for each block of the page.
+    /// The text so far, with one line for each block of the page.
     public private(set) var bytes: [UInt8] = []
     private let limit: Int
     private var unread: Int = VisibleText.maximumMarkupBytes
@@ -11,7 +11,7 @@ public struct VisibleText: Sendable {
 
     private enum State {
         case text, name
-        /// With its last byte that is no space.
+        /// Inside a tag, after its name. `last` is the latest byte that is not a space.
         case attributes(last: Unicode.Scalar)
         case quoted(UInt8)
         case skipping(until: [UInt8])
@@ -21,7 +21,7 @@ public struct VisibleText: Sendable {
     private static let longestWord: Int = 12
     private static let hidden: Set<String> = ["script", "style", "svg", "template"]
     private static let inline: Set<String> = ["a", "b", "code", "em", "font", "i", "small", "span", "strong", "tt", "u", "wbr"]
-    /// They stay on the line before, so that a value is masked by the name in the cell beside it.
+    /// These tags start no new line, so that masking sees a value together with the name in the cell beside it.
     private static let cells: Set<String> = ["td", "/td", "th", "/th", "/dt", "dd"]
 
     /// - Parameter limit: the most bytes of text to keep.
@@ -68,12 +68,12 @@ public struct VisibleText: Sendable {
 
     private mutating func endTag(closesItself: Bool = false) {
         let name: String = String(decoding: word, as: UTF8.self)
-        // Browsers ignore the slash in an element of HTML itself, such as a script.
+        // Only `svg` can close itself. Browsers ignore the slash in an element of HTML itself, such as a script.
         let hidesContent: Bool = Self.hidden.contains(name) && !(closesItself && name == "svg")
         state = hidesContent ? .skipping(until: Array("</\(name)".utf8)) : .text
         guard !Self.inline.contains(String(name.drop { $0 == "/" })) else { return }
         if bytes.last == UInt8(ascii: " ") { bytes.removeLast() }
-        // Masking knows a value by the sign behind its name, on the same line.
+        // Masking recognises a value by the `:` or `=` after its name, so both must stay on one line.
         let endsName: Bool = bytes.last.map(":=".utf8.contains) ?? false
         let followsCell: Bool = (name == "td" || name == "dd") && bytes.last.map { $0 != UInt8(ascii: "\n") } == true
         if followsCell, !endsName, bytes.count + 1 < limit { bytes.append(UInt8(ascii: ":")) }
@@ -85,7 +85,7 @@ public struct VisibleText: Sendable {
         if let last = bytes.last, last != UInt8(ascii: "\n") { bytes.append(UInt8(ascii: separator)) }
     }
 
-    /// - Returns: whether the text ends in an entity without its semicolon.
+    /// - Returns: whether the text ended in an HTML entity, still without its semicolon, which has now been replaced.
     private mutating func replaceEntity() -> Bool {
         guard let start = bytes.suffix(Self.longestWord).lastIndex(of: UInt8(ascii: "&")) else { return false }
         guard let scalar = WesternText.entity(String(decoding: bytes[(start + 1)...], as: UTF8.self)) else { return false }

@@ -1,6 +1,6 @@
 /// The characters that pages write in another way than UTF-8: as Windows-1252, or as an entity of HTML.
 public enum WesternText {
-    /// What Windows-1252 has from 0x80 on. From 0xA0 on, it equals Unicode.
+    /// The characters of Windows-1252 from 0x80 to 0x9F. From 0xA0 on, the encoding equals Unicode.
     private static let windowsScalars: [Unicode.Scalar] = Array("€�‚ƒ„…†‡ˆ‰Š‹Œ�Ž��‘’“”•–—˜™š›œ�žŸ".unicodeScalars)
     /// The entities from U+00A1 on.
     private static let latinNames: [Substring] = """
@@ -17,7 +17,7 @@ public enum WesternText {
         "larr": "←", "rarr": "→", "minus": "−",
     ]
 
-    /// Reads UTF-8, and each byte that is none as Windows-1252. A page's declared charset is often missing or wrong.
+    /// Decodes UTF-8, and reads each invalid byte as Windows-1252. A page's declared charset is often missing or wrong.
     public static func decode(_ bytes: ArraySlice<UInt8>) -> String {
         var text: String.UnicodeScalarView = String.UnicodeScalarView()
         var rest: ArraySlice<UInt8> = bytes

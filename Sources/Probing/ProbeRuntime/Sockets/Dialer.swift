@@ -43,7 +43,7 @@ final class Dialer {
         if !waiting.isEmpty { run.schedule(after: Dialer.headStart, dialNext) }
         guard run.request.isBuiltIn, run.request.connectTimeout < Dialer.shortTimeout else { return }
         run.schedule(after: Dialer.secondAttemptDelay) { [self] in
-            // If it cannot begin, the first attempt decides.
+            // If the second attempt cannot begin, the first one decides.
             if !run.hasConnected, attempts.contains(where: \.isOpen), run.worker.environment.sockets.isPlentiful { _ = dial(address) }
         }
     }
@@ -66,7 +66,7 @@ final class Dialer {
 
     private func decided(_ socket: ProbeSocket, _ events: IOLoop.Events) {
         let code = events.isDisjoint(with: [.error, .hangUp]) ? 0 : socket.pendingError
-        // A server that accepts and then hangs up was there.
+        // A server that accepts and then hangs up still counts as connected.
         guard code == 0 || code == ECONNRESET || code == EPIPE else {
             for attempt in attempts where attempt.address == socket.address { attempt.close() }
             return failed(SocketError(code), at: socket.address)

@@ -5,7 +5,7 @@ public import ProbeOptions
 
 /// A byte stream to a target, with any layers of TLS; confined to the thread of its run.
 ///
-/// No callback runs from inside a call to it, and it reads at most 64 KiB in one turn of the loop.
+/// No callback runs from inside a call to the connection. The connection reads at most 64 KiB in one turn of the loop.
 public final class ProbeConnection {
     /// Whether a reset calls `end` instead of failing the run. A server that responds without reading the request ends that way.
     public var treatsResetAsEnd = false
@@ -13,16 +13,16 @@ public final class ProbeConnection {
     public var isResetExpected: Bool = false
 
     private let socket: ProbeSocket
-    /// The first is next to the socket. There are two behind an HTTPS proxy.
+    /// The TLS layers, beginning with the one next to the socket. There are two behind an HTTPS proxy.
     private var layers: [TLSLayer] = []
     private var onData: (([UInt8]) -> Void)?
     private var onEnd: (() -> Void)?
     private var onHandshake: ((TLSFacts) -> Void)?
-    /// Decrypted, and not delivered yet.
+    /// Received bytes that are decrypted, and not delivered yet.
     private var incoming: [UInt8] = []
-    /// Encrypted, and not taken by the kernel yet.
+    /// Bytes to send that are encrypted, and not taken by the kernel yet.
     private var outgoing: ArraySlice<UInt8> = []
-    /// What follows `incoming`; nil while more may come.
+    /// How the stream ends after `incoming`; nil while more bytes may come.
     private var ending: Ending?
     /// An error that is reported once all that came before it was read.
     private var deferredError: Int32
@@ -43,9 +43,9 @@ public final class ProbeConnection {
         case broken(Int32)
     }
 
-    /// A target could otherwise ask for replies, such as to HTTP/2 pings, and never read them.
+    /// Limits `backlog`. A target could otherwise ask for replies, such as to HTTP/2 pings, and never read them.
     private static let maximumBacklog = 8 << 20
-    /// Of the search for a certificate path: a few signatures.
+    /// The cost of the search for a certificate path: a few signatures.
     private static let searchCost: Int = 1 << 22
 
     private var run: ProbeRun { socket.run }
@@ -82,7 +82,7 @@ public final class ProbeConnection {
         scheduleIfNeeded()
     }
 
-    /// Shakes hands, inside any TLS that is there already. It removes the receivers.
+    /// Starts a TLS handshake, inside any existing TLS layer. This removes the callbacks that `receive` has set.
     ///
     /// - Parameter serverName: the name or IP address that the certificate must have. The caller applies `options.serverName`.
     public func startTLS(_ options: TLSOptions, serverName: String, alpn: [String] = [], then: @escaping (TLSFacts) -> Void) {
@@ -109,7 +109,7 @@ public final class ProbeConnection {
         } catch {
             return run.giveUp(error)
         }
-        // What came before the handshake must not pass for protected.
+        // Drop the bytes received before the handshake, so that they cannot pass for data protected by TLS.
         (onData, onEnd, onHandshake, incoming, isPaused) = (nil, nil, then, [], false)
         awaitsResponse = true
         decrypt([])
@@ -117,12 +117,12 @@ public final class ProbeConnection {
         scheduleIfNeeded()
     }
 
-    /// The run closes its connections itself when it finishes.
+    /// Closes the connection early. The run closes its connections itself when it finishes.
     public func close() { socket.close() }
 
     // MARK: Events
 
-    /// What the callbacks send leaves in one write at the end.
+    /// Handles the socket's events. All that the callbacks send goes out in one write at the end.
     func handle(_ events: IOLoop.Events, after first: () -> Void = {}) {
         ready.formUnion(events.isDisjoint(with: [.error, .hangUp]) ? events : events.union([.read, .hangUp]))
         isHandling = true
@@ -151,7 +151,7 @@ public final class ProbeConnection {
         let code = count < 0 ? errno : deferredError
         if count > 0 {
             run.traffic.receivedBytes += count
-            // After a short read, more data gives another event. An end that was reported already does not.
+            // After a short read, wait for the next event. But keep reading after a hang-up, because that is not reported again.
             if count < ProbeWorker.bytesPerTurn, !ready.contains(.hangUp) { ready.remove(.read) }
             decrypt(worker.scratch[..<count])
         } else if code == EAGAIN {
@@ -204,7 +204,7 @@ public final class ProbeConnection {
 
     private func enqueue(_ bytes: [UInt8]) {
         guard !bytes.isEmpty else { return }
-        // A slice that outgrows its storage leaves the sent bytes behind.
+        // Sent bytes do not pile up, because a slice drops them when it outgrows its storage.
         if outgoing.isEmpty { outgoing = bytes[...] } else { outgoing += bytes }
     }
 
@@ -228,7 +228,7 @@ public final class ProbeConnection {
             outgoing = outgoing.dropFirst(max(0, count))
             ready.remove(.write)
         } else {
-            // The server may have said why before it hung up, so reading goes on.
+            // Keep reading after a failed write, because the server may have sent its reason before it hung up.
             outgoing = []
             if deferredError == 0 { deferredError = code }
         }

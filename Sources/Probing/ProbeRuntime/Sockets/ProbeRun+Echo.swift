@@ -8,7 +8,7 @@ public struct EchoOptions: Sendable {
     public var payloadSize = 28
     /// Nil for the system's default.
     public var hopLimit: UInt8?
-    /// Only for IPv4.
+    /// Sets the Don't Fragment bit, which only IPv4 has.
     public var dontFragment = false
 
     public init() {}
@@ -46,7 +46,8 @@ extension ProbeRun {
         }
     }
 
-    /// The kernel permits the first kind to the groups in `net.ipv4.ping_group_range`, and the second with CAP_NET_RAW.
+    /// Opens a datagram socket, or else a raw one. The kernel permits the first kind to the groups in `net.ipv4.ping_group_range`, and the
+    /// second with CAP_NET_RAW.
     private func openEchoSocket(to address: NetworkAddress) throws(SocketError) -> (ProbeSocket, isRaw: Bool) {
         let number = Int32(address.isIPv6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP)
         do throws(SocketError) {

@@ -6,9 +6,9 @@ import NameResolution
 /// A non-blocking socket to one address, which closes when its run finishes.
 final class ProbeSocket {
     let run: ProbeRun
-    /// Nil for a socket in the file system.
+    /// Nil for a Unix socket.
     let address: NetworkAddress?
-    /// -1 once it is closed.
+    /// The file descriptor, or -1 once the socket is closed.
     private(set) var descriptor: Int32
     var onEvents: ((IOLoop.Events) -> Void)?
     var beforeClose: (() -> SocketCloser.Manner)?
@@ -33,13 +33,13 @@ final class ProbeSocket {
 
     var isOpen: Bool { descriptor >= 0 }
 
-    /// Reading it clears it.
+    /// The socket's `SO_ERROR`. Reading this property clears the error.
     var pendingError: Int32 {
         var (error, size) = (Int32(0), socklen_t(MemoryLayout<Int32>.size))
         return unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : errno
     }
 
-    /// - Returns: whether the kernel took it.
+    /// - Returns: whether the kernel accepted the option.
     @discardableResult func setOption(_ level: Int, _ name: Int32, to value: Int32) -> Bool {
         var value = value
         return unsafe setsockopt(descriptor, Int32(level), name, &value, socklen_t(MemoryLayout<Int32>.size)) == 0
@@ -76,7 +76,7 @@ final class ProbeSocket {
         guard source.isIPv6 == address?.isIPv6 else {
             throw .target(TargetProblem(.unreachable), "source_ip_address is of the other IP version")
         }
-        // Otherwise each connection takes a port that no other destination can share.
+        // Let `connect` choose the port. Otherwise each connection takes a port that no other destination can share.
         if isStream { setOption(IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, to: 1) }
         let code = unsafe source.withSocketAddress(port: 0) { unsafe Glibc.bind(descriptor, $0, $1) == 0 ? 0 : errno }
         guard code == 0 else { throw .prober(.other("source_ip_address \(source) cannot be used on this machine: \(systemReason(code))")) }

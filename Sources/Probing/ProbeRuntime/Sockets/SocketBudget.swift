@@ -6,7 +6,7 @@ public final class SocketBudget: Sendable {
     private let maximum: Int
     private let used = Atomic(0)
 
-    /// The shares of the process's descriptors.
+    /// How the process's descriptors are divided between one-off and scheduled probes.
     public static let forOneOffProbes = min(available / 4, 4_096)
     public static let forScheduledProbes = available - forOneOffProbes
 
@@ -15,7 +15,7 @@ public final class SocketBudget: Sendable {
 
     init(maximum: Int) { self.maximum = maximum }
 
-    /// Whether a socket that a probe can do without leaves plenty for the others.
+    /// Whether less than half of the budget is used, so that a probe may hold a socket that it could do without.
     var isPlentiful: Bool { used.load(ordering: .relaxed) < maximum / 2 }
 
     func take() -> Bool {

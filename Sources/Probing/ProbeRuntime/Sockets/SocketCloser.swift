@@ -18,7 +18,8 @@ final class SocketCloser {
     enum Manner {
         case orderly
         case reset
-        /// For a server that has responded, and may be about to close. Two FINs that cross are an orderly close.
+        /// Resets after a short wait for a server that has responded and may be about to close. Without the wait, two FINs could cross,
+        /// which is an orderly close.
         case resetAfterServer
         /// An orderly close that also finds out whether the server is quiet, and tells the request's later probes.
         case trial(ProbeRequest)
@@ -26,13 +27,13 @@ final class SocketCloser {
 
     /// What a trial has shown about a server.
     struct Lesson {
-        /// Whether it has closed in time after the client, without a greeting.
+        /// Whether the server closed its side in time after the probe did, without sending a greeting.
         let isQuiet: Bool
         /// When the trial is repeated, because the server may only have been busy, or another one may have taken its place.
         let until: Int64
     }
 
-    /// A server that closes by itself does so right after its response.
+    /// How long `resetAfterServer` waits. A server that closes by itself does so right after its response.
     private static let waitForServer: Int64 = 50 * MonotonicClock.millisecond
     private static let longestTrial: Int64 = MonotonicClock.second
     private static let betweenTrials: Int64 = 300 * MonotonicClock.second
@@ -42,7 +43,7 @@ final class SocketCloser {
         self.budget = budget
     }
 
-    /// For a connection on which neither side has sent anything.
+    /// Chooses how to close a connection on which neither side has sent anything.
     func mannerOfUnusedConnection(of request: ProbeRequest) -> Manner {
         if let lesson = request.lessons.withLock({ $0.closing }), loop.now < lesson.until { return lesson.isQuiet ? .reset : .orderly }
         return budget.isPlentiful ? .trial(request) : .orderly
@@ -61,7 +62,7 @@ final class SocketCloser {
         case .resetAfterServer:
             waiting[descriptor] = loop.schedule(at: loop.now + SocketCloser.waitForServer) { [self] in
                 waiting[descriptor] = nil
-                // Closing with unread bytes would send the reset without a FIN. With this flag, TCP discards them.
+                // Discard unread bytes with `MSG_TRUNC`, because closing with them would send the reset without a FIN.
                 recv(descriptor, nil, ProbeWorker.bytesPerTurn, Int32(MSG_TRUNC))
                 close(descriptor, .reset)
             }

@@ -10,12 +10,12 @@ enum SocketError: Error, Equatable {
 
     /// - Parameters:
     ///   - code: a value of `errno`.
-    ///   - isIPv6: whether the target's address is, for an error of a call that has sent nothing.
+    ///   - isIPv6: whether the target's address is IPv6. Pass it only for the error of a call that has sent nothing.
     init(_ code: Int32, isIPv6: Bool = false) {
         let words = systemReason(code)
         let reason = words.prefix(1).lowercased() + words.dropFirst()
         switch code {
-        // IPv6 has no route, is turned off, or is not in the kernel. This machine can judge all other targets.
+        // IPv6 has no route, is turned off, or is not in the kernel. That is no shortage, because this machine can judge all other targets.
         case ENETUNREACH where isIPv6, EADDRNOTAVAIL where isIPv6, EAFNOSUPPORT where isIPv6:
             self = .target(TargetProblem(.unreachable), "this node has no IPv6 route to it (\(reason))")
         case EMFILE, ENFILE, ENOBUFS, ENOMEM, ENOSPC, EADDRNOTAVAIL, EADDRINUSE, ENETDOWN, EAGAIN: self = .prober(.shortage(words))

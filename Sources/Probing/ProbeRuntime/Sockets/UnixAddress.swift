@@ -14,7 +14,7 @@ public struct UnixAddress: Sendable {
         self.path = path
     }
 
-    /// Hands over the address as system calls want it.
+    /// Calls `body` with the address as a `sockaddr`, for a system call.
     public func withSocketAddress<Result>(_ body: (UnsafePointer<sockaddr>, socklen_t) -> Result) -> Result {
         var address = sockaddr_un()
         address.sun_family = sa_family_t(AF_UNIX)
@@ -26,7 +26,7 @@ public struct UnixAddress: Sendable {
 }
 
 extension ProbeRun {
-    /// Such a connection succeeds or fails at once. The detail of a failure is the system's text for `errno`.
+    /// Connects to a Unix socket, which succeeds or fails at once. The detail of a failure is the system's text for `errno`.
     public func connect(to address: UnixAddress, then: @escaping (ProbeConnection) -> Void) {
         begin("connect")
         do throws(SocketError) {

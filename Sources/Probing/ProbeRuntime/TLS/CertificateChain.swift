@@ -3,11 +3,11 @@ import ClusterHealth
 
 /// What the metrics say about a server's certificates. Times are seconds since 1970, and texts describe the leaf.
 final class CertificateChain: Sendable {
-    /// Among those that the server sent.
+    /// The earliest expiry among the certificates that the server sent.
     let earliestExpiry: Int64
-    /// What to warn of. Servers keep sending certificates that no client needs, and those do not count.
+    /// The certificates that count for the expiry warning. Servers keep sending certificates that no client needs, and those do not count.
     let shown: ShownCertificates
-    /// Of the valid path that lasts longest; nil when the chain was not verified.
+    /// The expiry of the valid path that lasts longest; nil when the chain was not verified.
     let verifiedExpiry: Int64?
     let fingerprint: String
     let subject: String
@@ -25,7 +25,7 @@ final class CertificateChain: Sendable {
         serialNumber = hexadecimal(leaf.values(QUORUM_FIELD_SERIAL).flatMap(\.bytes).drop { $0 == 0 })
     }
 
-    /// Roughly, in bytes.
+    /// An estimate of this object's memory, in bytes.
     var size: Int { [subject, issuer, dnsNames, serialNumber].reduce(512) { $0 + $1.utf8.count } }
 }
 
@@ -37,7 +37,7 @@ extension ShownCertificates {
     }
 }
 
-/// What the C side reports of certificates.
+/// The certificate fields that `CProbeTLS` reports.
 struct CertificateFields: Sendable {
     private var all: [(field: Int, oid: String, bytes: [UInt8])] = []
 

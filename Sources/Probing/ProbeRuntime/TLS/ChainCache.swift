@@ -7,7 +7,7 @@ final class ChainCache: Sendable {
     /// SHA-256 of all certificates that the server sent.
     typealias Digest = SIMD4<UInt64>
 
-    /// Whom a chain was checked for.
+    /// The host that a chain was verified for.
     struct Subject: Hashable {
         var host: String
         var acceptsCommonName: Bool
@@ -18,7 +18,8 @@ final class ChainCache: Sendable {
         var subjects: Set<Subject> = []
         var acceptedAt: Int64
 
-        /// A clock that was set back may be before the certificates' start.
+        /// Whether the entry is still valid. It is not if the clock was set back, because the certificates may not be
+        /// valid yet at that time.
         func holds(at now: Int64) -> Bool { acceptedAt <= now && now < chain.verifiedExpiry ?? .max }
     }
 
@@ -27,7 +28,7 @@ final class ChainCache: Sendable {
 
     private static let maximumRefused: Int = 32_768
     private static let refusalSeconds: Int64 = 300
-    /// By estimate. A full cache starts afresh.
+    /// The limit of the cache's estimated size. A full cache is emptied.
     private static let maximumBytes = 16 << 20
 
     func accepted(_ digest: Digest, for subject: Subject, at now: Int64) -> CertificateChain? {
@@ -37,7 +38,7 @@ final class ChainCache: Sendable {
         }
     }
 
-    /// Whether a search for a path has just failed. A down target would otherwise cause one with each probe.
+    /// Whether a search for a valid path has failed recently. Without this memory, a down target would cause a search with each probe.
     func hasNoPath(_ digest: Digest, at now: Int64) -> Bool {
         refusedAt.withLock { $0[digest] }.map { (0..<ChainCache.refusalSeconds).contains(now - $0) } ?? false
     }

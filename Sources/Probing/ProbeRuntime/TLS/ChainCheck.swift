@@ -3,7 +3,7 @@ import CProbeTLS
 
 /// The certificates that a server has sent, parsed.
 ///
-/// It is `Sendable` because nothing changes them, and OpenSSL locks what it caches in them.
+/// The class is `Sendable` because nothing changes the certificates, and OpenSSL locks what it caches in them.
 @safe final class SentChain: @unchecked Sendable {
     let parsed: OpaquePointer
 
@@ -50,13 +50,13 @@ struct ChainCheck: Sendable {
 
     var needsSearch: Bool { pending != nil }
 
-    /// Nil when it is refused.
+    /// The accepted chain; nil if the chain is refused.
     var accepted: CertificateChain? {
         problem != nil
             ? nil : CertificateChain(leaf, earliestExpiry: earliestExpiry, leafTerm: leafTerm, verifiedTerm: verifiedTerm)
     }
 
-    /// Never call it on a loop.
+    /// Tries all certificate paths. Never call this on an event loop.
     func searched() -> ChainCheck {
         var check: ChainCheck = self
         guard let (sent, trust) = check.pending.take() else { return check }
@@ -66,7 +66,7 @@ struct ChainCheck: Sendable {
         return check
     }
 
-    /// Go's wildcard, which also stands for a label with an underscore, and under a top-level domain.
+    /// Matches a wildcard name as Go does: `*` also stands for a label with an underscore, and is allowed right under a top-level domain.
     private static func matches(_ pattern: ArraySlice<UInt8>, _ host: String) -> Bool {
         let label: String.UTF8View.SubSequence = host.utf8.prefix { $0 != UInt8(ascii: ".") }
         return pattern.starts(with: "*.".utf8) && !label.isEmpty

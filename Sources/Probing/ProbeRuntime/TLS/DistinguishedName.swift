@@ -27,7 +27,7 @@ enum DistinguishedName {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// In DER, as a PrintableString or else a UTF8String.
+    /// Encodes a value in DER, as a PrintableString or else a UTF8String.
     private static func encoded(_ value: [UInt8]) -> [UInt8] {
         let digits = [16, 8, 0].map { (shift: Int) in UInt8(truncatingIfNeeded: value.count >> shift) }.drop { $0 == 0 }
         let length: [UInt8] = value.count < 128 ? [UInt8(value.count)] : [0x80 | UInt8(digits.count)] + digits

@@ -36,15 +36,15 @@ final class TLSClient: Sendable {
 final class TLSClients: Sendable {
     private let systemFile: String?
     private let unverifiedChains = ChainCache()
-    /// Not a dictionary: hashing reads a whole CA bundle, while comparing a string with itself reads nothing.
+    /// The cached clients. A dictionary would read a whole CA bundle for each hash, while comparing a string with itself reads nothing.
     private let entries = Mutex<[Entry]>([])
-    /// Held while a client is made, which may wait for the disk.
+    /// The system's CAs. The lock is held while a client is made, which may wait for the disk.
     private let system = Mutex<TrustStore?>(nil)
 
     private typealias Entry = (options: TLSOptions, client: Result<TLSClient, ProbeObstacle>, until: Int64)
 
     private static let maximumEntries = 256
-    /// The system renews its CAs, so they are read again.
+    /// After this time a client is made again, because the system may have updated its CAs.
     private static let lifetime = 3_600 * MonotonicClock.second
     private static let retryDelay = MonotonicClock.second
 
@@ -52,14 +52,15 @@ final class TLSClients: Sendable {
 
     /// The client for these options if there is one. It never blocks.
     ///
-    /// - Returns: also whether the caller should have it made again. Meanwhile it stays in use, so that a hung disk stops no probe.
+    /// - Returns: the client, and whether the caller should renew it with `make`. The old client stays in use meanwhile, so that a hung
+    ///   disk stops no probe.
     func known(for wanted: TLSOptions) -> (client: Result<TLSClient, ProbeObstacle>, isDue: Bool)? {
         var options = wanted
         options.serverName = nil
         let now = MonotonicClock.now
         return entries.withLock { entries in
             guard let index = entries.firstIndex(where: { $0.options == options }) else { return nil }
-            // After a reload the strings are equal, but no longer the same.
+            // Keep the caller's strings. After a reload they are equal to the old ones but share no storage, which makes comparing slow.
             entries[index].options = options
             let isDue = now >= entries[index].until
             if isDue { entries[index].until = now + TLSClients.retryDelay }
@@ -69,7 +70,7 @@ final class TLSClients: Sendable {
 
     /// Makes a client, which may read the system's CAs. Never call it on a loop.
     ///
-    /// - Parameter again: also when there is one.
+    /// - Parameter again: whether to replace a client that is already cached.
     func make(for wanted: TLSOptions, again: Bool) -> Result<TLSClient, ProbeObstacle> {
         var options = wanted
         options.serverName = nil

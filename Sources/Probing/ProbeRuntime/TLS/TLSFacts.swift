@@ -6,18 +6,18 @@ public struct TLSFacts: Sendable {
     public let alpn: String?
     let chain: CertificateChain
     let versionNumber: UInt16
-    /// IANA's name.
+    /// IANA's name of the cipher suite.
     public let cipher: String
 
     /// Go's zero time, which blackbox_exporter gives for a chain that was not verified.
     private static let unverified: Int64 = -62_135_596_800
 
-    /// Such as `TLS 1.3`.
+    /// The protocol version, such as `TLS 1.3`.
     public var version: String { "TLS 1.\(Int(versionNumber) - 0x301)" }
-    /// Among the certificates that the server sent, in seconds since 1970.
+    /// The earliest expiry among the certificates that the server sent, in seconds since 1970.
     public var earliestExpiry: Int64 { chain.earliestExpiry }
 
-    /// All but the cipher.
+    /// All TLS samples except `cipherSample`.
     public var samples: [ProbeSample] { [earliestExpirySample, lastChainExpirySample, chainInfoSample, versionSample] }
 
     public var earliestExpirySample: ProbeSample {

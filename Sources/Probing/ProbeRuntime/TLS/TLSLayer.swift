@@ -14,14 +14,14 @@ final class TLSLayer {
     private var chain: CertificateChain?
     private var hasReceivedData = false
     private var digest: ChainCache.Digest = ChainCache.Digest()
-    /// The handshake stands still until the caller has searched it, and has passed it to `judge`.
+    /// A check that needs a search of all certificate paths. The handshake waits until the caller passes the search's result to `judge`.
     private(set) var pendingCheck: ChainCheck?
     /// Set once the handshake is complete.
     private(set) var facts: TLSFacts?
-    /// Known also when the certificate is refused.
+    /// The server's certificates, which are known even if they are refused.
     private(set) var certificates: ShownCertificates?
     private(set) var failure: (problem: TargetProblem, detail: String)?
-    /// The server has announced its end.
+    /// Whether the server has announced the end of the TLS session.
     var isClosed: Bool { session.hasEnded }
 
     private static let malformed: String = "the server's certificate is malformed"
@@ -70,7 +70,7 @@ final class TLSLayer {
         return facts == nil ? [] : data
     }
 
-    /// A failure is reported with the next input.
+    /// Encrypts data for `takeOutput`. A failure is reported with the next input.
     func encrypt(_ data: [UInt8]) {
         do { try session.encrypt(data[...]) } catch { fail(error) }
     }
@@ -82,7 +82,7 @@ final class TLSLayer {
 
     // MARK: Causes
 
-    /// What it means when the connection ends now; nil when TLS has nothing to do with it.
+    /// The failure's detail if the connection closes now; nil if TLS has nothing to do with the close.
     var causeOfEarlyClose: String? {
         if mayLackCertificate { return "the server asked for a client certificate, and then closed the connection" }
         guard facts == nil else { return session.isInsideRecord ? "the connection closed in the middle of a TLS record" : nil }

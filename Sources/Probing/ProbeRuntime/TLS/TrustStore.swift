@@ -11,7 +11,7 @@ import Glibc
 @safe final class TrustStore: @unchecked Sendable {
     let store: OpaquePointer
     let chains: ChainCache = ChainCache()
-    /// Of the PEM text.
+    /// The digest of the PEM text.
     private let digest: ChainCache.Digest
 
     /// Where the distributions keep their CA bundle. OpenSSL knows only the path of the one that built it.
@@ -27,16 +27,17 @@ import Glibc
 
     deinit { unsafe quorum_trust_free(store) }
 
-    /// Nil when the text has no certificate.
+    /// The store for a PEM text; nil when the text has no certificate.
     ///
-    /// - Parameter known: one with the same text is returned, because verifying all its chains again can triple a node's CPU time.
+    /// - Parameter known: the existing stores. One with the same text is reused, because verifying all its chains again
+    ///   can triple a node's CPU time.
     static func of(_ pem: [UInt8], known: [TrustStore]) -> TrustStore? {
         var digest: ChainCache.Digest = ChainCache.Digest()
         let hasDigest: Bool = unsafe withUnsafeMutableBytes(of: &digest) { unsafe quorum_chain_digest(pem, pem.count, $0.baseAddress) == 1 }
         return known.first { hasDigest && $0.digest == digest } ?? TrustStore(pem, digest: digest)
     }
 
-    /// Waits for the disk. Empty when the bundle cannot be read.
+    /// Reads the system's CA bundle, which blocks on the disk. The result is empty if the bundle cannot be read.
     ///
     /// - Parameter file: nil for `SSL_CERT_FILE`, or else the distribution's bundle.
     static func systemBundle(_ file: String?) -> [UInt8] {
