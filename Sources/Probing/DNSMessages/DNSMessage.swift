@@ -11,7 +11,7 @@ public struct DNSMessage: Sendable {
         public let type: RecordType
         public let recordClass: RecordClass
         public let ttlSeconds: UInt32
-        /// Its indices are offsets in the message.
+        /// The record's data. The slice's indices are offsets in the message.
         public let data: ArraySlice<UInt8>
         let nameOffset: Int
     }
@@ -39,13 +39,13 @@ public struct DNSMessage: Sendable {
     /// Whether the server has neither authority for the name nor recursion, so that an empty response says nothing.
     public var isLame: Bool { bytes[2] & 0x04 == 0 && bytes[3] & 0x80 == 0 }
 
-    /// Includes the upper bits that EDNS adds. Source: RFC 6891, §6.1.3.
+    /// The response code, with the upper bits that EDNS adds. Source: RFC 6891, §6.1.3.
     public var responseCode: ResponseCode {
         let upper = additionals.last { $0.type == .opt }.map { UInt16($0.ttlSeconds >> 24) } ?? 0
         return ResponseCode(upper << 4 | UInt16(bytes[3] & 0x0F))
     }
 
-    /// Of the last SOA record among the answers.
+    /// The serial number of the last SOA record among the answers.
     public var zoneSerial: UInt32? {
         answers.last { $0.type == .soa }.map { UInt32($0.data.suffix(20).prefix(4).bigEndianValue) }
     }

@@ -4,9 +4,9 @@ import Glibc
 /// A part of a record's data.
 enum Field {
     case u8, u16, u32, ipv4, ipv6, name, type, time, location
-    /// These start with their length.
+    /// Fields that start with their length.
     case string, word, salt, hash
-    /// These take the rest of the data.
+    /// Fields that take the rest of the record's data.
     case strings, quotedRest, hex, upperHex, dashedHex, base64, types, parameters
 }
 
@@ -63,7 +63,7 @@ struct FieldReader {
 
     private mutating func counted(lengthSize: Int = 1) -> ArraySlice<UInt8>? { number(lengthSize).flatMap { take($0) } }
 
-    /// - Parameter item: takes at least one byte.
+    /// - Parameter item: reads one item. It must consume at least one byte.
     private mutating func list(_ separator: String, _ item: (inout FieldReader) -> String?) -> String? {
         var items: [String] = []
         while !rest.isEmpty {

@@ -8,7 +8,7 @@ public struct RecordClass: Equatable, Sendable, CustomStringConvertible {
     init(_ number: UInt16) { self.number = number }
 
     public init?(name: String) {
-        // Accepted but never printed, because a type has the same name.
+        // The class name `ANY` is accepted but never printed, because a record type has the same name.
         guard let number = name == "ANY" ? 255 : RecordClass.names.first(where: { $0.value == name })?.key else { return nil }
         self.number = number
     }

@@ -3,7 +3,7 @@ import Glibc
 
 /// The ways in which a zone file spells bytes.
 extension ArraySlice<UInt8> {
-    /// Of at most four bytes.
+    /// The bytes as a big-endian number. The slice must have at most four bytes.
     var bigEndianValue: Int { reduce(0) { $0 << 8 | Int($1) } }
 
     var hex: String { map { Int($0).padded(to: 2, radix: 16) }.joined() }
@@ -16,7 +16,7 @@ extension ArraySlice<UInt8> {
         return length < 0 ? nil : String(decoding: text[..<length], as: UTF8.self)
     }
 
-    /// Without padding. Source: RFC 4648, §7.
+    /// The bytes in base32hex, without padding. Source: RFC 4648, §7.
     var base32Hex: String {
         let padded = Array(self) + [0]
         return stride(from: 0, to: count * 8, by: 5).map { (bit: Int) in

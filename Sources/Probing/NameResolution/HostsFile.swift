@@ -15,7 +15,7 @@ struct HostsFile {
         }
     }
 
-    /// `localhost` and the names below it need no line. Source: RFC 6761, §6.3.
+    /// Looks up a host. `localhost` and its subdomains resolve to loopback if the file lacks them. Source: RFC 6761, §6.3.
     func addresses(of host: String) -> [NetworkAddress]? {
         let name = HostsFile.key(host)
         return names[name] ?? (name == "localhost" || name.hasSuffix(".localhost") ? HostsFile.loopback : nil)

@@ -3,8 +3,9 @@ import Synchronization
 
 /// Sends the queries of one lookup of a `.local` name, and corrects the two replies that mislead where mDNS is in use.
 ///
-/// A wildcard in a search domain has an address for every host, so mDNS would never be asked. And systemd-resolved does not respond about
-/// a host that is off, as if it were dead itself. A control query, for a name that nobody has, tells each from the real thing.
+/// A wildcard in a search domain has an address for every host, so mDNS would never be asked. And systemd-resolved does not respond about a
+/// host that is off, as if it were dead itself. A control query for a random name tells a wildcard from a real record, and a host that is
+/// off from a dead resolver.
 final class LocalNameQueries: NameQueries {
     private let host: String
     private let configuration: ResolverConfiguration
@@ -17,7 +18,8 @@ final class LocalNameQueries: NameQueries {
         let family: AddressChoice.Family
     }
 
-    /// Whether these addresses below a search domain are a wildcard's. Keeping that saves a healthy name any further control query.
+    /// Whether the addresses found under a search domain come from a wildcard. The result is cached, so that a healthy name needs no
+    /// further control query.
     struct WildcardCheck {
         let addresses: Set<NetworkAddress>
         let isWildcard: Bool
@@ -46,7 +48,7 @@ final class LocalNameQueries: NameQueries {
             // Longer names, such as Kubernetes', belong to a name server, which can be dead while others respond.
             let mayBeMulticast: Bool = configuration.asksResolved && host.split(separator: ".").count == 2
             guard mayBeMulticast, reply == LocalNameQueries.silence else { return completion(reply) }
-            // Without mDNS, systemd-resolved refuses at once.
+            // The timeout shows that mDNS is in use, because systemd-resolved would otherwise refuse at once.
             usesMulticast = true
             // A name that has addresses keeps them, and its probes tell whether the host is off.
             let hasAddresses: Bool = resolver.cache.withLock { $0.names[host]?.families.isEmpty == false }
@@ -56,7 +58,8 @@ final class LocalNameQueries: NameQueries {
 
     func schedule(after delay: Int64, _ body: @escaping () -> Void) { servers.schedule(after: delay, body) }
 
-    /// A record of its own, such as `db.local.corp.example`, counts beside a wildcard if it has other addresses.
+    /// Replaces a wildcard's reply with `noData`. A real record, such as `db.local.corp.example`, still counts if its addresses differ from
+    /// the wildcard's.
     private func discardWildcard(in reply: Reply, to question: Question, _ completion: @escaping (Reply) -> Void) {
         let former: WildcardCheck? = resolver.cache.withLock { $0.names[host]?.wildcardChecks[question] }
         guard usesMulticast || former != nil, case .found(let found, let ttl) = reply else { return completion(reply) }
@@ -86,7 +89,7 @@ final class LocalNameQueries: NameQueries {
         let domain: String? = configuration.domains.first { $0 != "." && !LocalNameQueries.isLocal("." + $0) }
         servers.askControl(below: domain ?? "test", .v4) { [self] control in
             guard control.error == nil else { return completion(LocalNameQueries.silence) }
-            // Either may have returned only just now.
+            // Query the host again, because systemd-resolved or its upstream server may have recovered only just now.
             servers.query(host, .v4, known: .nothing) { completion($0 == LocalNameQueries.silence ? .noName : $0) }
         }
     }

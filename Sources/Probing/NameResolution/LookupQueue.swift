@@ -11,7 +11,7 @@ final class LookupQueue {
     private let reader = DispatchQueue(label: "resolver files")
     private var servers: NameServers
     private var upstream: UpstreamCheck
-    /// A queue as two stacks. The cache's size bounds it.
+    /// The lookups that wait to start, as a queue made of two stacks. The cache's size bounds the queue.
     private var incoming: [(host: String, askedAt: Int64)] = []
     private var outgoing: [(host: String, askedAt: Int64)] = []
     private var inFlight = 0
@@ -27,9 +27,9 @@ final class LookupQueue {
 
     private static let maximumInFlight = 1_024
     private static let maximumRouteChecks = 64
-    /// Only routes need this refresh, because a change of the file expires everything.
+    /// The TTL of addresses from the hosts file. It only refreshes their routes, because a change of the file expires all names anyway.
     private static let hostsTTLSeconds: UInt32 = 300
-    /// The C library tells no TTL.
+    /// The TTL of addresses from the C library, which reports none itself.
     private static let systemTTLSeconds: UInt32 = 60
     private static let systemFailure: NameLookup.Replies = both(.failed("the system's name service does not respond"))
 
@@ -37,7 +37,7 @@ final class LookupQueue {
         self.resolver = resolver
         self.loop = loop
         system = SystemLookupPool(resolver, on: loop)
-        // No lookup can begin without them, so this read holds up nothing.
+        // Reading the files here blocks the loop. That delays nothing, because no lookup can begin without them.
         files = ResolverFiles(resolver.settings)
         servers = NameServers(files.configuration, on: loop)
         upstream = UpstreamCheck(servers)
@@ -134,7 +134,7 @@ final class LookupQueue {
         conclude(host, askedAt: askedAt, replies, foundAs: name)
     }
 
-    /// - Parameter dns: has no address.
+    /// - Parameter dns: the name servers' replies, none of which has an address.
     /// - Returns: whether the C library is asked.
     private func askSystem(for host: String, askedAt: Int64, after dns: NameLookup.Replies) -> Bool {
         guard resolver.settings.systemScope.covers(host, services: files.services) else { return false }
@@ -143,13 +143,14 @@ final class LookupQueue {
         // While the name server is dead, mDNS would deny a name that only DNS has. Its last good addresses must stay.
         if hasDNSFailed, name.systemResult == nil, !name.families.isEmpty { return false }
         let wasMissing: Bool = name.systemResult == .missing
-        // Members keep their addresses too when multicast is lost or Avahi has stopped. A target would have to be down.
+        // The node's own servers keep their addresses when multicast is lost or Avahi has stopped, as members do. A
+        // target must go down instead.
         let keepsAddresses: Bool = resolver.settings.systemScope == .allNames && name.systemResult == .found
         func settle(_ result: CachedName.SystemResult, _ replies: NameLookup.Replies) {
             resolver.cache.withLock { $0.settledWithoutDNS(host, askedAt: askedAt, systemResult: result) }
             record(replies, of: host, askedAt: askedAt)
         }
-        // The C library goes on to DNS when Avahi has stopped. The final dot keeps it from the same wildcard.
+        // The C library falls back to DNS when Avahi has stopped. A final dot keeps it from finding the search domain's wildcard again.
         let spelling: String = name.wildcardChecks.values.contains(where: \.isWildcard) ? host + "." : host
         system.start(spelling, wasMissing: wasMissing) { [self] in
             // A host that is off stays down, however long the queue of such names is.

@@ -25,7 +25,7 @@ struct NameCache {
         return use(&names[host, default: CachedName()])
     }
 
-    /// Call it when a lookup goes to the name servers.
+    /// Chooses the queries that replace a search through all domains. Call this when a lookup goes to the name servers.
     /// - Returns: nil if a whole search is due.
     mutating func shortcut(for host: String, among candidates: [String]) -> NameLookup.Shortcut? {
         names[host]?.shortcut(among: candidates, budget: &searches)
@@ -75,7 +75,7 @@ struct NameCache {
         return health
     }
 
-    /// Drops the quarter that was used longest ago.
+    /// Drops the least recently used quarter of the names, except those with a lookup in flight.
     /// - Returns: whether there is room now.
     private mutating func evict(at now: Int64) -> Bool {
         guard now >= nextEviction else { return false }

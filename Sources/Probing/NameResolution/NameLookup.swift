@@ -6,7 +6,7 @@ final class NameLookup {
 
     /// The few queries that take the place of a whole search.
     struct Shortcut: Equatable {
-        /// In the order of the search.
+        /// The names to query, in the order of the search.
         let names: [String]
         let families: [AddressChoice.Family]
         /// Whether the lookup ends if none of the names has an address. Otherwise the whole search follows.
@@ -14,11 +14,11 @@ final class NameLookup {
     }
 
     private var steps: ArraySlice<(name: String, families: [AddressChoice.Family])>
-    /// The candidate that the user means, if known. When it does not exist, failures of the others do not hide that.
+    /// The qualified name that the user means, if known. If that name does not exist, the result is `noName` even if other queries fail.
     private let expected: String?
-    /// Whether `expected` has resolved before. When it fails, the search stops, because the rest name other hosts.
+    /// Whether `expected` has resolved before. If so, its failure stops the search, because the remaining candidates are other hosts.
     private let wasFound: Bool
-    /// Those in which `expected` has addresses.
+    /// The address families in which `expected` has addresses.
     private let families: [AddressChoice.Family]
     private let asksResolved: Bool
     private let queries: any NameQueries

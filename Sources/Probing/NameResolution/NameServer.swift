@@ -11,7 +11,7 @@ final class NameServer {
     private let usesTCP: Bool
     private let loop: IOLoop
     private let channel: ServerChannel
-    /// At most one is added in each `batchPeriod`, and it is closed when its queries have ended.
+    /// The channels that repeat slow queries. At most one is added in each `batchPeriod`, and it is closed when its queries have ended.
     private var slowChannels: [ServerChannel] = []
     private var batch: [Query] = []
     private var isClosed = false
@@ -29,7 +29,7 @@ final class NameServer {
         }
     }
 
-    /// A query is slow after one to two of these, which is before c-ares gives up.
+    /// A query without a response is repeated after one to two of these periods, which is before c-ares gives up.
     private static let batchPeriod = 300 * MonotonicClock.millisecond
 
     init(_ address: String, usesTCP: Bool, on loop: IOLoop) {

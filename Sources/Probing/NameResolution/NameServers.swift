@@ -2,9 +2,9 @@ import EventLoops
 
 /// Asks the name servers in order. The next one is asked when one fails or is slow, and a late response still counts.
 ///
-/// Servers may know different names, so the response of a later one waits for the earlier ones, unless that would slow a failover.
-/// For a name without addresses, the first response that has some counts. A silent server is awaited only before a known name counts
-/// as gone.
+/// Servers may know different names, so a later server's response waits for the earlier servers, unless that would slow a failover. For a
+/// name without cached addresses, the first response with addresses counts. The query waits for a dead server only before it declares a
+/// known name gone.
 struct NameServers: NameQueries {
     private let loop: IOLoop
     private let servers: [NameServer]
@@ -12,12 +12,13 @@ struct NameServers: NameQueries {
     static let noResponse = "the DNS resolver does not respond"
     private static let timeout = 7 * MonotonicClock.second
     private static let headStart = MonotonicClock.second
-    /// A server that has stopped responding stays first, because the next may not know the same names.
+    /// The head start of a server that has stopped responding. It is still asked first, because the next may not know the same names.
     private static let shortHeadStart = 100 * MonotonicClock.millisecond
-    /// How long the C library waits for one server. One that has responded to nothing for so long is dead. Source: resolv.conf(5).
+    /// How long the C library waits for one server. A server that has sent no response for this long counts as dead.
+    /// Source: resolv.conf(5).
     private static let serverTimeout: Int64 = 5 * MonotonicClock.second
 
-    /// What a name has resolved to before. Probes go on with its addresses, so waiting costs little.
+    /// Whether a name has resolved before, and in which family. Probes keep using its old addresses, so waiting costs little.
     enum Known { case nothing, otherFamily, thisFamily }
 
     private final class Query {
@@ -26,7 +27,7 @@ struct NameServers: NameQueries {
         let known: Known
         var completion: ((Reply) -> Void)?
         var timers: [IOLoop.Timer] = []
-        /// One for each server that has been asked.
+        /// One attempt for each server that has been asked.
         var attempts: [(sentAt: Int64, reply: Reply?)] = []
 
         init(name: String, family: AddressChoice.Family, known: Known, completion: @escaping (Reply) -> Void) {
@@ -36,7 +37,7 @@ struct NameServers: NameQueries {
             self.completion = completion
         }
 
-        /// Of the first server that has responded without an error.
+        /// The index and reply of the first server that has responded without an error.
         var best: (index: Int, reply: Reply)? {
             for (index, attempt) in attempts.enumerated() {
                 if let reply = attempt.reply, reply.error == nil { return (index, reply) }
@@ -90,9 +91,10 @@ struct NameServers: NameQueries {
     private func endOfWait(for index: Int, in query: Query, holding reply: Reply) -> Int64 {
         let sentAt: Int64 = query.attempts[index].sentAt
         switch (query.known, reply.isFound) {
-        // Probes have no other address.
+        // Do not wait, because probes have no cached address to use meanwhile.
         case (.nothing, true): return sentAt
-        // The target would go down, and a server also looks dead when it has only dropped the queries for one broken zone.
+        // Wait the whole timeout, because this reply would take the target down. A server that looks dead may only have dropped the queries
+        // for one broken zone.
         case (.thisFamily, false): return sentAt + NameServers.serverTimeout
         case (.otherFamily, false) where reply == .noName: return sentAt + NameServers.serverTimeout
         // A dead server must not delay each search domain, a family without addresses, or a host that has moved.

@@ -3,13 +3,13 @@ public import Glibc
 /// An IPv4 or IPv6 address without a port. Small, because thousands are kept.
 public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     public let isIPv6: Bool
-    /// Of a link-local address.
+    /// The scope ID of a link-local address.
     public let scope: UInt32
-    /// In the order of the network; an IPv4 address is in the first four bytes.
+    /// The address in network byte order. An IPv4 address is in the first four bytes.
     public let bytes: (UInt64, UInt64)
 
     /// - Parameter text: a numeric address.
-    /// - Returns: nil when it is a name.
+    /// - Returns: nil if the text is a name.
     public init?(numeric text: String) {
         var hints = unsafe addrinfo()
         unsafe hints.ai_flags = AI_NUMERICHOST
@@ -20,7 +20,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         unsafe self.init(found?.pointee.ai_addr)
     }
 
-    /// - Returns: nil unless it is an IPv4 or IPv6 address.
+    /// - Returns: nil unless the socket address is IPv4 or IPv6.
     init?(_ place: UnsafeMutablePointer<sockaddr>?) {
         guard let place = unsafe place else { return nil }
         var bytes: (UInt64, UInt64) = (0, 0)
@@ -37,7 +37,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         self.bytes = bytes
     }
 
-    /// - Returns: nil unless there are 4 or 16.
+    /// - Returns: nil unless there are 4 or 16 octets.
     public init?(octets: some Collection<UInt8>) {
         guard octets.count == 4 || octets.count == 16 else { return nil }
         var bytes: (UInt64, UInt64) = (0, 0)
@@ -47,7 +47,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
 
     public var octets: [UInt8] { unsafe withUnsafeBytes(of: bytes) { unsafe Array($0.prefix(isIPv6 ? 16 : 4)) } }
 
-    /// Without the scope.
+    /// The address as text, without the scope.
     public var description: String {
         var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
         unsafe inet_ntop(family, octets, &text, socklen_t(text.count))
@@ -56,10 +56,10 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
 
     public var family: Int32 { isIPv6 ? AF_INET6 : AF_INET }
 
-    /// Whether it is `0.0.0.0` or `::`, which the kernel takes for this machine.
+    /// Whether the address is `0.0.0.0` or `::`, which the kernel takes for this machine.
     public var isUnspecified: Bool { bytes.0 == 0 && bytes.1 == 0 }
 
-    /// Whether this machine has a route to it. Connecting a datagram socket sends nothing.
+    /// Whether this machine has a route to the address. The check connects a datagram socket, which sends nothing.
     public var isRoutable: Bool {
         let descriptor = socket(family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return errno != EAFNOSUPPORT }
@@ -67,7 +67,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         return unsafe withSocketAddress(port: 9) { unsafe connect(descriptor, $0, $1) } == 0
     }
 
-    /// Hands over the address with a port, as system calls want it.
+    /// Calls `body` with the address and port as a `sockaddr`, for a system call.
     public func withSocketAddress<Result>(port: UInt16, _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result) -> Result {
         if isIPv6 {
             var place = sockaddr_in6()

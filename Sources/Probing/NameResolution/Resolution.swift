@@ -1,6 +1,6 @@
 /// What is known of a name.
 public enum Resolution: Equatable, Sendable {
-    /// Never empty, the best first. The order stays when a name server rotates its records.
+    /// At least one address, the best first. The order stays the same when a name server rotates its records.
     case addresses([NetworkAddress])
     /// The name does not exist, or has no address of the chosen family. That is a failure of the target.
     case notFound

@@ -26,7 +26,8 @@ public final class Resolver: Sendable {
 
     /// - Parameters:
     ///   - host: a name, not a numeric address.
-    ///   - timeout: of the probe. It waits a quarter of that, at most 1 s, for a lookup before it uses expired or incomplete results.
+    ///   - timeout: the probe's timeout. The probe waits a quarter of it, at most 1 s, for a lookup before it uses
+    ///     expired or incomplete results.
     ///   - later: runs once, on the resolver's thread and within the timeout, if nil is returned.
     public func resolve(
         _ host: String, _ choice: AddressChoice, timeout: Duration, later: @escaping @Sendable (Resolution) -> Void
@@ -44,7 +45,7 @@ public final class Resolver: Sendable {
         return isRunning ? known : .unavailable("the DNS resolver is not running")
     }
 
-    /// Call it after each failed probe. The host may have moved, so the next probe gets a new lookup whatever the TTL.
+    /// Reports a failed probe of the host. The host may have moved, so the next probe gets a new lookup whatever the TTL.
     public func doubt(_ host: String) {
         let now = MonotonicClock.now
         guard cache.withLock({ $0.names[host]?.doubt(at: now) }) == true else { return }
@@ -99,12 +100,13 @@ public struct ResolverSettings: Sendable {
 
 /// Which names go to the C library when DNS has no address for them. Each such lookup takes a thread.
 public enum SystemScope: Sendable {
-    /// For the many names of targets: those below `.local`, if `nsswitch.conf` lists a service for mDNS.
+    /// Only names below `.local`, and only if `nsswitch.conf` lists a service for mDNS. This scope is for the many names of targets.
     case localNames
-    /// For a few servers, which must be found wherever a member would be: all names, if `nsswitch.conf` lists any further service.
+    /// All names, if `nsswitch.conf` lists a service besides `files` and `dns`. This scope is for the node's few own servers, which must
+    /// resolve wherever a member's name would.
     case allNames
 
-    /// - Parameter services: of the line `hosts`.
+    /// - Parameter services: the services on the `hosts` line of `nsswitch.conf`.
     func covers(_ host: String, services: [String]) -> Bool {
         switch self {
         case .allNames: return services.contains { $0 != "files" && $0 != "dns" }

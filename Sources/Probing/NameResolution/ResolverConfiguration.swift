@@ -1,6 +1,6 @@
 /// The name servers and search domains. Source: resolv.conf(5).
 struct ResolverConfiguration: Equatable {
-    /// Never empty.
+    /// The addresses of the name servers; never empty.
     private(set) var servers: [String] = []
     private(set) var usesTCP = false
     private(set) var domains: [String]
@@ -9,7 +9,7 @@ struct ResolverConfiguration: Equatable {
     private static let maximumServers = 6
     private static let maximumDomains = 32
 
-    /// - Parameter hostname: of this machine. Its domain is searched unless the text names others.
+    /// - Parameter hostname: this machine's name. Its domain is the search domain unless the text names others.
     init(_ text: [UInt8] = [], hostname: String = "") {
         domains = hostname.split(separator: ".", maxSplits: 1).dropFirst().map(String.init)
         ResolverFiles.forEachLine(of: text) { keyword, values in

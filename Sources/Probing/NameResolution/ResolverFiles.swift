@@ -1,13 +1,13 @@
 import DocumentFiles
 import Glibc
 
-/// The system's files about names, parsed once for each change.
+/// `resolv.conf`, `hosts` and `nsswitch.conf`, parsed once for each change.
 struct ResolverFiles {
     private(set) var configuration = ResolverConfiguration()
     private(set) var hosts = HostsFile()
     /// The sources of host names in `nsswitch.conf`, in order.
     private(set) var services: [String] = []
-    /// Set until the files have been read once. Without them, a name that exists could seem not to.
+    /// Why the files could not be read yet. Lookups fail meanwhile, because a name that exists could otherwise seem to be missing.
     private(set) var error: String?
     private let settings: ResolverSettings
     private var stamps: [FileStamp] = []
@@ -43,13 +43,13 @@ struct ResolverFiles {
             ?? ResolverConfiguration(texts[0] + ResolverFiles.environment.utf8, hostname: ResolverFiles.hostname)
         hosts = HostsFile(texts[1])
         ResolverFiles.forEachLine(of: texts[2]) { database, sources in
-            // The other words are parts of actions, such as `[NOTFOUND=return]`.
+            // Skip the words that are parts of actions, such as `[NOTFOUND=return]`.
             if database == "hosts:" { services = sources.filter { !$0.contains(where: "[=]".contains) } }
         }
         return true
     }
 
-    /// Passes each line's first word and the others, without comments.
+    /// Calls `body` with the first word and the remaining words of each line, without comments.
     static func forEachLine(of text: [UInt8], _ body: (String, [String]) -> Void) {
         for line in text.split(separator: UInt8(ascii: "\n")) {
             let content = line.prefix { $0 != UInt8(ascii: "#") && $0 != UInt8(ascii: ";") }
@@ -58,7 +58,7 @@ struct ResolverFiles {
         }
     }
 
-    /// The variables that override `resolv.conf`, as its lines.
+    /// The environment variables that override `resolv.conf`, written as lines of that file.
     private static var environment: String {
         var lines = ""
         for (variable, keyword) in [("LOCALDOMAIN", "search"), ("RES_OPTIONS", "options")] {

@@ -15,7 +15,8 @@ import EventLoops
         init(_ run: @escaping (Int, [UInt8]) -> Void) { self.run = run }
     }
 
-    /// For each family, so that ignored AAAA queries leave room for A. c-ares spins when it runs out of 16-bit IDs.
+    /// Limits the queries in flight, because c-ares spins when it runs out of 16-bit IDs. Each family has its own count, so that ignored
+    /// AAAA queries leave room for A queries.
     private static let maximumInFlight = 8_192
     private static let tick = 100 * MonotonicClock.millisecond
 

@@ -11,7 +11,7 @@ struct Subnet {
         return addresses.allSatisfy { address in subnets.contains { $0.contains(address) } }
     }
 
-    /// They are read each time, because a running container can be connected to a further network.
+    /// The subnets of the interfaces. They are not cached, because a running container can be connected to a further network.
     private static var attached: [Subnet] {
         var first: UnsafeMutablePointer<ifaddrs>?
         guard unsafe getifaddrs(&first) == 0 else { return [] }

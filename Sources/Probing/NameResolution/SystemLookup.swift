@@ -25,7 +25,7 @@ public struct SystemLookup: Sendable {
         defer { unsafe freeaddrinfo(first) }
         var next = unsafe first
         while let entry = unsafe next?.pointee, addresses.count < SystemLookup.maximumAddresses {
-            // The text keeps the zone of a link-local address.
+            // Convert the address through its text form, which keeps the zone of a link-local address.
             var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
             if unsafe getnameinfo(entry.ai_addr, entry.ai_addrlen, &text, socklen_t(text.count), nil, 0, NI_NUMERICHOST) == 0,
                 let address = NetworkAddress(

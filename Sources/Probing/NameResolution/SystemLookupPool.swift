@@ -7,7 +7,7 @@ import EventLoops
 final class SystemLookupPool {
     private let resolver: Resolver
     private let loop: IOLoop
-    /// By name, for the calls that are queued or running.
+    /// The caller of each queued or running lookup, by host name.
     private var callers: [String: Caller] = [:]
     private var ordinary: Lane = Lane()
     private var missing: Lane = Lane()
@@ -18,12 +18,12 @@ final class SystemLookupPool {
     }
 
     private struct Lane {
-        /// The cache's size bounds it.
+        /// The names that wait for a thread. The cache's size bounds their number.
         var queued: ArraySlice<String> = []
         var running: Int = 0
     }
 
-    /// For each lane. A call that hangs keeps its thread and its socket.
+    /// The most threads in each lane. A call that hangs keeps its thread and its socket.
     private static let maximumThreads: Int = 32
     /// systemd-resolved takes nearly 8 s to give up on a host that is off.
     private static let timeout: Int64 = 10 * MonotonicClock.second

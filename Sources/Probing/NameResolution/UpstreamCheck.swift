@@ -6,11 +6,11 @@ import EventLoops
 /// Callers that wait together share one query.
 final class UpstreamCheck {
     private let servers: any NameQueries
-    /// The lookups in flight bound it.
+    /// The callers that wait for the next control query. The lookups in flight bound their number.
     private var waiting: [(_ isWorking: Bool) -> Void] = []
     private var isBusy: Bool = false
 
-    /// Between a response and the next query, so that fifty failures do not cause fifty queries.
+    /// The pause between a response and the next query, so that fifty failures do not cause fifty queries.
     private static let pause: Int64 = 250 * MonotonicClock.millisecond
 
     init(_ servers: any NameQueries) { self.servers = servers }
