@@ -27,7 +27,7 @@ public struct StatusCodes: Equatable, Sendable, CustomStringConvertible {
 
     public func contains(_ status: Int) -> Bool { ranges.contains { $0.contains(status) } }
 
-    /// Whether it has a code that a client would follow.
+    /// Whether the healthy codes include a redirect that a client would follow.
     public var hasRedirect: Bool { ranges.contains { $0.overlaps(301...303) || $0.overlaps(307...308) } }
 
     private static func code(_ text: Substring) -> Int? {

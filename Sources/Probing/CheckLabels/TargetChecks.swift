@@ -2,7 +2,7 @@ public import ClusterHealth
 import DocumentFiles
 public import JSONConditions
 
-/// What a target's labels say about a healthy response. Nil leaves the matter to its module.
+/// What a target's labels say about a healthy response. Where a property is nil, the target's module decides.
 ///
 ///     let checks = TargetChecks([Target.Label(name: "quorum_status", value: "200-299,401")])
 public struct TargetChecks: Sendable {
@@ -12,7 +12,7 @@ public struct TargetChecks: Sendable {
     public private(set) var json: (text: String, condition: JSONCondition)?
     public private(set) var followsRedirects: Bool?
     public private(set) var skipsVerification: Bool?
-    /// One for each label with a bad value, which is left out.
+    /// One error for each label with a bad value. Such a label sets no check.
     public private(set) var errors: [String] = []
 
     public init(_ labels: [Target.Label] = []) {

@@ -18,17 +18,17 @@ extension UInt8 {
     var isSpace: Bool { self == 0x20 || self == 0x0A || self == 0x0D || self == 0x09 }
     var isInName: Bool { isDigit || (self | 0x20) &- UInt8(ascii: "a") < 26 || self == UInt8(ascii: "_") }
 
-    /// What this character means behind a backslash, where it is not itself.
+    /// The byte that this character stands for after a backslash, such as a line feed for `n`. Other characters stand for themselves.
     var unescaped: UInt8 { zip("abfnrtv".utf8, [7, 8, 12, 10, 13, 9, 11]).first { $0.0 == self }?.1 ?? self }
 }
 
 extension ArraySlice<UInt8> {
     var text: String { String(decoding: self, as: UTF8.self) }
 
-    /// Of a decimal number; infinite when it is too large.
+    /// The bytes parsed as a decimal number; infinite if the number is too large.
     var double: Double { Double(text) ?? .infinity }
 
-    /// Of valid UTF-8.
+    /// The number of Unicode scalars. The bytes must be valid UTF-8.
     var scalarCount: Int { count { $0 & 0xC0 != 0x80 } }
 
     /// The number in the first bytes; nil unless they are all digits.

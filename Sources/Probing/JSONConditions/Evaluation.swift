@@ -2,14 +2,14 @@ import RegularExpressions
 
 /// Applies one condition to one body, and keeps the values that have decided the result.
 struct Evaluation {
-    /// What evaluating one part costs.
+    /// The steps that are charged for evaluating one subexpression.
     static let stepsPerPart: Int = 16
 
     var body: JSONBody
     private(set) var findings: [Finding] = []
     private let source: [UInt8]
     private var variables: [Value] = []
-    /// Of the parts inside loops that read no variable, because each would read the body again.
+    /// The cached results of subexpressions in loops that read no loop variable. Otherwise each iteration would read the body again.
     private var known: [ObjectIdentifier: (result: Result<Value, Fault>, findings: [Finding])] = [:]
 
     init(_ body: JSONBody, source: [UInt8]) { (self.body, self.source) = (body, source) }
@@ -72,9 +72,9 @@ struct Evaluation {
         return text
     }
 
-    /// Nil when it is missing.
+    /// Evaluates `a.b` or `a[b]`. Returns nil if the field or element is missing.
     ///
-    /// - Parameter isTest: for `has`, in which a scalar lacks every field.
+    /// - Parameter isTest: true inside `has`, where a field of a scalar counts as missing and not as an error.
     private mutating func member(_ expression: Expression, isTest: Bool) throws(Fault) -> Value? {
         let mark: Int = findings.count
         let found: Value?
@@ -107,7 +107,7 @@ struct Evaluation {
             if truth == nil, failed == nil { failed = Array(findings[mark...]) }
         }
         guard let failed else { return !decidedBy }
-        // The operands of `&&` that hold explain nothing.
+        // For `&&`, keep only the values of the operand that failed, because the true operands do not explain the error.
         if !decidedBy { findings.replaceSubrange(start..., with: failed) }
         throw .failed
     }

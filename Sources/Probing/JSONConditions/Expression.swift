@@ -6,7 +6,7 @@ final class Expression: Sendable {
         indirect case literal(Value)
         case list
         case body
-        /// Of the loop at this depth, from 0.
+        /// The variable of the loop at this nesting depth, counted from 0.
         case variable(Int)
         /// `a.b` and `a[b]`.
         case member
@@ -14,11 +14,11 @@ final class Expression: Sendable {
         case not
         /// `&&` is decided by an operand that is false, and `||` by one that is true.
         case logic(decidedBy: Bool)
-        /// `all` and `exists`, likewise.
+        /// `all` is decided by an element whose test is false, and `exists` by one whose test is true.
         indirect case loop(decidedBy: Bool, variable: String, depth: Int)
         case choice
         case equal(Bool)
-        /// The results for less, equal and greater.
+        /// A comparison, with its results if the left operand is less than, equal to and greater than the right one.
         case order(Bool, Bool, Bool)
         case isIn
         case size
@@ -26,7 +26,7 @@ final class Expression: Sendable {
         case matches(RegularExpression)
     }
 
-    /// What is known of a value before there is a body.
+    /// The type of a value, as far as the parser knows it without a body.
     enum Kind: String {
         case unknown, null
         case bool = "a boolean"
@@ -38,12 +38,12 @@ final class Expression: Sendable {
     let form: Form
     let kind: Kind
     let height: Int8
-    /// The depth of the outermost loop around it whose variable it reads; nil when it is the same in all loops.
+    /// The depth of the outermost enclosing loop whose variable this expression reads; nil if it reads no such variable.
     let outerVariable: Int8?
     private let bounds: Range<UInt16>
     let operands: [Expression]
 
-    /// Its bytes in the condition.
+    /// The byte range of this expression in the condition's text.
     var range: Range<Int> { Int(bounds.lowerBound)..<Int(bounds.upperBound) }
 
     init(_ form: Form, _ kind: Kind, _ operands: [Expression], range: Range<Int>) {
@@ -58,6 +58,6 @@ final class Expression: Sendable {
         }
     }
 
-    /// Itself and all below it.
+    /// This expression and all its subexpressions.
     var parts: [Expression] { [self] + operands.flatMap(\.parts) }
 }

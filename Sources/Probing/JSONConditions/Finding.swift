@@ -3,26 +3,27 @@ import Redaction
 /// A value that a condition has read.
 struct Finding {
     static let maximumShown: Int = 3
-    /// In Unicode scalars.
+    /// The longest string value that is shown, in Unicode scalars.
     private static let maximumText: Int = 40
     private static let maximumPath: Int = 80
-    /// Such as `UNAVAILABLE`. A text of this size is shown also under a name like `keycloak`.
+    /// The length of a status word such as `UNAVAILABLE`. So short a string is shown even if its path suggests a
+    /// secret, as `keycloak` does.
     private static let longestState: Int = 11
-    /// Of a string, only so much is searched for credentials.
+    /// How many bytes at the start of a string are searched for credentials.
     private static let maskedBytes: Int = 4_096
 
-    /// As the condition writes it.
+    /// The value's path, as the condition writes it.
     var path: ArraySlice<UInt8>
-    /// Nil when it is missing.
+    /// Nil if the body has no value at `path`.
     let value: Value?
 
-    /// With the place of a loop's element instead of its variable.
+    /// Returns a copy whose path begins with the loop's element, such as `body.items[2]`, instead of the loop variable.
     func replacing(_ variable: String, by element: ArraySlice<UInt8>) -> Finding {
         guard path.prefix(while: \.isInName).elementsEqual(variable.utf8) else { return self }
         return Finding(path: element + path.drop(while: \.isInName), value: value)
     }
 
-    /// Such as `body.status is "DOWN"`.
+    /// Describes the value for the user, such as `body.status is "DOWN"`.
     func words(in body: inout JSONBody) -> String { "\(Self.shortened(path.text, to: Self.maximumPath)) is \(shownValue(&body))" }
 
     private func shownValue(_ body: inout JSONBody) -> String {

@@ -20,7 +20,7 @@ extension JSONBody {
         case (.map(let one), .map(let other)):
             let (own, others): ([ArraySlice<UInt8>: Int], [ArraySlice<UInt8>: Int]) = (try entries(ofMap: one), try entries(ofMap: other))
             guard own.count == others.count else { return false }
-            // In the body's order, so that all probers reach a limit alike.
+            // Compare the entries in the body's order, so that all probers reach a limit at the same point.
             for (key, offset) in own.sorted(by: { $0.value < $1.value }) {
                 guard let counterpart = others[key], try isEqual(value(at: offset), value(at: counterpart), depth: depth + 1) else {
                     return false

@@ -8,11 +8,11 @@ enum Value: Sendable {
     /// Valid UTF-8. `String` would equate composed and decomposed letters, and CEL does not.
     case text(ArraySlice<UInt8>)
     case list(Elements)
-    /// The offset of its first key, or of its closing bracket.
+    /// An object in the body, given by the offset of its first key, or of its closing bracket if no key is left.
     case map(Int)
 }
 
-/// The rest of a list.
+/// The elements of a list that have not been read yet.
 enum Elements: Sendable {
     case written(ArraySlice<Value>)
     /// The offset of the next element, or of the closing bracket.
@@ -29,13 +29,13 @@ enum Fault: Error {
 
 /// Reads valid JSON in place, and counts the steps that it takes. A tree would need many times the memory of the body.
 struct JSONBody {
-    /// Of an object that is counted or compared.
+    /// The most keys that an object may have if a condition counts or compares it.
     static let maximumKeys: Int = 100_000
 
     private let bytes: [UInt8]
     var stepsLeft: Int
 
-    /// - Parameter bytes: accepted by `JSONValidator`.
+    /// - Parameter bytes: a body that `JSONValidator` has accepted.
     init(_ bytes: [UInt8], steps: Int) { (self.bytes, stepsLeft) = (bytes, steps) }
 
     /// A step is about the time for reading one byte.
@@ -58,7 +58,7 @@ struct JSONBody {
         }
     }
 
-    /// Takes the first element off.
+    /// Removes and returns the first of `elements`; nil at the end of the list.
     mutating func next(_ elements: inout Elements) throws(Fault) -> Value? {
         let former: Elements = elements
         guard try skip(&elements) else { return nil }
@@ -68,7 +68,7 @@ struct JSONBody {
         }
     }
 
-    /// - Returns: false at the end.
+    /// - Returns: false if no element was left to skip.
     mutating func skip(_ elements: inout Elements) throws(Fault) -> Bool {
         try spend(4)
         switch elements {
@@ -97,7 +97,7 @@ struct JSONBody {
         return (key, value)
     }
 
-    /// Of two equal keys, the last one counts.
+    /// Looks up a key in an object. If the key occurs twice, the last value counts.
     mutating func member(_ key: ArraySlice<UInt8>, ofMap map: Int) throws(Fault) -> Value? {
         var (offset, found): (Int, Int?) = (map, nil)
         while let entry = try nextEntry(&offset) {
@@ -107,7 +107,7 @@ struct JSONBody {
         return try value(at: found)
     }
 
-    /// The offsets of the values.
+    /// Maps each key of an object to the offset of its value.
     mutating func entries(ofMap map: Int) throws(Fault) -> [ArraySlice<UInt8>: Int] {
         var (offset, entries): (Int, [ArraySlice<UInt8>: Int]) = (map, [:])
         while let entry = try nextEntry(&offset) {
@@ -118,7 +118,7 @@ struct JSONBody {
         return entries
     }
 
-    /// Of the next key, value or closing bracket.
+    /// The offset of the next key, value or closing bracket.
     private mutating func start(from offset: Int) throws(Fault) -> Int {
         var position: Int = offset
         while bytes[position].isSpace || bytes[position] == .comma || bytes[position] == .colon { position += 1 }

@@ -7,21 +7,21 @@ import RegularExpressions
 public struct JSONCondition: Sendable {
     public enum Outcome: Equatable, Sendable {
         case expected
-        /// The other result, or an error. `found` is short and masked, has text from the body, and may be empty.
+        /// The condition gave the opposite result, or an error. `found` is short and masked, has text from the body, and may be empty.
         case mismatch(found: String)
-        /// The body is no JSON, for this reason, which has no text from it.
+        /// The body is not JSON. The reason quotes no text from the body.
         case invalid(String)
         /// The evaluation has reached a limit, so the result is not known.
         case exhausted
     }
 
     public static let maximumBytes: Int = 4_096
-    /// Of a condition's parts, and of the values that it compares.
+    /// The deepest nesting of a condition's subexpressions, and of the values that the condition compares.
     public static let maximumNesting: Int = 32
 
     private let source: [UInt8]
     private let root: Expression
-    /// How often it reads the body at most; nil with a loop.
+    /// An upper bound on how often the evaluation reads the body; nil if the condition has a loop.
     private let passes: Int?
 
     public init(_ text: String) throws(ConditionError) {
@@ -35,7 +35,7 @@ public struct JSONCondition: Sendable {
         for part in parts {
             switch part.form {
             case .loop: hasLoop = true
-            // These walk through the values of two lists or objects, unless one is written out.
+            // `in` and `==` may loop over the values of two lists or objects, unless an operand's type is known, as a literal's is.
             case .isIn, .equal: hasLoop = hasLoop || part.operands.allSatisfy { $0.kind == .unknown }
             case .matches(let pattern): program += pattern.programSize
             default: break
@@ -44,13 +44,13 @@ public struct JSONCondition: Sendable {
         passes = hasLoop ? nil : 2 * parts.count + program
     }
 
-    /// False when no body can make it true or false, as for `size(body)`.
+    /// False if the condition cannot give a boolean for any body, as with `size(body)`.
     public var mayBeBoolean: Bool { root.kind == .bool || root.kind == .unknown }
 
-    /// About the elementary steps that `check` takes at worst.
+    /// An estimate of the elementary steps that `check` takes at worst.
     public func cost(bodyBytes: Int) -> Int { min(passes.map { $0 * bodyBytes } ?? .max, Self.maximumSteps(bodyBytes)) }
 
-    /// It needs little memory beside the body, and time in proportion to it.
+    /// Evaluates the condition on a body. This needs little extra memory, and time in proportion to the body's size.
     public func check(_ bytes: [UInt8], expecting wanted: Bool) -> Outcome {
         if let offset = JSONValidator.errorOffset(in: bytes) { return .invalid(Self.flaw(in: bytes, at: offset)) }
         var evaluation: Evaluation = Evaluation(JSONBody(bytes, steps: Self.maximumSteps(bytes.count)), source: source)
@@ -76,9 +76,9 @@ public struct JSONCondition: Sendable {
     }
 }
 
-/// Why a text is no usable condition. It repeats none of its strings.
+/// Why a text is not a usable condition. The description quotes none of the condition's string literals.
 public struct ConditionError: Error, Equatable, Sendable, CustomStringConvertible {
     public let description: String
-    /// Whether blackbox_exporter may accept it.
+    /// Whether the condition is only outside the supported subset, so that blackbox_exporter may accept it.
     public let isUnsupported: Bool
 }

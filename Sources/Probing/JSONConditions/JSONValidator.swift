@@ -13,7 +13,7 @@ struct JSONValidator {
         return validator.readAll() ? nil : validator.position
     }
 
-    /// NUL at the end, which is valid nowhere.
+    /// The current byte. Past the end of the input it is NUL, which is valid nowhere in JSON.
     private var byte: UInt8 { position < bytes.count ? bytes[position] : 0 }
 
     private mutating func readAll() -> Bool {

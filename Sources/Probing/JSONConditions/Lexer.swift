@@ -5,7 +5,7 @@ struct Lexer {
         case symbol(String)
         case number(String)
         case text([UInt8])
-        /// A valid literal outside the subset, in words.
+        /// A valid CEL literal outside the supported subset, with a description such as "a bytes literal".
         case unsupported(String)
         case end
     }

@@ -7,7 +7,7 @@ struct Parser {
     private var lexer: Lexer
     private var variables: [String] = []
     private var depth: Int = 0
-    /// The first one. An error anywhere goes before it.
+    /// The first unsupported feature in the condition. It is reported only if the rest of the condition has no error.
     private var unsupported: ConditionError?
 
     private static let conversions: [String] = ["bool", "bytes", "double", "duration", "dyn", "int", "string", "timestamp", "type", "uint"]
@@ -138,7 +138,7 @@ struct Parser {
         }
     }
 
-    /// Begins behind the opening parenthesis.
+    /// Parses a call of a function or method. The caller has consumed the opening parenthesis.
     private mutating func call(_ name: String, at offset: Int, of receiver: Expression?) throws(ConditionError) -> Expression {
         let start: Int = receiver?.range.lowerBound ?? offset
         if let receiver, ["all", "exists", "exists_one", "existsOne", "filter", "map"].contains(name) {
@@ -226,7 +226,7 @@ struct Parser {
         if let depth = variables.lastIndex(of: name) { return try make(.variable(depth), .unknown, [], from: start) }
         if name == "body" { return try make(.body, .unknown, [], from: start) }
         if Self.types.contains(name) { return outside("a type", at: start) }
-        // A message's literal may follow, which has a grammar of its own.
+        // Stop here, because a protobuf message literal may follow, which has a grammar of its own.
         if name == "google", lexer.token == .symbol(".") { throw lexer.error("protobuf is not supported", at: start, isUnsupported: true) }
         let advice: String =
             start > 0 && lexer.source[start - 1] == .minus ? "write a key with a dash as body['a-b']" : "begin with body, or quote a string"
@@ -270,7 +270,7 @@ struct Parser {
         return Expression(.body, .unknown, [], range: offset..<offset + 1)
     }
 
-    /// - Parameter kinds: none for an object.
+    /// - Parameter kinds: the types that the operand may have; empty if it must be an object.
     @discardableResult private func require(_ operand: Expression, _ kinds: Expression.Kind...) throws(ConditionError) -> Expression {
         // To cel-go, null may be a timestamp.
         if [.unknown, .null].contains(operand.kind) || kinds.contains(operand.kind) { return operand }

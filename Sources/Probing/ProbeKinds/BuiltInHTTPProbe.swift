@@ -9,12 +9,12 @@ import Zlib
 ///
 /// A redirect is followed only where the node's flag or a label says so, because it may lead to another server.
 /// HTTP/2 is offered only after HTTP/1.1 was turned down, because it costs more, and some servers advertise it without speaking it.
-/// It asks for gzip while the target's `CompressionChoice` allows it.
+/// The probe asks for gzip while the target's `CompressionChoice` allows it.
 final class BuiltInHTTPProbe: CheckedKind {
-    /// With these, servers that speak only HTTP/2 turn down HTTP/1.1.
+    /// The status codes with which servers that speak only HTTP/2 turn down HTTP/1.1.
     private static let versionRefusals = [400, 403, 421, 426, 505]
 
-    /// Without and with `--watch.follow-redirects`.
+    /// `staying` is used without `--watch.follow-redirects`, and `following` with it.
     private let staying: Way
     private let following: Way
 

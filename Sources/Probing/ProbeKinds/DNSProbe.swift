@@ -57,7 +57,7 @@ public final class DNSProbe: ProbeKind {
                 return run.sendDatagram(message, to: addresses[0], port: port, source: source) {
                     run.begin("request")
                 } receive: { [self] response in
-                    // Another ID may be a late response to an earlier user of this port.
+                    // Ignore a datagram with another ID, because it may be a late response to an earlier user of this port.
                     let isFirst = (run.metrics as? Metrics)?.hasResponse != true
                     if isFirst, response.starts(with: message.prefix(2)) { judge(response, run) }
                 }

@@ -85,7 +85,7 @@ public struct GRPCProbe: ProbeKind {
     }
 
     private struct Metrics: ProbeMetrics {
-        /// nil until the call begins.
+        /// The gRPC status; nil until the call begins.
         var code: HealthCheck.Code?
         var status: String?
 

@@ -10,7 +10,7 @@ public struct ICMPProbe: ProbeKind {
     private var echo = EchoOptions()
 
     public static let builtIn = ICMPProbe()
-    /// What fits into an IPv6 packet.
+    /// The largest payload that fits into an IPv6 packet.
     private static let maximumPayload = 65_527
 
     private init() {}
@@ -54,7 +54,7 @@ public struct ICMPProbe: ProbeKind {
         var hopLimit: Int?
 
         func samples(of result: ProbeResult) -> [ProbeSample] {
-            // The phase in which it failed counts as 0, so that a lost packet does not look like a slow one.
+            // The phase in which the probe failed counts as 0, so that a lost packet does not look like a slow one.
             var completed = result
             if !result.isSuccess { completed.phases = result.phases.dropLast() }
             let phases = ProbeSample.phases(

@@ -16,7 +16,7 @@ public struct TCPProbe: ProbeKind {
 
     public static let builtIn = TCPProbe()
     public static let tlsConnect = TCPProbe(usesTLS: true)
-    /// It sends a banner too, because sshd logs an error for a client that has none.
+    /// Expects an SSH banner and sends one too, because sshd logs an error for a client that sends none.
     public static let sshBanner: TCPProbe = {
         do {
             let banner = try RegularExpression(#"^SSH-(2\.0|1\.99)-"#)
@@ -85,7 +85,7 @@ extension TCPProbe: CheckedKind {
 struct TCPMetrics: ProbeMetrics {
     var failedDueToRegex = false
     var failedDueToBytes = false
-    /// Of all steps that have matched.
+    /// The labels of all `query_response` steps that have matched.
     var labels: [Target.Label] = []
 
     func samples(of result: ProbeResult) -> [ProbeSample] {

@@ -12,7 +12,7 @@ public struct WebSocketProbe: ProbeKind {
 
     public init(_ options: OptionSection) throws(OptionError) {
         var clientOptions: HTTPClientOptions = try HTTPClientOptions(options.section("http_config"))
-        // As in browsers and in blackbox_exporter.
+        // The handshake follows no redirects, as in browsers and in blackbox_exporter.
         clientOptions.followsRedirects = false
         var client: HTTPClient = HTTPClient(clientOptions)
         client.preference = try IPPreference(options)
@@ -49,7 +49,7 @@ public struct WebSocketProbe: ProbeKind {
         HTTPTransfer(request, client: client, run: run, handler: session).start()
     }
 
-    /// That of the handshake.
+    /// The `http` or `https` URL of the handshake for a `ws` or `wss` address.
     private static func url(_ address: String) throws(AddressError) -> HTTPURL {
         guard let http = Address.handshakeURL(ofWebSocket: address) else {
             throw AddressError("is no WebSocket URL", allowed: "a URL with ws:// or wss://")

@@ -4,16 +4,16 @@ import Foundation
 public struct HTTPClientOptions: Hashable, Sendable {
     /// The whole value of the `Authorization` header, from `basic_auth`, `authorization` or `bearer_token`.
     public var authorization: Secret?
-    /// Gives the `Authorization` header instead.
+    /// If set, an OAuth2 token supplies the `Authorization` header instead of `authorization`.
     public var oauth2: OAuth2Options?
-    /// From `http_headers`, ascending by name. For one name: values, secrets, then files.
+    /// The headers of `http_headers`, ascending by name. Within one name, the order is `values`, `secrets`, `files`.
     public var headers: [HeaderOption] = []
     public var tls = TLSOptions()
     public var proxy = ProxyOptions()
     public var followsRedirects = true
     public var enablesHTTP2 = true
 
-    /// The client sets these itself.
+    /// The headers that `http_headers` may not set, because the client sets them itself.
     private static let reservedHeaders: Set = [
         "authorization", "host", "content-encoding", "content-length", "content-type", "user-agent", "connection", "keep-alive",
         "proxy-authenticate", "proxy-authorization", "www-authenticate", "accept-encoding",

@@ -13,7 +13,7 @@ public struct IPPreference: Hashable, Sendable {
         self.allowsFallback = allowsFallback
     }
 
-    /// - Parameter section: that of the prober, such as `tcp`.
+    /// - Parameter section: the prober's section of the module, such as `tcp`.
     public init(_ section: OptionSection) throws(OptionError) {
         let family = Family(rawValue: try section.string("preferred_ip_protocol") ?? "ip6")
         if family == nil { section.warn("preferred_ip_protocol", "is neither ip4 nor ip6. It counts as ip4, as in blackbox_exporter") }

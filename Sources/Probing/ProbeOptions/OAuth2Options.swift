@@ -2,13 +2,13 @@ import Synchronization
 
 /// An `oauth2` section, with the content of the files that it names.
 ///
-/// Each reading of a file makes a new one, which equals no other. So a token does not outlive the options that it was issued for.
+/// Each reading of a file makes a new instance, which equals no other. So a token does not outlive the options that it was issued for.
 public final class OAuth2Options: Hashable, Sendable {
     public let clientID: String
     public let clientSecret: Secret
-    /// Its query may hold a secret.
+    /// The URL is a `Secret`, because its query may hold one.
     public let tokenURL: Secret
-    /// The form of a token request, without the client's credentials.
+    /// The form fields of a token request, without the client's credentials.
     public let parameters: [String: Secret]
     public let tls: TLSOptions
     public let proxy: ProxyOptions
@@ -16,13 +16,13 @@ public final class OAuth2Options: Hashable, Sendable {
 
     private static let grant: String = "client_credentials"
     private static let jwtGrant: String = "urn:ietf:params:oauth:grant-type:jwt-bearer"
-    /// They have no effect on the grant of client credentials.
+    /// The options of the JWT grant. They have no effect on the grant of client credentials.
     private static let jwtKeys: [String] = [
         "client_certificate_key_id", "client_certificate_key", "client_certificate_key_file", "client_certificate_key_ref",
         "signature_algorithm", "iss", "audience", "claims",
     ]
 
-    /// - Parameter section: the `oauth2` itself.
+    /// - Parameter section: the mapping under `oauth2`.
     init(_ section: OptionSection) throws(OptionError) {
         let (id, url): (String?, String?) = (try section.string("client_id"), try section.string("token_url"))
         clientSecret = section.conceal(try section.credential("client_secret") ?? "")
@@ -36,7 +36,7 @@ public final class OAuth2Options: Hashable, Sendable {
             section.ignore(key, "is ignored, because it belongs to the JWT grant; endpoint_params adds to a token request")
         }
         guard let id, let url else {
-            // A misspelt key explains more.
+            // Report an unknown key first, because a misspelling explains why the key is missing.
             try section.rejectUnknownKeys()
             throw section.error(id == nil ? "client_id" : "token_url", "is missing in oauth2")
         }

@@ -15,18 +15,18 @@ public final class OptionFile {
     /// The state of each file just before it was read, also of missing ones.
     public private(set) var stamps: [FileStamp] = []
     let environment: [String: String]
-    /// By text, so that an alias does not compile a pattern again.
+    /// The compiled patterns by their text, so that a YAML alias does not compile a pattern again.
     var patterns: [[UInt8]: RegularExpression] = [:]
-    /// By file name, so that modules share one copy of a CA bundle.
+    /// The texts of referenced files by file name, so that modules share one copy of a CA bundle.
     var texts: [String: String] = [:]
     var sectionsLeft = 100_000
     private let directory: String?
     private var contents: [String: Result<[UInt8], ListProblem>] = [:]
     private var bytesLeft = maximumReferencedBytes
 
-    /// Also with aliases expanded.
+    /// The size limit of the file, which also applies with its YAML aliases expanded.
     public static let maximumBytes = 4 << 20
-    /// All referenced files together.
+    /// The size limit of all referenced files together.
     public static let maximumReferencedBytes = 32 << 20
     private static let maximumWarnings = 100
 
@@ -84,17 +84,17 @@ public final class OptionFile {
         do {
             return try ListFile.bytes(path, maximumBytes: limit)
         } catch {
-            // What is allowed for target files does not apply here.
+            // Drop the advice after the semicolon, because it is about target files.
             throw ListProblem(text: String(error.text.prefix { $0 != ";" }))
         }
     }
 }
 
-/// A finding in a file of options. It never repeats a value, because any value may be a misplaced secret.
+/// An error or warning about a file of options. It never quotes a value, because any value may be a misplaced secret.
 public struct OptionError: Error, Equatable, Sendable, CustomStringConvertible {
     public let location: Remark.Place
     public let reason: String
-    /// Whether it is only that this machine cannot read a file which the options name.
+    /// Whether the only problem is that this machine cannot read a file which the options name.
     public internal(set) var isLocal: Bool = false
 
     public init(location: Remark.Place, reason: String) {

@@ -1,7 +1,7 @@
 import DocumentFiles
 
 extension OptionSection {
-    /// A mapping of names to `values`, `secrets` and `files`, in that order and ascending by name.
+    /// Reads a mapping of header names to `values`, `secrets` and `files`. The result is sorted by name, and then in that order.
     ///
     /// - Parameter allowsText: whether a name may have one text instead, as in blackbox_exporter's examples of `websocket`.
     public func headerSections(_ key: String, allowsText: Bool = false) throws(OptionError) -> [HeaderOption] {

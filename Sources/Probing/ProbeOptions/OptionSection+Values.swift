@@ -3,7 +3,7 @@ import Foundation
 public import RegularExpressions
 
 extension OptionSection {
-    /// Nil also for an empty text, which means the default in Prometheus's formats.
+    /// Reads a string. An empty one gives nil, because it means the default in Prometheus's formats.
     public func string(_ key: String) throws(OptionError) -> String? { try bytes(key).map { String(decoding: $0, as: UTF8.self) } }
 
     /// A text as UTF-8, or the content of a `!!binary` value. Nil when it is empty.
@@ -30,7 +30,7 @@ extension OptionSection {
         try value(key, "a duration such as 5s, 1.5s or 1m30s", ScalarText.duration)
     }
 
-    /// In bytes. `1KB` and `1KiB` are both 1,024.
+    /// Reads a size in bytes. `1KB` and `1KiB` are both 1,024.
     public func size(_ key: String) throws(OptionError) -> Int? { try value(key, "a size such as 512B, 64KB or 2MiB", ScalarText.size) }
 
     /// The value that the table has for the text.
@@ -49,13 +49,13 @@ extension OptionSection {
         try zip(strings(key), elements(key)).map { pair throws(OptionError) in try compile(pair.0, key, at: pair.1.place) }
     }
 
-    /// A mapping of names to one text each, ascending by name.
+    /// Reads headers from a mapping of names to one text each, ascending by name.
     public func headers(_ key: String) throws(OptionError) -> [HeaderOption] {
         let section = try section(key)
         return try section.keys.map { name throws(OptionError) in section.header(name, try section.string(name) ?? "") }
     }
 
-    /// A mapping of names to lists of texts, as one element for each text.
+    /// Reads a mapping of header names to lists of values, and returns one header for each value.
     public func headerLists(_ key: String) throws(OptionError) -> [HeaderOption] {
         let section = try section(key)
         var headers: [HeaderOption] = []

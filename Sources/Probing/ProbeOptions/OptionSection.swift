@@ -12,7 +12,7 @@ public final class OptionSection {
     let file: OptionFile
     private let name: String
     private let place: TextPlace
-    /// Whether its values stay out of `settings`.
+    /// Whether this section's values stay out of `settings`.
     private let isPrivate: Bool
     private var entries: [String: ListEntry] = [:]
     private var knownKeys: Set<String> = []
@@ -36,7 +36,7 @@ public final class OptionSection {
     /// Options from a text, for built-in modules and tests.
     public static func parse(_ yaml: String) throws(OptionError) -> OptionSection { try OptionFile(path: "options").root(text: yaml) }
 
-    /// Ascending.
+    /// The mapping's keys in ascending order.
     public var keys: [String] { entries.keys.sorted() }
 
     /// Whether the key has a value other than null.
@@ -79,23 +79,23 @@ public final class OptionSection {
     /// Marks the options as unusable for a fault that blackbox_exporter finds only when it probes. The file stays valid.
     public func unusable(_ key: String, _ text: String) { ownObstacle = ownObstacle ?? error(key, text) }
 
-    /// The same for a file that cannot be read, which another machine may have.
+    /// Marks the options as unusable because this machine cannot read a file. Another machine may have the file.
     func unreadable(_ key: String, _ text: String) {
         guard ownObstacle == nil else { return }
         unusable(key, text)
         ownObstacle?.isLocal = true
     }
 
-    /// The first reason, here or below, why the options must not be used.
+    /// The first reason why the options must not be used, from this section or a nested one.
     public var obstacle: OptionError? { ownObstacle ?? descendants.compactMap(\.obstacle).first }
 
-    /// The secrets that were read, here and below.
+    /// The secrets that were read from this section and the nested ones.
     public var secrets: [Secret] { ownSecrets + descendants.flatMap(\.secrets) }
 
     /// Whether a probe with these options may send a credential: a password, a certificate, a body or an unusual header.
     public var maySendCredentials: Bool { hasPrivateValue || !ownSecrets.isEmpty || descendants.contains(where: \.maySendCredentials) }
 
-    /// What was read, here and below, independent of order and spelling. Of private values it has only the keys.
+    /// The options read from this section and the nested ones, independent of order and spelling. Private options appear without values.
     public var settings: [String] {
         var lines = values.map { "\($0)=\($1)" }
         for (key, sections) in children {
@@ -104,14 +104,14 @@ public final class OptionSection {
         return lines.sorted()
     }
 
-    /// Call it when everything has been read. It checks the sections below too.
+    /// Throws for a key that nobody has asked for, also in nested sections. Call this after all options have been read.
     public func rejectUnknownKeys() throws(OptionError) {
         if let key = keys.first(where: { !knownKeys.contains($0) }), let entry = entries[key] {
-            // A key without a value may be part of a secret: `{password:abc}`, `{password: a,bc}`.
+            // Do not quote a key without a value, because it may be part of a secret: `{password:abc}`, `{password: a,bc}`.
             let what = if case .nothing = entry.value.content { "this" } else { shown(key).quoted }
             let known = knownKeys.sorted()
             var hint = NearestName.of(key, among: known).map { "did you mean \($0)?" } ?? "allowed: \(known.joined(separator: ", "))"
-            // Such as Alertmanager's `http_config` around the options of a client.
+            // The unknown key may only wrap known ones, as Alertmanager's `http_config` wraps the options of a client.
             if case .map(let inner) = entry.value.content, !inner.isEmpty, inner.allSatisfy({ knownKeys.contains($0.key) }) {
                 hint = "remove it, and move the keys below it one level up"
             }
@@ -143,7 +143,7 @@ public final class OptionSection {
         return node
     }
 
-    /// Without null elements, which Go's decoder drops too.
+    /// The list under a key, without null elements, which Go's decoder drops too.
     func elements(_ key: String) throws(OptionError) -> [ListNode] {
         guard let node = node(key) else { return [] }
         guard case .list(let elements) = node.content else { throw error(key, "is not a list; allowed: [one, two]") }
@@ -153,7 +153,7 @@ public final class OptionSection {
     private func scalar<Value>(_ node: ListNode, _ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError) -> Value
     {
         if case .text(let text) = node.content, let value = parse(text) {
-            // In `send` and in the `value` of a label, the same form names a group of the pattern in `expect`.
+            // In `send` and in a label's `value`, `${name}` is no variable: it names a capture group of `expect`.
             if !["send", "value"].contains(key), ScalarText.hasVariable(text) {
                 warn(key, "is used as it is written, because variables are not expanded; for a secret, use an option such as password_file")
             }

@@ -7,7 +7,7 @@ public struct ProxyOptions: Hashable, Sendable {
     /// Hosts, domains and networks that are reached directly, separated by commas.
     public var noProxy = ""
     public var isFromEnvironment = false
-    /// For `CONNECT` requests.
+    /// Extra headers for `CONNECT` requests.
     public var connectHeaders: [HeaderOption] = []
 
     public init() {}

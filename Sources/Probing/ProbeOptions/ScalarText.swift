@@ -1,6 +1,6 @@
 /// Parses scalars as the Go libraries behind Prometheus's formats do. Each function returns nil for an invalid text.
 enum ScalarText {
-    /// Whether it has `${NAME}`, or is all `$NAME` in capitals, as a shell's variables are written.
+    /// Whether the text seems to use a shell variable: it contains `${NAME}`, or consists of `$NAME` in capitals.
     static func hasVariable(_ text: String) -> Bool {
         text.split(separator: "$", omittingEmptySubsequences: false).dropFirst().contains { rest in
             let name: Substring = rest.drop { $0 == "{" }.prefix { $0.isLetter || $0.isNumber || $0 == "_" }
@@ -17,7 +17,7 @@ enum ScalarText {
         "KiB": 0x1p10, "MiB": 0x1p20, "GiB": 0x1p30, "TiB": 0x1p40, "PiB": 0x1p50, "EiB": 0x1p60,
     ]
 
-    /// Also `1_000`, `0x40`, `0o17`, `017`, `0b11` and `200.0`.
+    /// Parses an integer, also in the forms `1_000`, `0x40`, `0o17`, `017`, `0b11` and `200.0`.
     static func integer(_ text: String) -> Int? {
         let digits = text.filter { $0 != "_" }
         for (prefix, radix) in [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8)] where digits.hasPrefix(prefix) {

@@ -9,7 +9,7 @@ public struct Secret: Hashable, Sendable, CustomStringConvertible, CustomReflect
     public var description: String { "xxxxx" }
     public var customMirror: Mirror { Mirror(self, children: []) }
 
-    /// A text from a target without the secrets that it echoes.
+    /// Masks the secrets that a target's text echoes.
     ///
     /// Any six bytes in a row of a secret count, because the text may have been cut or escaped. Secrets below four bytes, such as the
     /// value of `DNT: 1`, would match by chance, and stay.

@@ -2,7 +2,7 @@
 public struct TLSOptions: Hashable, Sendable {
     public var insecureSkipVerify = false
     public var serverName: String?
-    /// PEM. Nil for the system's CAs.
+    /// The CA certificates as PEM; nil for the system's CAs.
     public var ca: String?
     /// The client's chain as PEM. Usable options have both it and `key`, or neither.
     public var certificate: String?
@@ -21,7 +21,7 @@ public struct TLSOptions: Hashable, Sendable {
 
     public init() {}
 
-    /// - Parameter section: the `tls_config` itself.
+    /// - Parameter section: the mapping under `tls_config`.
     public init(_ section: OptionSection) throws(OptionError) {
         insecureSkipVerify = try section.bool("insecure_skip_verify") ?? false
         serverName = try section.string("server_name")

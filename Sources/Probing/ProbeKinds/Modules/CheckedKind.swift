@@ -7,6 +7,6 @@ protocol CheckedKind: ProbeKind {
     var usableChecks: [Target.Check] { get }
     var verifiesCertificates: Bool { get }
 
-    /// The same probe, but for what the checks name.
+    /// Returns a copy of this probe with the target's checks applied.
     func applying(_ checks: TargetChecks) -> Self
 }

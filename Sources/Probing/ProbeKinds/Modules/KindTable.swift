@@ -2,7 +2,7 @@ import ProbeRuntime
 
 /// Every kind of probe. A new kind is its own file and one line here.
 enum KindTable {
-    /// By the value of `prober`, which is also the key of the kind's section.
+    /// The kinds by the value of `prober`, which is also the key of the kind's section.
     static let kinds: KeyValuePairs<String, any ProbeKind.Type> = [
         "dns": DNSProbe.self,
         "grpc": GRPCProbe.self,

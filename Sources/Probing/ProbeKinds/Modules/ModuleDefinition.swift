@@ -6,10 +6,10 @@ struct ModuleDefinition {
     let prober: String
     /// The module, or why it cannot be used although the file is valid.
     let module: Result<ProbeModule, OptionError>
-    /// What decides its results, without secrets.
+    /// The options that decide the module's results, without secrets.
     let settings: [String]
 
-    /// - Throws: what blackbox_exporter refuses a file for, also in the sections of other probers.
+    /// - Throws: the errors for which blackbox_exporter refuses a file, also in the sections of other probers.
     init(_ section: OptionSection) throws(OptionError) {
         let prober = try section.string("prober") ?? ""
         let timeout = try section.duration("timeout").flatMap { $0 > .zero ? $0 : nil }

@@ -12,7 +12,7 @@ public struct ModuleSet: Sendable {
     /// The prober of each module in the file, also of those that cannot be used.
     public private(set) var probers: [String: String] = [:]
     public private(set) var remarks: [Remark] = []
-    /// The same for files that differ only in layout, order and secrets. Nil without a file.
+    /// A digest of the modules. It is the same for files that differ only in layout, order and secrets. Nil without a file.
     public private(set) var digest: UInt64?
     private var modules: [String: Result<ProbeModule, ModuleUnavailable>] = [:]
 
@@ -51,10 +51,11 @@ public struct ModuleSet: Sendable {
         digest = checksum.value
     }
 
-    /// Of all modules in the file, ascending; nil without a file.
+    /// The names of all modules in the file, ascending; nil without a file.
     public var definedNames: [String]? { digest == nil ? nil : probers.keys.sorted() }
 
-    /// Never another module than the target names, because a weaker probe would hide a failure. `TargetModules` adds its checks.
+    /// The module that the target names. There is no fallback to another, because a weaker probe would hide a failure. `TargetModules` adds
+    /// the target's checks.
     public func module(for target: Target) -> Result<ProbeModule, ModuleUnavailable> {
         if let name = target.builtInModule {
             if let module = KindTable.builtIn[name] { return .success(module) }
@@ -73,7 +74,7 @@ public struct ModuleSet: Sendable {
     private static func definitions(in file: OptionFile, text: String?) throws(ModuleFileErrors) -> OptionSection {
         do throws(OptionError) {
             let root = try file.root(text: text)
-            // An empty file may be half written.
+            // Refuse an empty file, because it may be half written.
             guard root.has("modules") || !root.keys.isEmpty else { throw root.error("modules", "is missing; for none, write modules: {}") }
             try root.rejectUnknownKeys()
             return try root.section("modules")
@@ -85,7 +86,7 @@ public struct ModuleSet: Sendable {
 
 /// Why a module file is refused.
 public struct ModuleFileErrors: Error, Equatable, Sendable, CustomStringConvertible {
-    /// Never empty. Each names the file, and the line if there is one.
+    /// At least one error. Each names the file, and the line if there is one.
     public let remarks: [Remark]
 
     public var lines: [String] { remarks.map(\.description) }
@@ -93,7 +94,7 @@ public struct ModuleFileErrors: Error, Equatable, Sendable, CustomStringConverti
 }
 
 extension Target {
-    /// The name of its built-in module, such as `tcp` or `ssh_banner`; nil when it needs the module file.
+    /// The name of the target's built-in module, such as `tcp` or `ssh_banner`; nil if the target needs the module file.
     public var builtInModule: String? {
         if module.isEmpty { return probe.label }
         return module.hasPrefix(Target.builtInPrefix) ? String(module.dropFirst(Target.builtInPrefix.count)) : nil

@@ -3,12 +3,12 @@ public import ProbeRuntime
 
 /// A kind of probe with its options.
 public final class ProbeModule: Sendable {
-    /// Such as `http`.
+    /// The name of the kind of probe, such as `http`.
     public let prober: String
     public let kind: any ProbeKind
     /// Nil when the module sets none.
     public let timeout: Duration?
-    /// What a target may echo, and no detail may show.
+    /// The module's secrets. A target may echo them, so they are masked in a result's detail.
     public let secrets: [Secret]
     let maySendCredentials: Bool
 
@@ -26,6 +26,6 @@ public struct ModuleUnavailable: Error, Equatable, Sendable, CustomStringConvert
     /// Whether the module is defined, but cannot be used.
     public let isDefined: Bool
     public let description: String
-    /// As `OptionError.isLocal`.
+    /// Whether the only cause is a file that this machine cannot read (`OptionError.isLocal`).
     public var isLocal: Bool = false
 }

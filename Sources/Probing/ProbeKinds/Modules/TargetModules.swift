@@ -9,19 +9,19 @@ import ProbeRuntime
 ///     let kind = try modules.module(for: target).get().kind
 public struct TargetModules {
     private let modules: ModuleSet
-    /// By bytes, because strings are equal when they are canonically equivalent.
+    /// The cached results by module and checks. The key is bytes, because `String` equates texts that are only canonically equivalent.
     private var known: [[UInt8]: Checked] = [:]
 
     private typealias Checked = (module: Result<ProbeModule, ModuleUnavailable>, ignored: [String])
 
-    /// A pass that only looks at each of many different checks would otherwise hold them all.
+    /// Bounds the cache, because one pass over targets with many different checks would otherwise keep them all in memory.
     private static let maximumKnown: Int = 256
 
     public init(_ modules: ModuleSet) { self.modules = modules }
 
     public mutating func module(for target: Target) -> Result<ProbeModule, ModuleUnavailable> { checked(target).module }
 
-    /// One sentence for each of its checks that has no effect.
+    /// One sentence for each of the target's checks that has no effect.
     public mutating func ignoredChecks(of target: Target) -> [String] { checked(target).ignored }
 
     private mutating func checked(_ target: Target) -> Checked {
@@ -29,7 +29,7 @@ public struct TargetModules {
         guard target.hasChecks, case .success(let module) = plain else { return (plain, []) }
         let (labels, isImported): ([Target.Label], Bool) = (target.checkLabels, !target.source.isEmpty)
         let words: [String] = [target.module, target.probe.label, "\(isImported)"] + labels.flatMap { [$0.name, $0.value] }
-        // No text has this byte.
+        // 0xFF is a safe separator, because it never occurs in UTF-8.
         let key: [UInt8] = Array(words.lazy.map(\.utf8).joined(separator: [0xFF]))
         let result: Checked = known[key] ?? Self.apply(labels, to: module, isImported: isImported)
         if known.count >= Self.maximumKnown { known.removeAll(keepingCapacity: true) }

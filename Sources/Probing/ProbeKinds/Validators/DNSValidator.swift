@@ -6,7 +6,7 @@ import RegularExpressions
 /// Checks a DNS response against `valid_rcodes` and the three `validate_*_rrs` sections.
 struct DNSValidator: Sendable {
     private let codes: [ResponseCode]
-    /// For answer, authority and additional records.
+    /// The rules for the answer, authority and additional records, in that order.
     private let rules: [Rules]
 
     typealias Failure = (problem: TargetProblem, detail: String)
@@ -31,7 +31,7 @@ struct DNSValidator: Sendable {
         var mismatch: String?
         for (rules, records) in zip(rules, sections) {
             var hasMatch = rules.noneMatches.isEmpty
-            // One text at a time, so that memory stays small.
+            // Convert one record to text at a time, so that memory stays small.
             for record in records {
                 guard let text = response.text(of: record) else { return (DNSValidator.malformed, "a \(record.type) record is malformed") }
                 mismatch = mismatch ?? rules.violation(by: text)

@@ -7,13 +7,14 @@ import RegularExpressions
 
 /// What the headers and the body of a response must and must not have.
 ///
-/// A detail quotes no pattern of a module, and of the response only the values that a JSON condition has read, because both may hold a secret.
+/// A failure's detail quotes no pattern of a module. From the response it quotes only the values that a JSON condition has read. Both
+/// patterns and responses may hold a secret.
 struct HTTPContentRules: Sendable {
     private var headerRules: [HeaderRule] = []
     private var bodyRules: [Rule] = []
     private var texts: [(text: String, mustOccur: Bool)] = []
     private var jsonRules: [JSONRule] = []
-    /// That of a label. Like `texts`, it reads the decoded body.
+    /// The JSON condition from the target's label. Like `texts`, it applies to the decoded body.
     private var labelCondition: JSONRule?
 
     enum Verdict: Equatable, Sendable {
@@ -24,7 +25,7 @@ struct HTTPContentRules: Sendable {
     }
 
     private struct Rule {
-        /// Such as `fail_if_header_matches[0]`.
+        /// The option that defines the rule, such as `fail_if_header_matches[0]`.
         let name: String
         let expression: RegularExpression
         let mustMatch: Bool
@@ -72,7 +73,7 @@ struct HTTPContentRules: Sendable {
     var searchesBody: Bool { !bodyRules.isEmpty || !texts.isEmpty }
     var readsJSON: Bool { !jsonRules.isEmpty || labelCondition != nil }
     var hasLabelChecks: Bool { !texts.isEmpty || labelCondition != nil }
-    /// Whether the labels would also accept bytes that nobody can read.
+    /// Whether the labels only forbid text, so that they would also accept a body that cannot be decoded.
     var onlyForbidsText: Bool { labelCondition == nil && !texts.isEmpty && !texts.contains { $0.mustOccur } }
 
     mutating func add(_ checks: TargetChecks) {

@@ -3,9 +3,9 @@ import Protobuf
 
 /// The messages of `grpc.health.v1.Health/Check`.
 enum HealthCheck {
-    /// A response has 7 bytes.
+    /// The largest response that is read. A normal one has 7 bytes.
     static let maximumBytes = 16 << 10
-    /// By their numbers.
+    /// The names of the serving statuses, indexed by their protobuf numbers.
     static let statuses = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"]
 
     /// The status of a call.
@@ -13,7 +13,7 @@ enum HealthCheck {
         case ok, cancelled, unknown, invalidArgument, deadlineExceeded, notFound, alreadyExists, permissionDenied, resourceExhausted
         case failedPrecondition, aborted, outOfRange, unimplemented, `internal`, unavailable, dataLoss, unauthenticated
 
-        /// Such as `NOT_FOUND`.
+        /// The code's name in gRPC, such as `NOT_FOUND`.
         var name: String { "\(self)".map { $0.isUppercase ? "_\($0)" : $0.uppercased() }.joined() }
 
         init(httpStatus: Int) {
@@ -34,7 +34,7 @@ enum HealthCheck {
     }
 
     private struct Request: ProtobufMessage {
-        /// Field 1, with a length.
+        /// The protobuf tag of field 1, which is length-delimited.
         static let serviceTag: UInt32 = 10
 
         var service: String = ""
@@ -53,7 +53,7 @@ enum HealthCheck {
     }
 
     private struct Response: ProtobufMessage {
-        /// Field 1, a varint.
+        /// The protobuf tag of field 1, a varint.
         static let statusTag: UInt32 = 8
 
         var status: UInt64 = 0
@@ -80,7 +80,7 @@ enum HealthCheck {
 
     /// The name of the serving status. An error leaves out `grpc-message`, which may repeat a token in any encoding.
     ///
-    /// - Parameter body: nil when it is too large.
+    /// - Parameter body: nil if the body was too large to keep.
     static func status(head: ResponseHead, body: [UInt8]?, trailers: HeaderFields) throws(CallError) -> String {
         guard isGRPC(head) else { throw CallError(code: Code(httpStatus: head.status), detail: "HTTP status \(head.status) without gRPC") }
         guard let body else { throw CallError(code: .resourceExhausted, detail: "the response has more than \(maximumBytes) bytes") }
@@ -101,6 +101,6 @@ enum HealthCheck {
         }
     }
 
-    /// No compression, and the length.
+    /// The prefix of a gRPC message: a zero byte for "not compressed", and the length in four bytes.
     private static func prefix(count: Int) -> [UInt8] { [0] + [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: count >> $0) } }
 }

@@ -5,10 +5,10 @@ import ProbeOptions
 struct JSONRule: Sendable {
     let condition: JSONCondition
     let mustHold: Bool
-    /// What a detail says was expected.
+    /// The text after "expected:" in a failure's detail.
     let expectation: String
 
-    /// A module's conditions are called by their options, because they may hold a secret.
+    /// Reads a module's conditions. A detail names their options instead of quoting them, because a condition may hold a secret.
     static func all(in options: OptionSection) throws(OptionError) -> [JSONRule] {
         var rules: [JSONRule] = []
         for (key, mustHold) in [("fail_if_body_json_matches_cel", false), ("fail_if_body_json_not_matches_cel", true)] {

@@ -11,23 +11,23 @@ final class QueryResponse {
     private let tls: TLSOptions
     private let serverName: String
     private var metrics = TCPMetrics()
-    /// Received, and not used yet.
+    /// The received bytes that no step has consumed yet.
     private var buffer: ArraySlice<UInt8> = []
-    /// So many bytes of the buffer have no line end.
+    /// How many bytes at the start of the buffer are known to have no line end.
     private var searched = 0
     private var hasEnded = false
-    /// From then on no detail quotes the target, because it may repeat a password.
+    /// Once a step has sent something, no detail quotes the target, because the target may echo a password.
     private var hasSent = false
-    /// The first one that the current step did not match.
+    /// The first line that the current step did not match.
     private var unmatchedLine: [UInt8]?
-    /// What another thread has found for the current step.
+    /// The match that a background thread has found for the current step.
     private var offloadedMatch: RegularExpressionMatch?
 
-    /// Its parts happen in this order.
+    /// One step of `query_response`. Its parts run in the order of these properties.
     struct Step: Sendable {
         var expect: RegularExpression?
         var expectBytes: [UInt8]?
-        /// Their values and `send` may refer to the groups of `expect`.
+        /// The labels' values and `send` may refer to the capture groups of `expect`.
         var labels: [Target.Label] = []
         var send: [UInt8] = []
         var startsTLS = false
@@ -36,7 +36,8 @@ final class QueryResponse {
     private static let maximumLine = 65_536
     private static let maximumLabelValue = 1_024
     private static let linesPerTurn = 128
-    /// In bytes times instructions of the pattern. A line that costs more is searched on another thread.
+    /// The search cost allowed in one turn of the loop, in bytes times instructions of the pattern. A line that costs more is searched on
+    /// another thread.
     private static let costPerTurn = 1 << 17
     private static let mismatch = TargetProblem(reason: "response mismatch")
     private static let newline = UInt8(ascii: "\n")
@@ -49,7 +50,7 @@ final class QueryResponse {
         self.serverName = serverName
     }
 
-    /// Also goes on after STARTTLS, without what came before it.
+    /// Runs the remaining steps. It is called again after STARTTLS, and discards what was received before the handshake.
     func start() {
         (buffer, searched) = ([], 0)
         run.begin("query_response")
@@ -58,7 +59,7 @@ final class QueryResponse {
             if unmatchedLine != nil { fail("timed out in the query_response phase, and no line matched expect", got: unmatchedLine) }
         }
         connection.receive { [self] bytes in
-            // A slice keeps the bytes before its start alive.
+            // Copy the buffer, because a slice keeps the bytes before its start alive.
             if buffer.startIndex > 0 { buffer = Array(buffer)[...] }
             buffer += bytes
             advance()
@@ -138,7 +139,7 @@ final class QueryResponse {
         advance()
     }
 
-    /// Without its LF or CRLF. The last line needs neither.
+    /// Takes the next line from the buffer, without its LF or CRLF. The connection's last line needs neither.
     private func takeLine() -> [UInt8]? {
         let view = buffer.prefix(QueryResponse.maximumLine)
         let end = view.dropFirst(searched).firstIndex(of: QueryResponse.newline)
@@ -153,7 +154,7 @@ final class QueryResponse {
         return line
     }
 
-    /// The bytes may come in several packets.
+    /// Consumes the expected bytes, and returns true once all have arrived. They may come in several packets.
     private func matchBytes(_ expected: [UInt8]) -> Bool {
         let received = Array(buffer.prefix(expected.count))
         if received == expected {

@@ -3,19 +3,19 @@ import ProbeHTTP
 import ProbeRuntime
 import Zlib
 
-/// All that a response must be.
+/// All the rules that a response must satisfy.
 struct ResponseRules: Sendable {
     var head: HTTPHeadRules = HTTPHeadRules()
     var content: HTTPContentRules = HTTPContentRules()
     var compression: Inflater.Format?
     var bodyLimit: Int?
-    /// Whether the response to a request for gzip decides about `compression`. A module says it in advance.
+    /// Whether the response's `Content-Encoding` decides if gzip is decoded. A module sets `compression` in advance instead.
     var negotiatesGzip: Bool = false
 
-    /// Without a limit, a body of unknown length counts as endless beyond this.
+    /// If `bodyLimit` is nil, a body of unknown length counts as endless beyond this size.
     static let defaultBodyLimit: Int = 64 << 20
 
-    /// What is decoded while the body arrives.
+    /// The compression that is decoded while the body arrives, if any.
     func compression(of head: ResponseHead, in transfer: HTTPTransfer) -> Inflater.Format? {
         negotiatesGzip && transfer.asksForCompression && ContentCoding(of: head) == .gzip ? .gzip : compression
     }
@@ -30,9 +30,10 @@ struct ResponseRules: Sendable {
 
 /// Applies the rules to the response of one run.
 final class ResponseCheck: ResponseHandler {
-    /// As in blackbox_exporter, a body that cannot be read fails its expressions, unless it is no gzip at all.
+    /// The value of `probe_failed_due_to_regex`. As in blackbox_exporter, a body that cannot be read fails its regular expressions, unless
+    /// gzip was expected and nothing could be decoded.
     private(set) var failsByExpression: Bool = false
-    /// Nil without a JSON condition.
+    /// The value of `probe_failed_due_to_cel`; nil without a JSON condition.
     private(set) var failsByCondition: Bool?
     private(set) var statusFailure: HTTPFailure?
     private let rules: ResponseRules
@@ -72,7 +73,8 @@ final class ResponseCheck: ResponseHandler {
         }
     }
 
-    /// A server may compress a page and omit the header. A text that must occur then fails as in a browser, but a forbidden one would pass.
+    /// Detects gzip in a page without `Content-Encoding`. A check for a required text fails on such a page, as a browser does. But a check
+    /// for a forbidden text would wrongly pass.
     private func undeclaredCoding(of content: ResponseBody.Content, _ head: ResponseHead) -> ContentCoding? {
         guard rules.content.onlyForbidsText, content.bytes.starts(with: [0x1F, 0x8B]) else { return nil }
         let type: String = head.headers["Content-Type"]?.lowercased() ?? ""
@@ -119,7 +121,7 @@ final class ResponseCheck: ResponseHandler {
 }
 
 extension HTTPTransfer {
-    /// Both say so when the response is a redirect, because the page behind it may be dead.
+    /// `succeed` and `fail` add a note if a redirect was not followed, because the page behind it may be dead.
     func succeed() { run.succeed(note: redirectNote ?? "") }
 
     func fail(_ failure: HTTPFailure) {

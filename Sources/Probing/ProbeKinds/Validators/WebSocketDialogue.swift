@@ -8,14 +8,14 @@ final class WebSocketDialogue {
     private var steps: ArraySlice<QueryResponse.Step>
     private let run: ProbeRun
     private let connection: ProbeConnection
-    /// What came with the handshake's response.
+    /// The bytes that arrived right after the handshake's response.
     private let received: [UInt8]
     private var frames: WebSocketFrames = WebSocketFrames()
     private var hasEnded: Bool = false
-    /// From then on no detail quotes the target, because it may repeat a password.
+    /// Once a step has sent something, no detail quotes the target, because the target may echo a password.
     private var hasSent: Bool = false
 
-    /// The code 1000, so that the server logs no error. Source: RFC 6455, §7.4.1.
+    /// The probe closes with the code 1000, so that the server logs no error. Source: RFC 6455, §7.4.1.
     private static let normalClosure: [UInt8] = [0x03, 0xE8]
 
     init(_ steps: [QueryResponse.Step], run: ProbeRun, connection: ProbeConnection, received: [UInt8]) {
@@ -95,7 +95,7 @@ final class WebSocketDialogue {
         steps.removeFirst()
         guard !reply.isEmpty else { return }
         hasSent = true
-        // A server must refuse text that is not UTF-8.
+        // Send a binary frame if necessary, because a server must refuse text that is not UTF-8.
         connection.send(WebSocketFrames.frame(String(validating: reply, as: UTF8.self) == nil ? .binary : .text, reply))
     }
 
