@@ -4,7 +4,7 @@ import DocumentFiles
 
 /// An element of `activeTargets` in Prometheus's `/api/v1/targets`.
 struct ActiveTarget {
-    /// The `job_name` of its scrape configuration; with vmagent, the label `job`.
+    /// The `job_name` of the target's scrape configuration; with vmagent, the label `job`.
     let pool: String
     /// The `job_name`, also with vmagent.
     let configuredJob: String
@@ -13,11 +13,11 @@ struct ActiveTarget {
     let hasProbePath: Bool
     /// Whether service discovery found the exporter instead of the target, as for a ServiceMonitor.
     let isDiscoveredAsExporter: Bool
-    /// After relabelling.
+    /// The target's labels after relabelling.
     private(set) var labels: [String: String] = [:]
-    /// The first value of each.
+    /// The first value of each query parameter in the scrape URL.
     private(set) var parameters: [String: String] = [:]
-    /// 0 when the server does not tell.
+    /// The scrape interval; 0 if the server does not report it.
     let intervalMilliseconds: UInt32
     let timeoutMilliseconds: UInt32
 
@@ -45,20 +45,20 @@ struct ActiveTarget {
         func label(_ name: String) -> ListNode? { node["labels"]?[name] ?? node["discoveredLabels"]?[name] }
         let discovered: String? = node["discoveredLabels"]?["__address__"]?.text
         isDiscoveredAsExporter = discovered.map(Endpoint.init) == endpoint && discovered != parameters["target"]
-        // vmagent and Thanos have only the labels.
+        // vmagent and Thanos report the interval and the timeout only as labels.
         intervalMilliseconds = Self.milliseconds(node["scrapeInterval"] ?? label("__scrape_interval__"))
         let timeout = Self.milliseconds(node["scrapeTimeout"] ?? label("__scrape_timeout__"))
         timeoutMilliseconds = timeout > Self.timeoutOffsetMilliseconds ? timeout - Self.timeoutOffsetMilliseconds : timeout
     }
 
-    /// What shows that a request without a module is for another exporter than blackbox_exporter.
+    /// The parameter or port which shows that a request without a module is not for blackbox_exporter; nil if nothing shows that.
     var signOfOtherExporter: String? {
         guard parameters["module"] == nil else { return nil }
         if let name = parameters.keys.filter({ !Self.blackboxParameters.contains($0) }).min() { return "the parameter \(name.quoted)" }
         return Self.otherExportersPorts.contains(endpoint.port) ? "the port \(endpoint.port)" : nil
     }
 
-    /// Those of the target's `probe_success`, without the ones that change when the exporter moves.
+    /// The labels of the target's `probe_success`, without those that change when the exporter moves.
     func probeLabels(after rules: [RelabelRule]) -> [String: String] {
         var result: [String: String] = labels
         result["__name__"] = "probe_success"
@@ -69,7 +69,7 @@ struct ActiveTarget {
         return result
     }
 
-    /// Within what the probers support.
+    /// Parses a duration, and clamps it to the range that the probers support. A missing duration gives 0.
     private static func milliseconds(_ node: ListNode?) -> UInt32 {
         guard let text = node?.text, !text.isEmpty else { return 0 }
         let range = RosterTiming.range

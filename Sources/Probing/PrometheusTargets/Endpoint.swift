@@ -3,17 +3,17 @@ import Glibc
 
 /// The host and port of a URL, of `host:port` or of a bare host.
 struct Endpoint: Hashable, CustomStringConvertible {
-    /// In lower case, an IPv6 address without brackets.
+    /// The host in lower case. An IPv6 address has no brackets.
     private(set) var host: String
     var port: UInt16
 
-    /// An invalid address stands for itself.
+    /// If the text is not a valid address, all of it counts as the host.
     init(_ text: String) {
         let address: Address? = try? Address(text)
         (host, port) = ((address?.host ?? text).lowercased(), address?.port ?? (address?.scheme == "https" ? 443 : 80))
     }
 
-    /// Whether it means another machine on each machine. The unspecified address does too.
+    /// Whether the host always means the local machine. That includes the unspecified address.
     var isLoopback: Bool {
         let name = host.hasSuffix(".") ? String(host.dropLast()) : host
         if name == "localhost" || name.hasSuffix(".localhost") || name == "localhost.localdomain" { return true }
@@ -24,7 +24,7 @@ struct Endpoint: Hashable, CustomStringConvertible {
         return bytes[10..<15].allSatisfy { $0 == 0 } && bytes[15] <= 1
     }
 
-    /// The same for all usual spellings of the local host.
+    /// The endpoint with `127.0.0.1` and `::1` written as `localhost`, so that the usual spellings are equal.
     var canonical: Endpoint { ["127.0.0.1", "::1"].contains(host) ? Endpoint("localhost:\(port)") : self }
 
     var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }

@@ -4,11 +4,12 @@ import DocumentFiles
 import Redaction
 import WatchList
 
-/// An imported target's labels within the limits of `PublishedLabels`. No label removes a target, because that would resolve its page.
+/// An imported target's labels, cut to the limits of `PublishedLabels`. A bad label never removes the target, because
+/// that would resolve its page.
 struct FittedLabels {
-    /// Ascending by name.
+    /// The labels that are kept, ascending by name.
     private(set) var labels: [Target.Label] = []
-    /// What was cut or left out.
+    /// Messages about the labels that were cut or left out.
     private(set) var losses: [String] = []
 
     init(_ written: [String: String]) {
@@ -37,7 +38,7 @@ struct FittedLabels {
         labels.sort { $0.name < $1.name }
     }
 
-    /// The longest beginning of whole characters that fits.
+    /// The longest prefix of whole Unicode scalars that fits into `bytes`.
     static func cut(_ text: String, to bytes: Int) -> String {
         guard text.utf8.count > bytes else { return text }
         var room: Int = bytes

@@ -5,7 +5,7 @@ public import RegularExpressions
 public struct ImportSettings: Sendable {
     /// The server's URL.
     public var server: String
-    /// Nil for all jobs that probe.
+    /// The jobs to import; nil for all jobs that probe.
     public var jobs: JobPattern?
     /// The only scrape pools that are fetched. Empty for all.
     public var pools: [String] = []
@@ -14,13 +14,13 @@ public struct ImportSettings: Sendable {
     public var modules: Set<String>?
     /// The cluster address and the web URL of each node.
     public var nodes: [(address: String, webURL: String)] = []
-    /// The targets that are imported already, by their names.
+    /// The addresses of the targets that are imported already, by their names.
     public var knownAddresses: [String: String] = [:]
-    /// Their labels.
+    /// The labels of the targets that are imported already, by the targets' names.
     public var knownLabels: [String: [Target.Label]] = [:]
-    /// Their jobs.
+    /// The jobs of the targets that are imported already.
     public var knownJobs: Set<String> = []
-    /// Their modules. A built-in probe never stands in for one of these, because it could be weaker.
+    /// The modules of the targets that are imported already. A built-in probe never replaces one of these, because it could be weaker.
     public var knownModules: Set<String> = []
 
     public init(server: String) { self.server = server }
@@ -44,7 +44,7 @@ public struct JobPattern: Sendable {
     private let expression: RegularExpression
 
     public init(_ pattern: String) throws(RegularExpression.SyntaxError) {
-        // By itself first, so that `a)|(b` cannot leave the anchors.
+        // Compile the pattern alone first, so that `a)|(b` cannot escape the anchors.
         _ = try RegularExpression(pattern)
         expression = try RegularExpression("^(?:\(pattern))$")
     }

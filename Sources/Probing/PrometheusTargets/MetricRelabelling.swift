@@ -5,23 +5,23 @@ import RegularExpressions
 ///
 ///     settings.relabelling = settings.relabelling.reading(status: 200, body: body)
 ///
-/// It keeps the last rules that it has read through failures. Don't call `reading` on an event loop.
+/// When a request fails, the rules that were read last stay in use. Don't call `reading` on an event loop.
 public struct MetricRelabelling: Sendable {
-    /// Nil until a configuration is read.
+    /// The rules by job name; nil until a configuration is read.
     private var jobs: [String: Job]?
-    /// Of the response that `jobs` is from.
+    /// The hash of the response that `jobs` is from.
     private var digest: Int?
     /// Why the latest request gave no rules.
     private var failure: String?
     private var isRouteMissing: Bool = false
 
-    /// To be added to the server's URL.
+    /// The API path to append to the server's URL.
     public static let path: String = "/api/v1/status/config"
     public static let maximumResponseBytes: Int = 64 << 20
 
     struct Job: Sendable {
         var rules: [RelabelRule] = []
-        /// What is wrong with the labels that `rules` give.
+        /// A warning that says why the labels from `rules` may differ from Prometheus's.
         var doubt: String?
         /// Whether the rules may become known, so that a known target should keep its labels.
         var isPending: Bool = false
@@ -39,7 +39,7 @@ public struct MetricRelabelling: Sendable {
         return next
     }
 
-    /// - Parameter cause: without secrets.
+    /// - Parameter cause: why the request failed, without secrets.
     public mutating func fail(_ cause: String) { failure = cause }
 
     func job(_ name: String) -> Job {

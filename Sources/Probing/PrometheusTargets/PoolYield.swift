@@ -3,13 +3,13 @@ import DocumentFiles
 /// What one server gives for a pool of `--watch.prometheus-pool`, from least to most.
 public enum PoolYield: Comparable, Sendable {
     case empty
-    /// It has targets, and none is imported.
+    /// The pool has targets, but none is imported.
     case skipped
     case imported
 
-    /// Why no server imports from a pool. Nil if one does, or may do.
+    /// Why no server imports from a pool. Nil if a server does, or has not responded yet.
     ///
-    /// - Parameter yields: of all servers, with nil for one that has not responded yet.
+    /// - Parameter yields: one for each server, with nil for a server that has not responded yet.
     public static func complaint(about pool: String, yields: [PoolYield?]) -> String? {
         switch yields.map({ $0 ?? .imported }).max() ?? .imported {
         case .empty: "the scrape pool \(pool.quoted) has no targets, or does not exist"

@@ -16,9 +16,10 @@ struct RelabelRule: Sendable {
 
     struct Unsupported: Error { let action: String }
 
-    /// These choose series. A target is probed whether or not Prometheus keeps its `probe_success`.
+    /// The actions that only filter series. They are ignored, because a target is probed whether or not Prometheus keeps its
+    /// `probe_success`.
     private static let filters: Set<String> = ["keep", "drop", "keepequal", "dropequal", "keep_metrics", "drop_metrics"]
-    /// Rules can double the labels or their length, each in turn. Both limits are far above what a target may have.
+    /// Each rule can double the number or the length of the labels, so both are limited, far above what a target may have.
     private static let maximumLabels: Int = 1_000
     private static let maximumValueBytes: Int = 16_384
 
@@ -26,7 +27,7 @@ struct RelabelRule: Sendable {
     ///
     /// - Parameters:
     ///   - spellsOutDefaults: Prometheus prints every default and leaves out what is empty. vmagent prints the file as it was written.
-    ///   - patterns: those compiled so far, because generated jobs repeat them.
+    ///   - patterns: a cache of compiled patterns, because generated jobs repeat them.
     init?(_ node: ListNode, spellsOutDefaults: Bool, patterns: inout [String: RegularExpression]) throws(Unsupported) {
         let name: String = node["action"]?.text?.lowercased() ?? "replace"
         guard !Self.filters.contains(name) else { return nil }

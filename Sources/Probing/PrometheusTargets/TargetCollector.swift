@@ -11,21 +11,21 @@ struct TargetCollector {
     private let sharesLoopback: Bool
     private var targets: [Key: Target] = [:]
     private let ownEndpoints: Set<Endpoint>
-    /// With a digest of each one's jobs and targets. Replicas have the same.
+    /// A digest of each exporter's jobs and targets. Replicas of an exporter have the same digest.
     private var exporters: [Endpoint: Int] = [:]
-    /// Whether an exporter other than these nodes has a target that is not imported yet, and whether its job is not either.
+    /// Whether an exporter other than these nodes has a target that is not imported yet, and whether such a target's job is new too.
     private var othersHaveNew = (target: false, job: false)
-    /// The number of targets, by the words about them.
+    /// The number of targets that each warning applies to, by the warning's text.
     private var remarks: [String: Int] = [:]
-    /// Those words that are about something that the user has asked for, and does not get.
+    /// The keys of `remarks` that are about something that the user has asked for and does not get.
     private var losses: Set<String> = []
     /// The pools with a target that is imported, or that another pool has too.
     private(set) var importedPools: Set<String> = []
 
-    /// Addresses that differ only in a secret may have the same name at first.
+    /// Identifies a target. The name is not enough, because addresses that differ only in a secret may have the same name at first.
     private struct Key: Hashable {
         let name: String
-        /// As Prometheus has it. The target's own may have gained a scheme.
+        /// The address as Prometheus has it, if it holds a secret. `Target.address` may have gained a scheme.
         var secretAddress: String?
     }
 
@@ -55,7 +55,7 @@ struct TargetCollector {
     private static func lines(_ remarks: [String: Int]) -> [String] { remarks.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
 
     var result: SourcePoll.Result {
-        // These nodes count as one exporter. Imported jobs that move to them one at a time raise no doubt.
+        // These nodes count as one exporter. Moving imported jobs to them one at a time does not fail the poll.
         let replicas: [Int: String] = Dictionary(
             exporters.filter { !ownEndpoints.contains($0.key) }.map { ($1, $0.description.quoted) }, uniquingKeysWith: min)
         let others = replicas.values.sorted()
@@ -67,7 +67,7 @@ struct TargetCollector {
         return .listed(TargetList(namedTargets))
     }
 
-    /// - Throws: when there are too many.
+    /// - Throws: if there are too many targets to import.
     mutating func add(_ active: ActiveTarget) throws(ListProblem) {
         guard settings.jobs?.chooses(active) ?? (active.hasProbePath && active.parameters["target"] != nil) else { return }
         do throws(Omission) {
@@ -130,7 +130,8 @@ struct TargetCollector {
         do { return try make() } catch { throw Omission(cause: "the address \(error.found)") }
     }
 
-    /// 16 bits tell addresses apart that differ only in a secret, and are too few to find the secret.
+    /// Masks an address's secret, and appends a checksum. Its 16 bits tell apart addresses that differ only in the
+    /// secret, and are too few to reveal it.
     private static func masked(_ address: String, bits: UInt64 = 16) -> String {
         let masked = Redaction.text(address)
         guard masked != address else { return address }
@@ -139,7 +140,8 @@ struct TargetCollector {
         return masked + "#" + String(checksum.value >> (64 - bits), radix: 16)
     }
 
-    /// Where two addresses share those 16 bits, one gets a name with more. Each keeps the name that it has.
+    /// The targets with unique names. If two masked addresses have the same checksum, one gets a longer checksum. A target that is imported
+    /// already keeps its name.
     private var namedTargets: [Target] {
         var named = targets.filter { $0.key.secretAddress == nil }.map(\.value)
         let masked = targets.compactMap { key, target in

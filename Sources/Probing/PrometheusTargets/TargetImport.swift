@@ -6,23 +6,23 @@ import DocumentFiles
 ///
 ///     let found = TargetImport(response: body, settings: ImportSettings(server: "http://prometheus:9090"))
 ///
-/// Targets are read one at a time, so that discovered labels take no memory beyond the response. Don't call it on an event loop.
+/// Targets are read one at a time, so that discovered labels take no memory beyond the response. Don't read them on an event loop.
 public struct TargetImport: Sendable {
     public let result: SourcePoll.Result
     /// Whether the server says that targets may be missing, as Thanos does when a shard is down.
     public private(set) var isPartial: Bool = false
-    /// About the targets that are left out or differ from Prometheus's, one line for each job and cause.
+    /// Warnings about the targets that are left out or differ from Prometheus's, one line for each job and cause.
     public private(set) var warnings: [String] = []
-    /// Those of them that are about targets and labels that the user has asked for, and the number of these targets.
+    /// The warnings about targets and labels that the user has asked for and does not get, and the number of these targets.
     public private(set) var ignored: (lines: [String], count: Int) = ([], 0)
-    /// Of each pool that was asked for by name. Empty if the server has not told.
+    /// What the server gave for each pool that was requested by name. Empty if its responses could not be read.
     public private(set) var pools: [String: PoolYield] = [:]
 
     public static let maximumResponseBytes = 256 << 20
 
     public init(failure: String) { result = .failed(failure) }
 
-    /// From the response with all pools.
+    /// Reads a single response that has the targets of all pools.
     public init(response: [UInt8], settings: ImportSettings) {
         var reader: Reader = Reader(settings)
         reader.read(response, of: nil)
@@ -37,9 +37,9 @@ public struct TargetImport: Sendable {
         if isPartial { warnings.append("no target is removed, because the response has warnings and may be partial") }
     }
 
-    /// To be added to the server's URL.
+    /// The API path to append to the server's URL.
     ///
-    /// - Parameter pool: nil for all.
+    /// - Parameter pool: the scrape pool to request; nil for all pools.
     public static func path(of pool: String?) -> String {
         let name: String? = pool.map { Array($0.utf8)[...].percentEncoded { $0.isLetter || $0.isDigit || "-_.".utf8.contains($0) } }
         return "/api/v1/targets?state=active" + (name.map { "&scrapePool=" + $0 } ?? "")
@@ -55,7 +55,7 @@ public struct TargetImport: Sendable {
 
         public init(_ settings: ImportSettings) { collector = TargetCollector(settings) }
 
-        /// - Parameter pool: that was asked for. Some servers ignore the parameter, and send all pools.
+        /// - Parameter pool: the pool that was requested. Others are skipped, because some servers ignore the parameter and send all pools.
         public mutating func read(_ response: [UInt8], of pool: String?) {
             let malformed: ListProblem = ListProblem(text: "its response is not a target list of Prometheus")
             var isEmpty: Bool = true
@@ -72,7 +72,7 @@ public struct TargetImport: Sendable {
                 if let pool { pools[pool] = isEmpty ? .empty : collector.importedPools.contains(pool) ? .imported : .skipped }
                 self.collector = collector
             } catch {
-                // A syntax error has a place, and may quote the response.
+                // An error with a position is a syntax error. Its text is not shown, because it may quote the response.
                 failure = error.place == nil ? error.text : malformed.text
             }
         }

@@ -3,15 +3,15 @@ public import ClusterHealth
 
 /// A probe that needs no module file, by one of its names.
 public struct BuiltInModule: Sendable {
-    /// Its name in blackbox_exporter's example configuration.
+    /// The module's name in blackbox_exporter's example configuration.
     public let name: String
-    /// False when only the beginning of the given name is known.
+    /// False if only the prefix of the given name was recognised, as in `http_custom`.
     public private(set) var isExact = true
     let probe: Target.Probe
-    /// Whether a label `module` with this name is published, as it was before the name selected a probe.
+    /// Whether a `module` label with this value stays in the metrics, as it did in versions where the name selected no probe.
     private(set) var keepsLabel = false
     private var isSecure = false
-    /// Only for the probes that say more than `probe` does.
+    /// Set only for `ssh_banner` and `tls_connect`, which do more than their plain `probe`.
     private var defaultPort: UInt16?
 
     public static let tcp = BuiltInModule("tcp_connect", .tcp)
@@ -48,7 +48,7 @@ public struct BuiltInModule: Sendable {
         }
     }
 
-    /// For `builtin:NAME`, which no module of a module file shadows.
+    /// Parses `builtin:NAME`, which means the built-in module even if the module file has one of that name.
     public init?(prefixed written: String) {
         guard written.hasPrefix(Target.builtInPrefix),
             let known = BuiltInModule(named: String(written.dropFirst(Target.builtInPrefix.count))),

@@ -12,7 +12,7 @@ struct ContentDigest {
         add(root)
     }
 
-    /// The readers bound the depth and the size, with aliases expanded.
+    /// The recursion is safe, because the YAML and JSON readers bound the depth and the size, with aliases expanded.
     private mutating func add(_ node: ListNode) {
         switch node.content {
         case .nothing: begin(kind: 0, count: 0)

@@ -1,7 +1,7 @@
 import DocumentFiles
 import Remarks
 
-/// The mistakes and warnings about one file.
+/// The errors and warnings about one file.
 struct FileNotes {
     private let path: String
     private(set) var mistakes = NoteLines()
@@ -10,13 +10,13 @@ struct FileNotes {
     /// - Parameter path: as the user would write it.
     init(path: String) { self.path = path }
 
-    /// The list cannot be used.
+    /// Records an error that makes the list unusable.
     mutating func refuse(_ place: TextPlace, _ text: @autoclosure () -> String) { mistakes.add(.finding, at(place), text()) }
 
-    /// The list can be used, but differs from what its writer may expect.
+    /// Records a warning: the list can be used, but differs from what its writer may expect.
     mutating func warn(_ place: TextPlace, _ text: @autoclosure () -> String) { warnings.add(.advice, at(place), text()) }
 
-    /// The list can be used, but its writer has asked for something that has no effect.
+    /// Records that an entry has no effect. The list can still be used.
     mutating func ignore(_ place: TextPlace, as level: Remark.Level = .finding, _ text: @autoclosure () -> String) {
         warnings.add(level, at(place), text())
     }
@@ -24,7 +24,7 @@ struct FileNotes {
     func at(_ place: TextPlace?) -> Remark.Place { Remark.Place(path, line: place?.line ?? 0, column: place?.column ?? 0) }
 }
 
-/// Remarks for an operator: the first ones of each level, so that advice hides no finding, and the number of the others.
+/// Remarks for an operator. The first ones of each level are kept, so that advice cannot crowd out a finding. The rest are only counted.
 struct NoteLines {
     static let maximumLines = 20
 
@@ -36,7 +36,7 @@ struct NoteLines {
 
     func count(_ level: Remark.Level) -> Int { counts[level] ?? 0 }
 
-    /// The same text about several places is one line.
+    /// Adds a remark. A text that recurs at several positions is kept only once.
     mutating func add(_ level: Remark.Level, _ place: Remark.Place, _ makeText: @autoclosure () -> String) {
         if count(level) < Self.maximumLines {
             let text = makeText()

@@ -2,14 +2,14 @@ import DocumentFiles
 
 /// The files that one value of `--watch.file` names: `PATTERN`, or `MODULE=PATTERN`.
 struct FileSelection {
-    /// Ascending.
+    /// The matching files in ascending order.
     let paths: [String]
-    /// For the groups that name none.
+    /// The default module, for the groups that name none.
     let module: String?
     /// The value without `MODULE=`.
     let pattern: String
 
-    /// Waits for the disk. A path may have `=` in it, so files that match the whole value come first.
+    /// Finds the files, which blocks on the disk. A path may contain `=`, so the whole value is tried as a pattern first.
     init(_ value: String) {
         let whole = FilePattern.matches(value)
         let name = value.prefix { $0 != "=" && $0 != "/" }

@@ -3,7 +3,7 @@ import ClusterHealth
 import DocumentFiles
 import Remarks
 
-/// What a list means depends on these too.
+/// The settings outside a target file that affect what the file means.
 struct ListContext {
     let modules: ListModules
     let defaultModule: String?
@@ -11,9 +11,9 @@ struct ListContext {
 
 /// How the targets of a group are probed, by its labels.
 struct GroupProbe {
-    /// As written. Nil when the target itself decides: a URL is asked by HTTP, others by TCP.
+    /// The module's name as written. If it is nil, a URL is probed by HTTP, and any other address by TCP.
     private(set) var module: String?
-    /// Stands in for the group's targets, which are then addresses of blackbox_exporter.
+    /// The value of `__param_target`. It is probed instead of the group's targets, which are then addresses of blackbox_exporter.
     private(set) var replacement: String?
     private var builtIn: BuiltInModule?
     private var hostname = ""
@@ -26,7 +26,7 @@ struct GroupProbe {
 
     var usesModuleFile: Bool { module != nil && builtIn == nil }
 
-    /// - Parameter texts: loses the label `module` where that is not published.
+    /// - Parameter texts: the group's labels. The label `module` is removed if it is not to be published.
     init(_ texts: inout [String: LabelText], _ context: ListContext, notes: inout FileNotes) {
         readModule(&texts, context, &notes)
         if usesModuleFile { readParameters(texts, &notes) } else { readURLParts(texts, &notes) }
@@ -53,7 +53,7 @@ struct GroupProbe {
     }
 
     private mutating func readModule(_ texts: inout [String: LabelText], _ context: ListContext, _ notes: inout FileNotes) {
-        // A built-in probe would ignore these two, and probe blackbox_exporter's address or another site.
+        // These two labels need the module file. A built-in probe would ignore them, and probe blackbox_exporter's address or another site.
         let needsFile: Bool = context.modules.hasFile && (texts["__param_target"] != nil || texts["__param_hostname"] != nil)
         let modules: ListModules = needsFile ? .allInFile : context.modules
         let unknown = "is no known probe; allowed: \(BuiltInModule.names), or a module of --probe.config-file"
@@ -62,7 +62,7 @@ struct GroupProbe {
             return
         }
         if let label = texts["module"] {
-            // The same with and without a module file, so that adding one changes no series.
+            // Whether the label is published does not depend on the module file, so that adding a file changes no series.
             if (BuiltInModule(named: label.text) ?? BuiltInModule(prefixed: label.text))?.keepsLabel == false { texts["module"] = nil }
             if select(label, modules, &notes) { return }
             let text: String =
@@ -122,7 +122,7 @@ struct GroupProbe {
         }
     }
 
-    /// 0 without the label.
+    /// The duration in the label `name`; 0 if the label is missing.
     private static func milliseconds(_ name: String, from least: Duration, _ texts: [String: LabelText], _ notes: inout FileNotes) -> UInt32
     {
         guard let label = texts[name] else { return 0 }

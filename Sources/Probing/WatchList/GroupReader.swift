@@ -8,11 +8,11 @@ struct GroupReader {
     private(set) var notes: FileNotes
     private(set) var targets: [ListedTarget] = []
     private(set) var guesses: [Guess] = []
-    /// Negative once there are too many.
+    /// How many more entries under `targets` are allowed; negative once there are too many.
     private(set) var entriesLeft: Int
     private let context: ListContext
 
-    /// Entries under `targets` in all files, repeated ones too.
+    /// The most entries under `targets` in all files together, including repeated ones.
     static let maximumEntries = 5 * TargetList.maximumTargets
     static let form = "a list of groups, such as - targets: [\"db1:5432\"]"
     private static let relabelling = "If relabelling makes an address of it, use --watch.prometheus"

@@ -5,7 +5,7 @@ import Redaction
 
 /// The labels of a group, sorted by their use.
 struct GroupSettings {
-    /// Those that reach the metrics, ascending by name.
+    /// The labels that appear in the metrics, ascending by name.
     private(set) var labels: [Target.Label] = []
     /// The name that the group gives to its only target.
     private(set) var member: String?
@@ -43,7 +43,8 @@ struct GroupSettings {
                 notes.ignore(
                     entry.place, "the label \(entry.key) is empty, so it checks nothing; quote null, and a text that begins with #")
             case .text(let text) where !text.isEmpty:
-                // Masking would change released label values, and make an unchanged file count as a new list after an upgrade.
+                // Only warn about credentials. Masking would change released label values, and make an unchanged file count as a new list
+                // after an upgrade.
                 if !entry.key.hasPrefix("__"), text.utf8.count <= PublishedLabels.maximumValueBytes, Redaction.text(text) != text {
                     notes.warn(entry.place, "the label \(entry.key.quoted) seems to have credentials, and labels are published as written")
                 }
@@ -74,7 +75,7 @@ struct GroupSettings {
                 ? "a target can have only one parent" : "if the label \(entry.key.quoted) goes on behind the comma, write \(whole.quoted)"
             let advice: String = isMistypedLabel ? "a label needs a colon and a space" : cure
             let finding: String = "the key \(first.key.quoted) has no value; \(advice)"
-            // The part of a condition before a comma is no valid one, and its error would hide this.
+            // Refuse a JSON condition here. Its part before the comma is invalid, and that error would hide a mere warning about the comma.
             if Target.Check(rawValue: entry.key) == .json { notes.refuse(first.place, finding) } else { notes.ignore(first.place, finding) }
         }
     }
@@ -115,7 +116,8 @@ struct LabelText {
 extension ListEntry {
     /// Whether nothing follows the key, not even a colon.
     ///
-    /// Its empty value then lies at the next token. That of `key:` on a line of its own lies where the brace of `key }` does.
+    /// The parser puts a bare key's empty value at the next token. So `key }` has the same gap as `key:` on a line of its own, and only the
+    /// previous entry's line tells them apart.
     fileprivate func isBareKey(after former: ListEntry) -> Bool {
         guard case .nothing = value.content else { return false }
         let gap: Int = Int(value.place.column) - Int(place.column) - key.unicodeScalars.count

@@ -5,13 +5,13 @@ import FoundationEssentials
 import Glibc
 import Remarks
 
-/// Which lists the recent contents of a node's target files have given. An unchanged file gives another list beside other modules, and
-/// that must not count as an edit.
+/// Records which lists the recent contents of a node's target files have produced. An unchanged file can produce another list when the
+/// modules change, and that must not count as an edit.
 ///
 /// A file can hold secrets that are in no list, and a digest would let others guess them. So this record stays in the node's storage path,
 /// outside the store and its backups.
 public struct KnownContents: Equatable, Sendable {
-    /// Oldest first.
+    /// The recorded readings, oldest first.
     private var readings: [Reading] = []
 
     private struct Reading: Codable, Equatable {
@@ -22,13 +22,13 @@ public struct KnownContents: Equatable, Sendable {
         var list: ListDigest { ListDigest(checksum: checksum, sha256: sha256.map { Array($0) }) }
     }
 
-    /// The cluster may still accept one of the latest readings, so they stay beside the accepted one.
+    /// How many of the latest readings are kept besides the accepted one, because the cluster may still accept one of them.
     private static let recentReadings: Int = 8
     private static let maximumBytes: Int = 64 << 10
 
     public init() {}
 
-    /// A record that is missing or damaged is an empty one, as after an upgrade.
+    /// Loads the record. A missing or damaged file gives an empty record, as after an upgrade.
     public init(storagePath: String) {
         do {
             let bytes: [UInt8] = try ListFile.bytes(Self.path(in: storagePath), maximumBytes: Self.maximumBytes)
@@ -38,16 +38,16 @@ public struct KnownContents: Equatable, Sendable {
         }
     }
 
-    /// Records a reading. An empty record may read the files once more, which waits for the disk.
+    /// Records a reading. If the record is empty, this may read the files once more, which blocks on the disk.
     ///
-    /// - Parameter accepted: what the cluster last took for the content of these files.
+    /// - Parameter accepted: the digest of the list that the cluster last accepted from these files.
     /// - Returns: the other lists that the same content has given.
     public mutating func record(_ reading: WatchedServers, accepted: ListDigest?) -> [ListDigest] {
         let (content, list): (Data, ListDigest) = (Data(reading.content), reading.list.digest)
         if readings.isEmpty, let accepted, accepted.differs(from: list), let former = reading.likeliestFormerList() {
             add(former, of: content)
         }
-        // An edit that leaves the list as it is, such as a new order of the targets, is no edit.
+        // A change that leaves the list as it is, such as a new order of the targets, does not count as an edit.
         if let last = readings.last, last.list == list {
             for former in readings where former.content == last.content { add(former.list, of: content) }
         }
@@ -66,7 +66,7 @@ public struct KnownContents: Equatable, Sendable {
         let descriptor: Int32 = unsafe open(path + ".new", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0o600)
         guard descriptor >= 0 else { throw failure() }
         defer { close(descriptor) }
-        // A short write sets no error.
+        // Preset `errno`, because a short write does not set it.
         errno = ENOSPC
         guard unsafe Glibc.write(descriptor, bytes, bytes.count) == bytes.count, fsync(descriptor) == 0,
             unsafe rename(path + ".new", path) == 0

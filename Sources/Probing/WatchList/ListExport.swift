@@ -7,12 +7,13 @@ public import ClusterHealth
 public struct ListExport: Sendable {
     /// The names of the targets that no file can describe exactly. Only the API and earlier versions make such targets.
     public private(set) var inexact: [String] = []
-    /// In the order of their first names.
+    /// The groups, ordered by the name of each group's first target.
     private var groups: [(labels: [Target.Label], targets: [String])] = []
 
-    /// - Parameter modules: of the reader. A built-in module that its file shadows is written as `builtin:NAME`.
+    /// - Parameter modules: the modules of the node that will read the file. A built-in module that they shadow is written as
+    ///   `builtin:NAME`.
     public init(_ targets: [Target], modules: ListModules) {
-        // By bytes, because strings are equal when they are canonically equivalent, and digests are not.
+        // The key is bytes, because `String` equates canonically equivalent texts, whose digests differ.
         var positions: [[[UInt8]]: Int] = [:]
         for target in TargetList(targets).targets {
             let spelling: TargetSpelling = TargetSpelling(of: target, modules: modules)
@@ -26,7 +27,7 @@ public struct ListExport: Sendable {
         }
     }
 
-    /// A group can be appended to it, also when it has none.
+    /// The file as YAML. A user can append a group to the text, even if it has no group yet.
     public var yaml: String {
         groups.reduce(into: "# Written by `quorum-exporter watch export`, in the format of Prometheus's file_sd_configs.\n") {
             text, group in
@@ -44,7 +45,7 @@ public struct ListExport: Sendable {
         return "[\(lines.joined(separator: ","))\n]\n"
     }
 
-    /// Without quotes where every reader of YAML takes that for a string.
+    /// Quotes the text, unless every YAML parser would read it as a string without quotes.
     private static func word(_ text: String) -> String {
         func isLetter(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte | 0x20) || byte == UInt8(ascii: "_") }
         let isPlain: Bool =
@@ -52,7 +53,7 @@ public struct ListExport: Sendable {
         return isPlain && !["null", "true", "false", "yes", "no", "on", "off", "y", "n"].contains(text.lowercased()) ? text : quoted(text)
     }
 
-    /// For YAML and JSON. What they forbid or take for a line break is escaped, and so is what a terminal would act on.
+    /// Quotes a string for YAML and JSON. It escapes what these formats forbid or read as a line break, and what a terminal would act on.
     private static func quoted(_ text: String) -> String {
         var result: String = "\""
         for scalar in text.unicodeScalars {

@@ -9,15 +9,15 @@ struct ListMerger {
     private var guesses = NoteLines()
     private var mistakes = NoteLines()
     private var known: [String: ListedTarget] = [:]
-    /// Further modules of an address. They are added last, so that their longer names displace no target.
+    /// Targets that probe a known address with another module. They are added last, so that their longer names displace no target.
     private var further: [ListedTarget] = []
     private var moduleNames: Set<String> = []
     private var content: ContentDigest = ContentDigest()
     private var bytesLeft = ListFile.maximumBytes
     private var entriesLeft = GroupReader.maximumEntries
 
-    /// An editor may have taken away a file that it is about to write, so a name without a file does not end the watch of its targets.
-    /// The files of a pattern come and go.
+    /// Reports a path or pattern that matches no file. A missing path is an error and removes no targets, because an editor may be about to
+    /// write the file again. A pattern normally gets only a warning, because its files come and go.
     ///
     /// - Parameters:
     ///   - denial: why this process may not look for the files, if it may not.
@@ -54,7 +54,7 @@ struct ListMerger {
 
     private static func root(_ bytes: [UInt8], _ path: String, _ notes: inout FileNotes) throws(ListProblem) -> ListNode {
         let isJSON = path.lowercased().hasSuffix(".json")
-        // It may be a file that is about to be written, so it cannot end the watch of its servers.
+        // An empty file may be about to be written, so it is an error and does not remove its targets.
         guard isJSON ? bytes.contains(where: { $0 > 0x20 }) : !bytes.isEmpty else {
             throw ListProblem(place: .start, text: "the file holds nothing; allowed: \(GroupReader.form), or [] for an empty list")
         }

@@ -1,21 +1,22 @@
 /// Decides whether a module's name in a target file means a module of the module file or a built-in one.
 public struct ListModules: Hashable, Sendable {
     public let hasFile: Bool
-    /// The built-in modules that stay beside the file.
+    /// The names of the built-in modules that the module file does not redefine.
     let remaining: Set<String>
 
-    /// Without a module file.
+    /// For a node without a module file.
     public static let builtIn: ListModules = ListModules(definedInFile: nil)
-    /// For a file whose names are not known. Version 0.3 read every list beside a module file so.
+    /// Takes every module from the module file, for when the file's names are not known. Version 0.3 always did so if it had a module file.
     public static let allInFile: ListModules = ListModules(hasFile: true, remaining: [])
 
-    /// - Parameter definedInFile: also the modules that cannot be used, because a weaker probe would hide a failure. Nil without a file.
+    /// - Parameter definedInFile: the names in the module file, or nil without a file. Include the modules that cannot be used, because a
+    ///   weaker built-in probe would hide a failure.
     public init(definedInFile: [String]?) {
         self.init(hasFile: definedInFile != nil, remaining: definedInFile.map(BuiltInModule.exactNames.subtracting) ?? [])
     }
 
     private init(hasFile: Bool, remaining: Set<String>) { (self.hasFile, self.remaining) = (hasFile, remaining) }
 
-    /// Whether a name that a built-in module has means that one.
+    /// Whether the name of a built-in module means the built-in one, and not a module of the file.
     public func isBuiltIn(_ name: String) -> Bool { !hasFile || remaining.contains(name) }
 }

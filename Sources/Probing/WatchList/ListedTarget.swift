@@ -6,11 +6,11 @@ import Remarks
 struct ListedTarget {
     var target: Target
     let written: String
-    /// As written, or the one that was guessed.
+    /// The module's name as written, or the one that was guessed.
     let module: String
     let place: Remark.Place
 
-    /// Whether both have one address, and modules that probe it differently.
+    /// Whether both targets have the same address, and modules that probe it differently.
     func isAnotherProbe(of other: ListedTarget) -> Bool {
         guard written == other.written else { return false }
         let (own, others) = (target, other.target)

@@ -6,9 +6,9 @@ public enum PublishedLabels {
     public static let maximumNameBytes = 256
     public static let maximumValueBytes = 1_024
 
-    /// The names in the metrics, in the same order.
+    /// The names that the labels have in the metrics, in the order of `written`.
     ///
-    /// - Parameter written: ascending, no name twice.
+    /// - Parameter written: the labels' names as written, ascending and without duplicates.
     public static func names(for written: [String]) -> [String] {
         var taken = Set(written)
         return written.map { original in

@@ -36,7 +36,7 @@ public enum SettingLabel {
         return "the label \(label.name) ends with a line feed, so it matches only at the end of a line; write >- or |- instead of > or |"
     }
 
-    /// Titles such as `Home | Shop` have spaces around their bar.
+    /// A `|` after a space does not count as a sign of a regular expression, because page titles such as `Home | Shop` have one.
     private static func looksLikeRegularExpression(_ text: String) -> Bool {
         let signs: [String] = ["(?", ".*", ".+", #"\d"#, #"\s"#, #"\w"#, #"\b"#, #"\."#, "[0-9", "[a-z", "[A-Z"]
         return text.hasPrefix("^") || (text.contains("|") && !text.contains(" |")) || signs.contains { text.contains($0) }
@@ -56,7 +56,7 @@ public enum SettingLabel {
 
     private static func meant(by label: Target.Label) -> String? {
         guard label.isSetting else {
-            // The error may be in the prefix. Most labels are told apart without the cost of comparing them.
+            // The typo may be in the prefix `quorum_`. Looking for a `q` first saves computing the edit distance for most labels.
             guard label.name.utf8.prefix(3).contains(where: { $0 | 0x20 == UInt8(ascii: "q") }) else { return nil }
             return names.first { NearestName.edits(from: label.name.lowercased(), to: $0) <= 2 }
         }

@@ -4,7 +4,7 @@ public import ClusterHealth
 extension Target {
     /// A target for a module of the module file, named as its address.
     ///
-    /// Only the module knows which addresses are valid, so this one stays as written, but for the encoding of an international host.
+    /// Only the module knows which addresses are valid, so the address stays as written, except that an international host is encoded.
     ///
     /// - Throws: for what cannot be replicated, such as a password.
     public init(address text: String, module: String, hostname: String = "") throws(AddressError) {
@@ -28,10 +28,10 @@ extension Target {
         address.utf8.contains(UInt8(ascii: "@")) && WrittenTarget.error(in: Address.handshakeURL(ofWebSocket: address) ?? address) != nil
     }
 
-    /// The name that tells it from other probes of the same address, such as `db1#icmp`.
+    /// The name that distinguishes this target from other probes of the same address, such as `db1#icmp`.
     public func name(qualifiedBy module: String) -> String { "\(name)#\(module)" + (hostname.isEmpty ? "" : "#\(hostname)") }
 
-    /// The module that probes it, as people call it.
+    /// The name of the target's module as users write it, such as `tcp_connect`.
     public var probedModule: String {
         guard module.isEmpty else {
             return module.hasPrefix(Target.builtInPrefix) ? "\(module.dropFirst(Target.builtInPrefix.count))" : module
@@ -45,7 +45,7 @@ extension Target {
 }
 
 extension TargetList {
-    /// Such as `12 icmp, 3 http_2xx`, the most frequent first.
+    /// The number of targets for each module, such as `12 icmp, 3 http_2xx`, the most frequent first.
     public var countsByModule: String {
         let counts = Dictionary(targets.map { ($0.probedModule, 1) }, uniquingKeysWith: +)
         return counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { "\($0.value) \($0.key)" }.joined(separator: ", ")

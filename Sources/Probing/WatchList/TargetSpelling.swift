@@ -3,7 +3,7 @@ import DocumentFiles
 
 /// The entry under `targets` and the labels that a file needs for one target.
 ///
-/// It tries the plainest spellings first, and asks the reader of files what each means. So the rules of reading exist only once.
+/// The initialiser tries the plainest spellings first, and reads each back with `GroupSettings`. So the rules of reading exist only once.
 struct TargetSpelling {
     let text: String
     let labels: [Target.Label]
@@ -30,7 +30,7 @@ struct TargetSpelling {
 
     private init(text: String, labels: [Target.Label]) { (self.text, self.labels) = (text, labels) }
 
-    /// A label `module` that reaches the metrics may select the probe too.
+    /// The sets of labels that could select the module. A `module` label that the target publishes may already select it.
     private static func selectors(_ module: String, _ target: Target, _ context: ListContext) -> [[Target.Label]] {
         let parameter: [Target.Label] = [Target.Label(name: "__param_module", value: module)]
         guard let own = target.labels.first(where: { $0.name == "module" }) else {
@@ -44,7 +44,7 @@ struct TargetSpelling {
         guard target.module.isEmpty, target.probe == .http, let mark = target.address.utf8.firstRange(of: "://".utf8) else {
             return [(target.name, []), (target.address, member)]
         }
-        // The path of a URL is percent-encoded when it is read, and that of the label is not.
+        // Also try `__metrics_path__`, because reading percent-encodes the path of a URL, but not the path in that label.
         let rest: Substring.UTF8View = target.address.utf8[mark.upperBound...]
         let host: Substring.UTF8View = rest.prefix { $0 != UInt8(ascii: "/") }
         let parts: [Target.Label] = [
@@ -58,7 +58,8 @@ struct TargetSpelling {
     }
 
     private static func labels(of target: Target) -> [Target.Label] {
-        // A name such as `--x` is published as `__x`, which a file would drop. A bad check is ignored here, and would refuse a file.
+        // A name such as `--x` is published as `__x`, which a file would drop, so it is written with a dash. A check with a bad value is
+        // left out, because the target ignores it and a file with it would be refused.
         var labels: [Target.Label] = target.labels.filter { SettingLabel.error(in: $0) == nil }.map {
             Target.Label(name: $0.name.hasPrefix("__") ? "-" + $0.name.dropFirst() : $0.name, value: $0.value)
         }
@@ -69,7 +70,7 @@ struct TargetSpelling {
         return labels
     }
 
-    /// Nil when a file with it would be refused.
+    /// The target that this spelling gives when it is read; nil if a file with this spelling would be refused.
     private func read(_ context: ListContext) -> Target? {
         var notes: FileNotes = FileNotes(path: "")
         let texts: [String: LabelText] = labels.reduce(into: [:]) { $0[$1.name] = LabelText(text: $1.value, place: .start) }

@@ -21,7 +21,7 @@ public enum WarningSetting: String, CaseIterable, Sendable {
 
     public func accepts(_ text: String) -> Bool { applying(text, to: WarningThresholds()) != nil }
 
-    /// Nil for a value that is not allowed.
+    /// The thresholds with this setting changed to `text`; nil for a value that is not allowed.
     public func applying(_ text: String, to thresholds: WarningThresholds) -> WarningThresholds? {
         let duration: Duration? = DurationText.parse(text).flatMap { $0 > .zero && $0 <= .seconds(365 * 86_400) ? $0 : nil }
         let count: Int? = Int(text).flatMap { Self.failures.contains($0) ? $0 : nil }
@@ -41,7 +41,7 @@ public enum WarningSetting: String, CaseIterable, Sendable {
 }
 
 extension WarningThresholds {
-    /// With the valid ones among a target's labels.
+    /// These thresholds, overridden by the valid warning settings among a target's labels.
     public func overridden(by labels: [Target.Label]) -> WarningThresholds {
         labels.reduce(self) { thresholds, label in
             guard label.isSetting else { return thresholds }

@@ -2,7 +2,7 @@ public import ClusterHealth
 import DocumentFiles
 public import Remarks
 
-/// The files that list the watched servers, in the format of Prometheus's `file_sd_configs`.
+/// The files that list the targets, in the format of Prometheus's `file_sd_configs`.
 ///
 ///     let servers = try WatchFiles(patterns: ["servers.yml", "racks/*.json"]).read()
 ///     print(servers.list.targets.count, servers.warnings)
@@ -18,7 +18,7 @@ public struct WatchFiles: Equatable, Sendable {
 
     /// Reads all files.
     ///
-    /// - Throws: if any file has a mistake, or if there is no list at all. The former list should then stay in force.
+    /// - Throws: if any file has an error, or if there is no list at all. The former list should then stay active.
     public func read() throws(WatchMistakes) -> WatchedServers {
         var merger = ListMerger()
         let selections = patterns.map(FileSelection.init)
@@ -34,24 +34,24 @@ public struct WatchFiles: Equatable, Sendable {
         return try merger.result(of: self)
     }
 
-    /// In the order of the patterns.
+    /// The matching files, in the order of the patterns.
     public func paths() -> [String] { patterns.flatMap { FileSelection($0).paths } }
 }
 
 /// A list that can be used.
 public struct WatchedServers: Equatable, Sendable {
     public let list: TargetList
-    /// The first ones of each level.
+    /// The first warnings of each level.
     public let remarks: [Remark]
-    /// Also those that `remarks` leaves out.
+    /// The number of findings, including those that `remarks` leaves out.
     public let findingCount: Int
     /// How the targets without a module or a port are probed.
     public let guesses: [Remark]
-    /// By name, for the targets whose name a member could have too.
+    /// Where the files list each target, by name. It has only the targets whose name a member could have too.
     public let locations: [String: Remark.Place]
-    /// As the files write them.
+    /// The names of the targets' modules, as the files write them.
     let moduleNames: Set<String>
-    /// As `ContentDigest.value`.
+    /// The digest of the files' content (`ContentDigest.value`).
     let content: [UInt8]
     let files: WatchFiles
 
@@ -68,7 +68,7 @@ public struct WatchedServers: Equatable, Sendable {
 
 /// The reasons why a list cannot be used.
 public struct WatchMistakes: Error, Equatable, Sendable, CustomStringConvertible {
-    /// Never empty. Each says what was found, and what is allowed.
+    /// At least one error. Each says what was found, and what is allowed.
     public let remarks: [Remark]
 
     public var lines: [String] { remarks.map(\.description) }

@@ -1,23 +1,23 @@
 import DocumentFiles
 
-/// Notices when the lists change, and reads them once they have come to rest.
+/// Notices when the target files change, and reads them once they have stopped changing.
 ///
 ///     var files = WatchedFiles(patterns: ["servers.yml"])
 ///     // About once a second:
 ///     if let result = files.poll() { … }
 ///
-/// So a file that is written bit by bit is not read in the middle, unless its writer pauses for longer than the time between two calls.
+/// A file that is written bit by bit is not read halfway, unless its writer pauses for longer than the time between two polls.
 public struct WatchedFiles: Sendable {
     private let patterns: [String]
     private var last: [FileStamp] = []
-    /// Nil before the first reading.
+    /// The state of the files and the modules at the last reading; nil before the first reading.
     private var read: (stamps: [FileStamp], modules: ListModules)?
 
     public init(patterns: [String]) { self.patterns = patterns }
 
     /// The result of a new reading; nil when nothing has changed, or when something still changes. The first call always reads.
     ///
-    /// Other modules are a change too. Waits for the disk.
+    /// A change of `modules` also causes a new reading. The call blocks on the disk.
     public mutating func poll(modules: ListModules = .builtIn) -> Result<WatchedServers, WatchMistakes>? {
         let files: WatchFiles = WatchFiles(patterns: patterns, modules: modules)
         let now: [FileStamp] = files.paths().map(FileStamp.init(path:))

@@ -2,7 +2,7 @@ import Addresses
 import ClusterHealth
 import Glibc
 
-/// An address that a built-in probe can use. It must be free of what is most likely a typo.
+/// An address that a built-in probe can use. Likely typos are refused.
 struct WrittenTarget: Equatable {
     private let written: Address
 
@@ -17,7 +17,7 @@ struct WrittenTarget: Equatable {
         }
     }
 
-    /// Nil when some built-in probe can use the text.
+    /// Why no built-in probe can use the text; nil if one can.
     static func error(in text: String) -> AddressError? {
         do {
             _ = try WrittenTarget(text, allowsBareIPv6: true)
