@@ -34,7 +34,7 @@ extension AlertmanagerClient {
         }
     }
 
-    /// Each part is nil if it cannot be read.
+    /// Reads Alertmanager's `/api/v2/status`. Each part of the result is nil if it cannot be read.
     package mutating func status() async -> (gossip: Gossip?, routing: Routing?, version: String?) {
         let status: Status
         do {

@@ -18,9 +18,9 @@ extension AlertmanagerClient {
         struct State: Codable { let state: String }
     }
 
-    /// Those that are active.
+    /// Returns the active silences.
     package mutating func silences() async throws(Failure) -> [Silence] {
-        // Older versions ignore the parameters.
+        // Older Alertmanagers ignore the query parameters, so the state is checked here too.
         try await read([Stored].self, "/api/v2/silences?expired=false&pending=false").compactMap { one in
             guard one.status?.state == "active", let id = one.id, let start = Timestamp(withOffset: one.startsAt),
                 let end = Timestamp(withOffset: one.endsAt)
@@ -29,7 +29,7 @@ extension AlertmanagerClient {
         }
     }
 
-    /// The labels of the alerts of all clusters and of their rules, silenced ones included.
+    /// Returns the labels of every `Quorum…` alert, whichever cluster or Prometheus rule sent it. Silenced alerts are included.
     package mutating func quorumAlerts() async throws(Failure) -> [Alert] {
         try await read([Labelled].self, "/api/v2/alerts?filter=" + Words.percentEncoded(#"alertname=~"Quorum.+""#)).map { one in
             Alert(labels: one.labels.map { Target.Label(name: $0, value: $1) }, annotations: [])
@@ -37,7 +37,7 @@ extension AlertmanagerClient {
     }
 
     package mutating func create(_ silence: Silence) async throws(Failure) {
-        // Alertmanager moves a start in the past to its present. One in its future would leave a gap.
+        // Start in the past, which Alertmanager replaces by its own current time. A start ahead of its clock would leave a gap.
         let stored: Stored = Stored(
             matchers: silence.matchers, startsAt: "2000-01-01T00:00:00.000Z", endsAt: silence.end.description, createdBy: silence.author,
             comment: silence.comment)
@@ -50,7 +50,7 @@ extension AlertmanagerClient {
         _ = try await request("/api/v2/silences", posting: body)
     }
 
-    /// Posting it again cannot end it at once, because Alertmanager refuses an end in its past.
+    /// Ends a silence at once. Posting the silence again cannot do that, because Alertmanager refuses an end in the past.
     package mutating func expire(_ id: String) async throws(Failure) {
         _ = try await request("/api/v2/silence/" + Words.percentEncoded(id), method: "DELETE")
     }

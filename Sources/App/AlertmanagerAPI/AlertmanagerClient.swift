@@ -92,7 +92,7 @@ package struct AlertmanagerClient: Sendable {
         } catch {
             throw Failure(text: "the alerts cannot be encoded")
         }
-        // Alertmanager's own response is empty.
+        // Alertmanager responds with an empty body, so HTML comes from something else, such as a proxy.
         guard try await request(Self.path, posting: body).first(where: { $0 > 32 }) != UInt8(ascii: "<") else {
             throw Failure(text: "it responds with a web page; a proxy may want a login")
         }
@@ -126,7 +126,7 @@ package struct AlertmanagerClient: Sendable {
 }
 
 extension [AlertmanagerClient] {
-    /// Uses all of them at once.
+    /// Runs `use` on all clients concurrently, and returns the results in the clients' order.
     package func each<Value: Sendable>(_ use: @escaping @Sendable (inout AlertmanagerClient) async -> Value) async -> [Value] {
         await withTaskGroup(of: (Int, Value).self) { group in
             for (position, client) in enumerated() {

@@ -15,7 +15,7 @@ final class AlertmanagerOptions: Sendable {
 
     func current() async throws(DeliveryFailure) -> HTTPClientOptions {
         guard settings.clientFile != nil else { return HTTPClientOptions() }
-        // At the start, another request may be reading it.
+        // Retry, because at startup another request may be reading the file.
         for _ in 0..<40 {
             let former: (value: HTTPClientOptions, until: ContinuousClock.Instant)? = known.withLock { $0 }
             if let former, former.until > .now { return former.value }
@@ -37,7 +37,7 @@ final class AlertmanagerOptions: Sendable {
 }
 
 extension NodeConfiguration.Alerts {
-    /// Waits for the disk.
+    /// Reads `--alert.alertmanager-config-file`. Blocks on the disk.
     package func client() throws(OptionError) -> HTTPClientOptions {
         guard let clientFile else { return HTTPClientOptions() }
         return try HTTPClientOptions(file: clientFile)

@@ -3,7 +3,8 @@ import DocumentFiles
 import RegularExpressions
 
 extension Routing {
-    /// Reads the configuration as Alertmanager's status has it: written anew, and so with one matcher in each item. Nil if it is none.
+    /// Parses the configuration in Alertmanager's status, or returns nil if the text is not one. Alertmanager has serialised the
+    /// configuration again, so each list item holds exactly one matcher.
     init?(configuration: String) {
         let root: ListNode
         do {
@@ -31,7 +32,7 @@ extension Routing {
 }
 
 extension Routing.Route {
-    /// Nil for a matcher that cannot be read, because a guess could name the wrong receiver.
+    /// Returns nil if a matcher of the route cannot be read, because a guess could name the wrong receiver.
     fileprivate init?(_ node: ListNode, inheriting parent: Routing.Route) {
         self = parent
         guard let own = LabelFilter(node) else { return nil }
@@ -103,7 +104,7 @@ extension ListNode {
 
     fileprivate subscript(key: String) -> ListNode? { entries.last { $0.key == key }?.value }
 
-    /// Such as `1d12h`, without milliseconds.
+    /// The value as a duration, such as `1d12h`. Milliseconds are ignored.
     fileprivate var duration: Duration {
         let units: [Character: Int] = ["y": 365 * 86_400, "w": 7 * 86_400, "d": 86_400, "h": 3_600, "m": 60, "s": 1]
         let parts: [Substring] = word.split(whereSeparator: \.isNumber)

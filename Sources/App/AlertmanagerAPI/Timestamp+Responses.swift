@@ -9,8 +9,8 @@ extension Timestamp {
         self.init("\(words[3])-\(month < 9 ? "0" : "")\(month + 1)-\(words[1])T\(words[4])Z")
     }
 
-    /// Also reads `2026-03-01T14:30:05.250+02:00`, because Alertmanager writes its own times in its time zone. Version 0.25 also keeps
-    /// the offset that a silence came with.
+    /// Parses a time in UTC or with an offset, such as `2026-03-01T14:30:05.250+02:00`, because Alertmanager writes its own times in its
+    /// time zone. Alertmanager 0.25 also keeps the offset that a silence came with.
     init?(withOffset text: String) {
         guard let offset = text.suffix(6).wholeMatch(of: /([+-])([0-9]{2}):([0-9]{2})/) else {
             self.init(text)

@@ -6,11 +6,11 @@ import Logging
 
 /// Puts a node together and runs it.
 public enum Exporter {
-    /// Runs a node until SIGTERM or SIGINT, or until it can no longer go on. From its first line on, the log tells about every failure.
+    /// Runs a node until SIGTERM or SIGINT, or until it fails. Once the log is set up, every failure is logged instead of thrown.
     ///
     /// - Parameter read: reads the configuration; called again at each reload.
     /// - Returns: the exit status of the process.
-    /// - Throws: the mistakes that keep the node from starting. There is no log yet.
+    /// - Throws: the errors that keep the node from starting before the log is set up.
     public static func run(
         _ read: @escaping @Sendable () throws(ConfigurationMistakes) -> NodeConfiguration
     ) async throws(ConfigurationMistakes) -> Int32 {
@@ -19,7 +19,7 @@ public enum Exporter {
         let configuration = try read()
         let log = NodeLog(configuration.log)
         let logger = log.makeLogger()
-        // Until the end: without it, SIGHUP ends the process.
+        // Keep the trap until this function returns, because without it SIGHUP terminates the process.
         let hangUps = await SignalTrap([SIGHUP])
         announceStart(configuration, logger)
         if let warning = descriptorWarning { logger.warning("\(warning)") }
@@ -36,7 +36,7 @@ public enum Exporter {
             let mayPass = ServiceManager.isPresent && failure.cause is ConfigurationMistakes && lacksAnAddress(configuration)
             exitStatus = mayPass ? ServiceManager.retryExitStatus : failure.exitStatus
         }
-        // The last lines say why the process ends.
+        // Flush the log, because its last lines say why the process exits.
         log.output.flush(within: logPatience)
         withExtendedLifetime(hangUps) {}
         return exitStatus
@@ -45,7 +45,7 @@ public enum Exporter {
     /// The event loop of the driver and the transport. No web port runs on it, so no client delays a heartbeat.
     static let consensusLoop: Result<LoopExecutor, any Error> = Result { try LoopExecutor(name: "consensus") }
 
-    /// How long the end of the process may wait for a log that is read slowly.
+    /// How long an exiting process waits for a slow reader of its log.
     private static let logPatience = Duration.seconds(1)
 
     private static func announceStart(_ configuration: NodeConfiguration, _ logger: Logger) {
@@ -58,7 +58,7 @@ public enum Exporter {
             ])
     }
 
-    /// - Parameter signals: those that stop the node in order.
+    /// - Parameter signals: the signals that shut the node down cleanly.
     static func assemble(
         _ configuration: NodeConfiguration, executor: LoopExecutor, log: NodeLog, reload: ReloadService,
         signals: [Int32] = [SIGTERM, SIGINT], stopLimit: Duration = maximumStop
@@ -81,7 +81,7 @@ public enum Exporter {
 
     private static func announceWarnings(_ configuration: NodeConfiguration, _ logger: Logger) {
         for line in configuration.warnings { logger.warning("\(line)") }
-        // A file without users and TLS protects nothing either.
+        // A `--web.config.file` with neither users nor TLS leaves the port as open as no file does.
         let isOpen = configuration.web.file.map { $0.users.isEmpty && $0.tls == nil } ?? true
         if isOpen, !configuration.web.listenAddresses.allSatisfy(\.isLoopback) {
             logger.info("the web port has no password: anyone who reaches it can read it. --web.config.file turns on TLS and passwords")
@@ -89,6 +89,6 @@ public enum Exporter {
         if let warning = configuration.web.certificateWarning { logger.warning("\(warning)") }
     }
 
-    /// Hand-over and last requests together take less; whatever hangs longer is cut off.
+    /// The timeout for a shutdown. The leadership handover and the last requests together take less, so only a hung service is cut off.
     private static let maximumStop = Duration.seconds(15)
 }

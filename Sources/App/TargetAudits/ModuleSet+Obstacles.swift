@@ -7,12 +7,12 @@ import ProbeRuntime
 extension ModuleSet {
     /// One line for each module that these targets need and this node cannot run.
     ///
-    /// - Parameter local: chooses the modules for which this machine only lacks a file, or the others.
+    /// - Parameter local: true selects the modules for which this machine only lacks a file, and false selects the others.
     func obstacles(for targets: [Target], local: Bool) -> [String] {
         unavailable(for: targets, local: local).map { Self.line($0.count, $0.reason) }
     }
 
-    /// One line for each of the first targets whose module cannot use its address.
+    /// One line for each target whose module cannot use its address, for at most 20 targets.
     func invalidAddresses(among targets: [Target]) -> [String] {
         let lines = targets.lazy.compactMap { target -> String? in
             do throws(AddressError) {
@@ -36,7 +36,7 @@ extension ModuleSet {
 
     private func unavailable(for targets: [Target], local: Bool? = nil) -> [(count: Int, reason: String)] {
         var (checked, counts): (TargetModules, [String: Int]) = (TargetModules(self), [:])
-        // Only an import's checks can keep a target from being probed.
+        // Look at the check labels only for an imported target, because only there can they keep the target from being probed.
         for target in targets where !target.module.isEmpty || !target.source.isEmpty {
             if case .failure(let reason) = target.source.isEmpty ? module(for: target) : checked.module(for: target),
                 reason.isLocal == local ?? reason.isLocal

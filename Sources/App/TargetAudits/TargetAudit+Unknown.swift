@@ -5,7 +5,7 @@ import RaftCore
 package import TargetProbes
 
 extension TargetAudit {
-    /// One finding for each cause. Too few probers have alerts of their own.
+    /// One finding for each cause of unknown targets. Targets with too few probers are left out, because they have alerts of their own.
     package static func unknownTargets(_ view: ClusterHealthView, measurements: ProbeMeasurements?) -> [Finding?] {
         let roster: Roster = view.roster
         guard let time = view.clusterTime, !roster.isBlind, case let overview = RosterOverview(roster, at: time),

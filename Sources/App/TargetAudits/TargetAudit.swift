@@ -7,8 +7,7 @@ import StatusDocuments
 import ViewDocuments
 import WatchList
 
-/// Finds what does not fit together between a list of targets and a node's modules and flags. The running node, `watch apply` and
-/// `check-config` all ask it.
+/// Finds mismatches between a target list and a node's modules and flags. The running node, `watch apply` and `check-config` all use it.
 package struct TargetAudit {
     let targets: [Target]
     let modules: ModuleSet
@@ -23,7 +22,7 @@ package struct TargetAudit {
         (self.targets, self.modules, self.thresholds) = (targets, modules, thresholds)
     }
 
-    /// - Parameter unread: the targets whose labels no reader of a file or an import has checked on this node.
+    /// - Parameter unread: the targets whose labels this node has not already checked while reading a file or an import.
     package func findings(unread: [Target] = []) -> [Finding?] {
         var checked: TargetModules = TargetModules(modules)
         var causes: [(name: String, text: String)] = targets.filter(\.hasChecks).flatMap { target in
@@ -42,9 +41,9 @@ package struct TargetAudit {
         ]
     }
 
-    /// The labels `quorum_depends_on` that withhold nothing.
+    /// A finding about the `quorum_depends_on` labels that hold back no page, because the parent is missing or they form a cycle.
     ///
-    /// - Parameter all: the imported targets too, because a parent may be among them.
+    /// - Parameter all: all targets, including the imported ones, because a parent may be among those.
     package static func brokenDependencies(among all: [Target]) -> Finding? {
         let dependencies: Dependencies = Dependencies(all)
         let start: String = "the label \(Dependencies.label) is ignored, because"
@@ -61,7 +60,7 @@ package struct TargetAudit {
         return Finding(.labelIgnored, lines: lines(causes), count: causes.count, names: causes.map(\.name).sorted())
     }
 
-    /// What would become of the targets if the list were active.
+    /// The findings about the targets that could not be probed if the list were active.
     package var forecast: [Finding?] {
         let (own, local): ([String], [String]) = (
             modules.obstacles(for: targets, local: false), modules.obstacles(for: targets, local: true)
@@ -73,7 +72,7 @@ package struct TargetAudit {
         ]
     }
 
-    /// Continues the sentence about a parent that does not exist.
+    /// A hint to append to the message about a parent that does not exist.
     private static func hint(about parent: String, among all: [Target], _ titles: TargetTitles) -> String {
         let meant: [String] = titles.positions(meantBy: parent).prefix(3).map { all[$0].name.quoted }
         guard meant.isEmpty else { return "; the label takes the parent's name, so write \(Words.list(meant, joinedBy: "or"))" }
@@ -123,7 +122,7 @@ package struct TargetAudit {
             && TargetChecks(target.labels.filter { $0.check == .status }).statuses?.hasRedirect == true
     }
 
-    /// The labels that cannot work with the target's module of the module file.
+    /// A message for each of the target's labels that cannot work with its module, if that module comes from the module file.
     private func misfits(of target: Target) -> [String] {
         guard target.builtInModule == nil else { return [] }
         return target.labels.filter(\.isSetting).compactMap { label in
@@ -137,7 +136,7 @@ package struct TargetAudit {
         }
     }
 
-    /// One line for each of the first causes, with its first target.
+    /// One line for each distinct cause, up to `maximumLines`. Each line names the first target with that cause.
     private static func lines(_ causes: [(name: String, text: String)]) -> [String] {
         let all: [String] = Dictionary(grouping: causes, by: \.text).map { text, some in
             "\(some[0].name.quoted)\(some.count > 1 ? " and \(some.count - 1) more" : ""): \(text)"

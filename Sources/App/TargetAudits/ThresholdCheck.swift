@@ -4,7 +4,7 @@ package import ExporterConfiguration
 import ProbeKinds
 import WatchList
 
-/// Finds targets whose probes time out before they count as slow, so that a response which their user accepts is an outage.
+/// Finds targets whose probes time out before they count as slow. A response time that the user accepts would then be an outage.
 package struct ThresholdCheck: Sendable {
     let timing: RosterTiming
     let thresholds: WarningThresholds
@@ -38,7 +38,7 @@ package struct ThresholdCheck: Sendable {
             hasLabel || slow > usual, case .success(let module) = modules.module(for: target)
         else { return nil }
         let timeout: Duration = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: timing).timeout
-        // The flag is not meant for probes that time out even below its default, such as plain connections.
+        // `--watch.slow-above` is not meant for probes that time out even before its default, such as plain TCP connections.
         guard slow >= timeout, hasLabel || timeout > usual else { return nil }
         let own: String = target.source.isEmpty ? "the label __watch_timeout__" : "the job's scrape_timeout"
         return "\(hasLabel ? label : "--watch.slow-above") is \(DurationText.format(slow)), but a probe fails after "

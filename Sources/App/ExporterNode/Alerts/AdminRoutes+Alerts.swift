@@ -8,7 +8,7 @@ import RaftCore
 import StatusDocuments
 
 extension AdminRoutes {
-    /// Posts a test alert to each Alertmanager, asks where it and the heartbeat are routed, and waits for its notification.
+    /// Posts a test alert to each Alertmanager, reads the receivers of that alert and of the heartbeat, and waits for the notification.
     func testAlerts(_ request: WebRequest) async throws -> WebResponse {
         guard let alerts else { return try refused(refusal(409, "no_alertmanager", "this node runs without --alert.alertmanager")) }
         guard let sender = alerts.sender else { return try refused(refusal(503, "no_membership", "this node belongs to no cluster yet")) }
@@ -25,7 +25,7 @@ extension AdminRoutes {
                 // Peers with stale addresses still list each other, so one inspection does not show that they are cut off.
                 let isRepaired: Bool = alerts.board.with { delivery, _ in delivery.hasNewPings(before[position], at: position) }
                 result.missingPeers = isRepaired ? nil : standing.missingPeers
-                // A test alert may arrive where others are dropped.
+                // The test alert may be delivered while other alerts are dropped, so report the known problems too.
                 let others: [String] = (standing.failingReceivers ?? []).filter {
                     Set($0.receivers).isDisjoint(with: result.testReceivers ?? [])
                 }
@@ -45,8 +45,8 @@ extension AdminRoutes {
             }
         }
         outcome.describe(in: &document)
-        // Alertmanager tries a refused page again after a minute. Only if the test lasts until then can the cluster tell a dead pager from
-        // one failure.
+        // After a failure, extend the test alert. Alertmanager retries a refused page after a minute, and only that retry lets the cluster
+        // tell a dead pager from a single failure.
         let failed: [AlertmanagerClient] = document.alertmanagers.contains { $0.testResult == .failed } ? clients : []
         _ = await failed.each { await Self.test(&$0, with: alert, of: sender, longer: .seconds(10)) }
         document.doPagesFail = nil
@@ -58,7 +58,7 @@ extension AdminRoutes {
     {
         var result: AlertingDocument.Alertmanager = AlertingDocument.Alertmanager(url: client.url)
         do {
-            // Its response shows Alertmanager's clock.
+            // Post an empty list first, to learn Alertmanager's clock from the response.
             try await client.post([])
             let now: Moment = SystemClock.moment()
             try await client.post([AlertmanagerClock(client.date ?? now.wall, at: now.monotonic).firing(alert, at: now.monotonic + longer)])

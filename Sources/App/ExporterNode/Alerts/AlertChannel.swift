@@ -50,7 +50,7 @@ final class AlertChannel: Sendable {
         }
     }
 
-    /// A second attempt would come too late.
+    /// Reloads an Alertmanager that has returned, to cancel its outdated notifications. There is no retry, because it would come too late.
     private func reload(_ position: Int) async {
         var client: AlertmanagerClient = clients[position]
         do {

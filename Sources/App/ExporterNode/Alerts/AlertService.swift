@@ -24,7 +24,7 @@ struct AlertService: Service {
     /// How long a node is without a view before it may page.
     private static let leaderTimeout: Duration = .seconds(20)
 
-    /// Nil without an Alertmanager.
+    /// Returns nil if no Alertmanager is configured.
     init?(_ configuration: NodeConfiguration, driver: NodeDriver, documents: Documents, watcher: TargetWatcher, logger: Logger) {
         let settings: NodeConfiguration.Alerts = configuration.alerts
         guard !settings.alertmanagers.isEmpty else { return nil }
@@ -85,7 +85,7 @@ struct AlertService: Service {
         _ = await driver.request(.transferLeadership(successor), within: .seconds(5))
     }
 
-    /// Nil until this node belongs to a cluster.
+    /// The identity and settings with which this node sends alerts. Nil until the node belongs to a cluster.
     var sender: AlertSender? {
         guard let membership = driver.snapshot.status.membership else { return nil }
         var sender: AlertSender = AlertSender(

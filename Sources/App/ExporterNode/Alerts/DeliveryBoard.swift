@@ -24,7 +24,8 @@ final class DeliveryBoard: Sendable {
 
     func describe(in sample: inout HealthSample) { with { $0.describe(in: &sample, at: $1) } }
 
-    /// The URLs whose configuration is not that of most. Without a majority, all that can be read.
+    /// The URLs of the Alertmanagers whose configuration differs from the majority's. Without a majority, the result has every Alertmanager
+    /// whose configuration can be read.
     var differingAlertmanagers: [String] {
         let hashes: [String?] = with { $0.reports(at: $1) }.map(\.configurationHash)
         let known: Int = hashes.count { $0 != nil }

@@ -9,7 +9,7 @@ struct DeliveryLog {
 
     init(_ logger: Logger) { self.logger = logger }
 
-    /// - Parameter alarmed: positions of the Alertmanagers that this node tells that there is no leader.
+    /// - Parameter alarmed: the positions of the Alertmanagers to which this node posts `QuorumNoLeader`.
     mutating func note(_ document: AlertingDocument, alarmed: [Int]) {
         for (position, one) in document.alertmanagers.enumerated() {
             let before: AlertingDocument.Alertmanager? = former?.alertmanagers[position]

@@ -25,14 +25,14 @@ public struct CheckReport: Sendable {
     public var summary: String = ""
     /// What keeps a node from starting, or from using a file.
     public var errors: [String] = []
-    /// With advice, and with the errors in target, module and maintenance files.
+    /// All findings, including advice and the errors in target, module and maintenance files.
     public var findings: [Finding] = []
-    /// Only from `reportOnFiles`, and nil without an accepted list.
+    /// The number of targets in the files. Only `reportOnFiles` sets it, and only if the list is accepted.
     public var targetCount: Int?
 
     public init() {}
 
-    /// For `--strict`: also the entries without effect that are only advice.
+    /// The errors for `--strict`: `fileErrors`, and the entries without effect that are otherwise only advice.
     public var strictErrors: [String] { fileErrors + findings.flatMap(\.remarks).filter { $0.level == .ineffective }.map(\.description) }
 
     /// The errors, and the findings about the files.
@@ -42,7 +42,7 @@ public struct CheckReport: Sendable {
 extension Exporter {
     /// Reads a configuration to check it.
     ///
-    /// - Throws: its mistakes, and those in the lists of watched servers. Both can be corrected at once.
+    /// - Throws: the errors in the configuration and in the target lists, so that the user can correct both at once.
     public static func readToCheck(
         arguments: [String], environment: [String: String], files: ConfigurationFiles = .system
     ) throws(ConfigurationMistakes) -> NodeConfiguration {
@@ -59,7 +59,7 @@ extension Exporter {
     /// Finds what would keep a node from starting, beyond what the configuration itself shows: certificates that cannot be used, and a
     /// store that is damaged or belongs to another node. Leaves the ports and the store alone, since a running node may use them.
     ///
-    /// It also finds the mistakes in the lists of watched servers, although a node would start with its former list.
+    /// The report also has the errors in the target lists, although a node would start with its former list.
     public static func report(on configuration: NodeConfiguration) -> CheckReport {
         var (report, store): (CheckReport, StoreCheck) = (CheckReport(), .absent)
         var files: FileCheck = FileCheck([], moduleFile: nil)
@@ -112,13 +112,14 @@ extension Exporter {
         ListModules(definedInFile: try ModuleSet(checking: configuration.moduleFile).definedNames)
     }
 
-    /// The store of a running node is not read, and a node that joins knows no members yet.
+    /// Finds the probers that targets name and that are not voters. The voters are not always known: the store of a running node is not
+    /// read, and a joining node knows no members yet.
     private static func strangeProbers(of targets: [Target], _ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> Finding? {
         if case .found(let recovered) = store, let members = recovered.membership {
             return Finding(.proberUnknown, lines: targets.strangeProbers(besides: members.voterNames))
         }
         let initial: [String] = cluster.initialMembers.map(\.name)
-        // Others may have joined a node that runs.
+        // A running node that started alone may have been joined by others since.
         if case .inUse = store, initial.count == 1 { return nil }
         // The cluster may have grown, so this is no more than advice.
         return initial.isEmpty ? nil : Finding(.advice, lines: targets.strangeProbers(besides: initial, noun: "initial voter"))
@@ -139,7 +140,7 @@ extension Exporter {
         return "bootstraps the cluster with \(Words.list(others))" + (asked.isEmpty ? "" : ", or joins it if it exists")
     }
 
-    /// The part of `check` that a node begins with, before it makes any file. It checks its store by opening it.
+    /// The checks that a node runs at startup, before it creates any file. The store is checked later, when the node opens it.
     static func checkAtStart(_ configuration: NodeConfiguration) throws(ConfigurationMistakes) {
         let files: [(NodeConfiguration) throws -> Void] = [
             { _ = try ModuleSet(checking: $0.moduleFile) }, { _ = try $0.maintenanceFile.map { try WindowFile(path: $0) } },
@@ -170,8 +171,8 @@ extension Exporter {
         guard mistakes.isEmpty else { throw ConfigurationMistakes(lines: mistakes + configuration.missingFiles) }
     }
 
-    /// Refuses to run without /proc, as in a plain chroot: the library that runs the threads reads their states there, and ends the process
-    /// when it cannot.
+    /// Throws if /proc is not mounted, as in a plain chroot.
+    /// The threading library reads the threads' states there, and terminates the process if it cannot.
     public static func checkSystem() throws(ConfigurationMistakes) {
         guard unsafe access("/proc/self/task", R_OK) == 0 else {
             throw ConfigurationMistakes(lines: ["/proc is not mounted, and a node needs it. Mount it first: mount -t proc proc /proc"])
@@ -193,7 +194,7 @@ extension Exporter {
         if case .failure = Result(catching: { try checkAddresses(configuration) }) { true } else { false }
     }
 
-    /// Whether this machine has the addresses; a socket that cannot be connected to tries them, at any port.
+    /// Throws unless this machine has the listen addresses. The check binds a UDP socket to a free port, so nobody can connect to it.
     private static func checkAddresses(_ configuration: NodeConfiguration) throws {
         let cluster = configuration.cluster
         let addresses =
@@ -210,7 +211,7 @@ extension Exporter {
         guard mistakes.isEmpty else { throw ConfigurationMistakes(lines: mistakes) }
     }
 
-    /// Tries the host's first address, which is where a port listens.
+    /// Binds a socket to the host's first address, which is the one that the node would listen on.
     private static func bindOnce(to host: String) throws {
         guard let address = try SocketAddress(ip: host, port: 0) ?? SystemNames.addresses(of: host).first else {
             throw HostLookupFailure.notFound

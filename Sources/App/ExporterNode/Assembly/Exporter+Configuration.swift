@@ -8,7 +8,7 @@ import TargetProbes
 import WatchList
 import WireFormat
 
-// The options, as the replica, the transport and the probes take them.
+// Converts the node's options into the settings of the replica, the transport and the probes.
 extension Exporter {
     static func ownMember(_ configuration: NodeConfiguration, id: NodeID) -> Membership.Member {
         let cluster = configuration.cluster

@@ -6,10 +6,11 @@ import RaftCore
 
 // Whether a node bootstraps a cluster, joins one, or returns to its own.
 extension Exporter {
-    /// A node that founded a cluster of its own does not become part of another by a flag: its log and theirs would contradict.
+    /// Throws if a node that bootstrapped a cluster of its own is now given several `--cluster.initial-members`. The node cannot become
+    /// part of another cluster, because the two logs would conflict.
     ///
-    /// A cluster that has shrunk to this one member may start with its old flags. The log tells the two apart, while it is whole. Later the
-    /// node starts, and warns.
+    /// A cluster that has shrunk to this one member may start with its old flags. Only an uncompacted log tells the two cases apart. After
+    /// a compaction, the node starts and logs a warning.
     static func refuseToOutgrow(_ cluster: NodeConfiguration.Cluster, _ recovered: RecoveredStore) throws {
         guard let last = recovered.membership, last.members.count == 1, cluster.initialMembers.count > 1 else { return }
         let wasAlwaysAlone = recovered.entries.allSatisfy { entry in
@@ -33,7 +34,8 @@ extension Exporter {
         """
     }
 
-    /// Says whether the store or the flags tell who the members are.
+    /// Decides whether the node bootstraps, joins, or returns as a member.
+    /// The store decides if it has a cluster, and otherwise the flags do.
     static func startingPoint(
         _ recovered: RecoveredStore, _ cluster: NodeConfiguration.Cluster, own: Membership.Member, logger: Logger
     ) -> StartingPoint {
@@ -67,7 +69,7 @@ extension Exporter {
         func peers(_ cluster: NodeConfiguration.Cluster) -> [PeerEndpoint] {
             guard self != .member else { return [] }
             let founders = cluster.initialMembers.filter { $0.name != cluster.member }
-            // Both lists may name the same nodes.
+            // `--cluster.join` and `--cluster.initial-members` may name the same nodes.
             let others = cluster.joinAddresses.filter { address in !cluster.initialMembers.contains { $0.address == address } }
             return founders.map { PeerEndpoint(name: $0.name, address: $0.address.description) }
                 + others.map { PeerEndpoint(name: nil, address: $0.description) }

@@ -9,7 +9,7 @@ struct NodeFiles {
     let maintenance: (any Service)?
     let targets: OwnListService?
 
-    /// Also makes a reload read the files, in this order. Target files are only polled.
+    /// Creates the services, and registers their files with the reloader in this order. Target files are only polled.
     init(_ parts: NodeParts) throws {
         func follow(_ files: FollowedFiles) -> FileFollower {
             parts.reloader.add(ReloadStep(name: files.name) { _ = try files.reload() })

@@ -9,7 +9,7 @@ extension NodeParts {
         let driver = core.driver
         var all: [(any Service)?] = [
             DriverService(driver: driver, store: core.store, recorder: core.recorder),
-            // Only the driver stops later, so the record has the last events of all others.
+            // Only the driver stops after the recorder, so the record has the last events of all other services.
             record,
             TransportService(transport: core.transport),
             WatcherService(watcher: core.watcher),
@@ -38,7 +38,7 @@ extension NodeParts {
             try ports.publicServer(),
             alerts,
             silences,
-            // It stops first, so leadership moves while everything else still responds.
+            // The handover service stops first, so leadership moves while everything else still responds.
             HandoverService(driver: driver, isStopping: facts.isStopping, logger: logger),
         ]
         return all.compactMap { $0 }

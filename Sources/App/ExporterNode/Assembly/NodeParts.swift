@@ -18,13 +18,13 @@ struct NodeParts {
     let ownList: OwnListFiles
     let windows: ActiveWindows
     let findings: FindingBoard
-    /// Nil without `--web.config.file`.
+    /// The web port's TLS and passwords. Nil without `--web.config.file`.
     let security: WebSecurity?
     let setup: SetupWatch
     let documents: Documents
-    /// Nil without an Alertmanager.
+    /// Posts the cluster's alerts. Nil without an Alertmanager.
     let alerts: AlertService?
-    /// Nil without an Alertmanager.
+    /// Reads the silences. Nil without an Alertmanager.
     let silences: SilenceService?
     let facts: NodeFactsSource
     let webRoutes: WebRoutes

@@ -74,7 +74,7 @@ struct NodePorts {
             })
     }
 
-    /// Nil without a public page.
+    /// Creates the server of the public status page, or returns nil without `--web.public-listen-address`.
     func publicServer() throws -> MetricsServer? {
         let web = parts.configuration.web
         guard let address = web.publicAddress else { return nil }

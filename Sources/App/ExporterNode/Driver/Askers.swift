@@ -1,10 +1,10 @@
 import NodeReplica
 
-/// Tasks that wait for an answer of the node, each with its ticket.
+/// The tasks that wait for a response from the `Node`, each identified by a ticket.
 struct Askers {
     private var waiting: [UInt64: Asker] = [:]
     private var lastTicket: UInt64 = 0
-    /// Set once the node has ended. It answers no one any more.
+    /// Whether the node has stopped, and so handles no more requests.
     private(set) var isClosed = false
 
     var isEmpty: Bool { waiting.isEmpty }
@@ -21,7 +21,7 @@ struct Askers {
         case command(OperatorOutcome)
         case lookup(NodeLookup.Finding)
         case stopped
-        /// The node has ended.
+        /// The node stopped before it could respond.
         case none
     }
 
@@ -31,7 +31,7 @@ struct Askers {
         return lastTicket
     }
 
-    /// Answers an asker, unless it has an answer already.
+    /// Resumes the task with this ticket, unless it has been resumed already.
     mutating func answer(_ ticket: UInt64, _ answer: Answer) {
         guard let asker = waiting.removeValue(forKey: ticket) else { return }
         switch (asker, answer) {

@@ -3,26 +3,26 @@ import Logging
 import NodeReplica
 import Synchronization
 
-/// Keeps what a replica takes in and what comes of it in a file, from which `quorum-simulator --replay` makes it happen again.
+/// Records a replica's inputs and effects in a file, which `quorum-simulator --replay` can replay.
 ///
-/// Encoding and writing happen on a queue of its own: the driver only hands values over. When they come faster than they can be written,
-/// the recording ends there and says so, since one with holes would replay as something that never was. A process that is killed leaves all
-/// that was written; the last inputs before the end, those of about a millisecond, may be missing.
+/// The driver only hands values over, and a separate queue encodes and writes them. If values come faster than they can be written, the
+/// recording stops and notes why, because a recording with gaps would replay a run that never happened. If the process is killed, the file
+/// keeps all that was written, but may lack about the last millisecond of inputs.
 final class FlightRecorder: Sendable {
     private let path: String
     private let logger: Logger
     let queue = DispatchQueue(label: "recording")
     private let waiting = Mutex(Waiting())
-    /// Touched on the queue only; the lock is never waited for.
+    /// Only `queue` uses the file, so the lock is never contended.
     private let file: Mutex<RecordingFile>
 
     private struct Waiting {
         var items: [RecordingFile.Item] = []
-        /// Of the inputs' contents, about.
+        /// The approximate size of the inputs in `items`.
         var bytes = 0
-        /// A block that takes all items is on its way.
+        /// Whether a block that will write all items is already on the queue.
         var isScheduled = false
-        /// Nothing more is taken.
+        /// Whether the recording has ended, so that no more items are accepted.
         var isOver = false
 
         /// Takes an item, or ends the recording when too many wait.
@@ -40,15 +40,15 @@ final class FlightRecorder: Sendable {
         }
     }
 
-    /// Values and bytes that may wait to be written.
+    /// The limits on the number and the total size of the items that wait to be written.
     static let maximumWaiting = 8_192
     static let maximumWaitingBytes = 64 << 20
-    /// How long the end of a process may wait for what has not been written yet.
+    /// How long an exiting process waits for the remaining items to be written.
     private static let patience = DispatchTimeInterval.seconds(2)
 
     /// - Parameters:
-    ///   - path: what stands there is kept beside it as `.previous`: after a crash that is the interesting one.
-    ///   - maximumBytes: of the file.
+    ///   - path: the file to write. An existing file is kept as `PATH.previous`, because after a crash it is the interesting one.
+    ///   - maximumBytes: the size limit of the file.
     /// - Throws: `RecordingFile.Failure` when the file cannot be made.
     init(path: String, head: RecordingHead, maximumBytes: Int = RecordingFile.usualMaximumBytes, logger: Logger) throws {
         self.path = path
@@ -57,13 +57,13 @@ final class FlightRecorder: Sendable {
         enqueue(.head(head), bytes: 0)
     }
 
-    /// An input, before it is handed to the replica.
+    /// Records an input. Call this before the replica gets the input.
     func record(_ input: RecordedInput, at moment: Moment) { enqueue(.input(input, moment), bytes: input.approximateBytes) }
 
-    /// What came of it.
+    /// Records the effects of the last input.
     func record(_ effects: [ReplicaEffect]) { enqueue(.effects(effects), bytes: 0) }
 
-    /// The process ends in order: waits until all is written, but not for ever.
+    /// Ends the recording at a clean shutdown, and waits up to `timeout` for everything to be written.
     func finish(within timeout: DispatchTimeInterval = FlightRecorder.patience) {
         enqueue(.end(.stopped), bytes: 0)
         let group = DispatchGroup()

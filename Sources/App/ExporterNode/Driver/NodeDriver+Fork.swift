@@ -11,7 +11,8 @@ import Synchronization
 extension NodeDriver {
     private static let backupPrefix: String = "replaced"
 
-    /// A restart must not end the finding before anybody has seen it, so the newest backup dates the loss.
+    /// Restores `historyReplacedAt` from the date of the newest backup of a replaced history. Otherwise a restart could resolve the finding
+    /// before anybody has seen it.
     nonisolated func recallReplacedHistory(in storagePath: String) {
         do {
             let names: [String] = try FileManager.default.contentsOfDirectory(atPath: storagePath)
@@ -25,7 +26,7 @@ extension NodeDriver {
         }
     }
 
-    /// This store may be the only one with the entries that the leader will replace, so it is saved as a backup first.
+    /// Saves the store as a backup before the leader replaces committed entries, because no other store may have those entries.
     func keepReplacedHistory() {
         let now: WallTime = SystemClock.wall()
         historyReplacedAt.withLock { $0 = now }

@@ -8,10 +8,10 @@ import RaftCore
 import StatusDocuments
 import ViewDocuments
 
-// The log for people: one line for each event, in the words of the documentation. Steps on the way to it are for the level `debug`.
+// The log for operators: one line for each event, in the manual's words. The steps that lead to an event are logged at `debug`.
 
 extension NodeDriver {
-    /// Tells what happened in the core.
+    /// Logs an event of the Raft core.
     func log(_ fact: RaftFact) {
         switch fact {
         case .becameFollower(let term, let leader): logger.debug("follows \(words(leader)) in term \(term)")
@@ -50,7 +50,7 @@ extension NodeDriver {
         case .entriesLost(let index):
             let loss: String = ": committed changes up to entry \(index) are lost. Check the targets and the maintenance"
             tellOfStore("went back, and a leader was elected before that was noticed", loss, level: .error)
-        // The node ends, and says why.
+        // The node exits in these cases, and logs the reason then.
         case .cannotHeal, .forked: break
         case .departed(let peer): logger.debug("\(words(peer)) knows that it was removed")
         case .removed: logger.debug("learned that it was removed")
@@ -90,7 +90,7 @@ extension NodeDriver {
     }
 
     private func logLeader(_ leader: NodeID?, in term: Term) {
-        // This node's own steps have their lines already.
+        // Log only other leaders, because `becameLeader` and `steppedDown` already cover this node.
         let previous = snapshot.status.leader
         if let leader, leader != snapshot.status.id {
             logger.info("\(words(leader)) leads the cluster", metadata: ["term": "\(term)"])
@@ -99,7 +99,7 @@ extension NodeDriver {
         }
     }
 
-    /// Tells how the configuration has changed. Old changes that a node only replays after a start are no news.
+    /// Logs a change of the membership. Skips the old changes that a node replays after a start.
     private func log(_ membership: Membership) {
         guard let former = snapshot.status.membership else {
             return logger.info(
@@ -119,13 +119,13 @@ extension NodeDriver {
 
     private static func names(_ membership: Membership) -> String { membership.members.map(\.name).sorted().joined(separator: ", ") }
 
-    /// After a start, tells once when the log has been replayed.
+    /// Logs once after a start that the node has caught up with the cluster.
     func logCatchingUp(_ new: ReplicaSnapshot) {
         guard new.caughtUp, !snapshot.caughtUp, let membership = new.status.membership, membership.members.count > 1 else { return }
         logger.info("has caught up with the cluster of \(NodeDriver.names(membership))")
     }
 
-    /// Tells which planned maintenance of targets has begun, also when it has found none.
+    /// Logs each planned maintenance of targets that has begun, even if it matches no target.
     func logPlans(_ new: ReplicaSnapshot) {
         let (roster, former): (Roster, [MaintenancePlan]) = (new.view.roster, snapshot.view.roster.schedule.plans)
         guard snapshot.caughtUp, roster.revision != snapshot.view.roster.revision, roster.schedule.plans != former else { return }
@@ -150,7 +150,7 @@ extension NodeDriver {
         }
     }
 
-    /// Tells how a member changed for the cluster.
+    /// Logs a change of a member's state in the view.
     func log(_ transition: ClusterHealthView.Transition) {
         let name = transition.name
         let degradation: RelapseLog.Subject = .degraded(transition.member)
@@ -160,7 +160,7 @@ extension NodeDriver {
         case .up where transition.from == .suspect: logger.debug("\(name) is not suspect any more")
         case .up: logger.info("\(name) is up\(transition.from == .unknown ? "" : " again")")
         case .down: logger.warning("\(name) is down: \(transition.reason?.sentence ?? "the reason is unknown")")
-        // Most suspicions are over in a moment. The node tells of one that lasts.
+        // Most suspicions pass in a moment, so this is only `debug`. `Node` reports a suspicion that lasts.
         case .suspect: logger.debug("\(name) is suspect")
         case .degraded:
             if relapses.began(degradation) { logger.warning("\(name) is degraded: it responds, and reports a problem of its own") }
@@ -169,7 +169,7 @@ extension NodeDriver {
         }
     }
 
-    /// Tells of a time in which no view existed.
+    /// Logs a period in which the cluster had no view.
     func log(_ gap: Unwatched) {
         let (from, to) = (Timestamp(milliseconds: gap.from.milliseconds), Timestamp(milliseconds: gap.to.milliseconds))
         let seconds = gap.milliseconds / 1_000
@@ -184,7 +184,7 @@ extension NodeDriver {
 }
 
 extension NodeDriver {
-    /// Tells what happened to watched servers: one line, however many they are.
+    /// Logs an event about targets as one line, however many targets it concerns.
     func log(_ event: RosterEvent) {
         switch event.kind {
         case .down: logger.warning("\(event.subject) down\(event.details): \(event.reasons)")
@@ -198,19 +198,19 @@ extension NodeDriver {
 }
 
 extension RosterEvent {
-    /// `refused`, or `timed out (20), status 503 (7)`.
+    /// Why the targets are down, such as `refused` or `timed out (20), status 503 (7)`.
     fileprivate var reasons: String {
         guard causes.count > 1 else { return Words.reason(problem?.label ?? "the reason is unknown") }
         return causes.sorted { $0.count > $1.count }.map { "\(Words.reason($0.reason)) (\($0.count))" }.joined(separator: ", ")
     }
 
-    /// `db1:5432 is`, or `20 watched servers are`.
+    /// The start of the log line, such as `db1:5432 is` or `20 targets are`.
     fileprivate var subject: String {
         if count == 1, let name = names.first { return "\(name.printable) is" }
         return "\(count) targets are"
     }
 
-    /// The first names and the common labels of several servers.
+    /// The first five names and the common labels of the targets. Empty for a single target.
     fileprivate var details: String {
         guard count > 1 else { return "" }
         let common = labels.map { "\($0.name)=\($0.value)" }.joined(separator: ", ")
@@ -233,7 +233,7 @@ extension VoteRefusal {
 }
 
 extension DownReason {
-    /// What an operator should think of first.
+    /// The reason in words that point an operator to the likeliest cause.
     fileprivate var sentence: String {
         switch self {
         case .silent: "it does not respond"

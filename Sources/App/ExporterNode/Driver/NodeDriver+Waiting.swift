@@ -54,7 +54,7 @@ extension NodeDriver {
     }
 }
 
-/// Looks once an interval whether the log should say that this node waits.
+/// Checks once per interval whether this node is waiting for other nodes, and logs that.
 struct WaitingService: Service {
     let driver: NodeDriver
     let logger: Logger

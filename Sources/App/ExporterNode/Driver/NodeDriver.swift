@@ -11,8 +11,8 @@ import WireFormat
 
 /// Carries out the effects of a `Node`, in order. It decides nothing.
 ///
-/// Its executor is one event loop, which is also the transport's. So frames, timers and confirmations reach the node one at a time, and
-/// received frames come before a timer that was due meanwhile.
+/// The driver runs on the transport's event loop. So frames, timers and write confirmations reach the node one at a time, and received
+/// frames are handled before a timer that became due meanwhile.
 actor NodeDriver {
     nonisolated let executor: LoopExecutor
     nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe executor.asUnownedSerialExecutor() }
@@ -24,18 +24,18 @@ actor NodeDriver {
     var relapses: RelapseLog = RelapseLog()
     /// Nil on a node that keeps no record.
     nonisolated let events: EventInbox?
-    /// For the `TimelineExchange`, each with the member that has sent it.
+    /// The received frames for the `TimelineExchange`, each with the member that sent it.
     nonisolated let timelineFrames:
         (stream: AsyncStream<(TimelineFrame, NodeID)>, continuation: AsyncStream<(TimelineFrame, NodeID)>.Continuation) =
             AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(64))
     private(set) var transport: ClusterTransport?
     private(set) var watcher: TargetWatcher?
-    /// By their sequence numbers.
+    /// The requests for measurements that are in flight, by sequence number.
     var polls: [UInt64: MeasurementPoll] = [:]
     private var timer: IOLoop.Timer?
     private let snapshotQueue = DispatchQueue(label: "snapshot")
     private let jobQueue: DispatchQueue = DispatchQueue(label: "jobs")
-    /// The view waits for these jobs, so they wait for no other.
+    /// Jobs that apply entries have a queue of their own, because the view waits for them.
     private let applyQueue: DispatchQueue = DispatchQueue(label: "apply")
     private var sleep: SleepWatch = SleepWatch()
     private(set) var askers = Askers()
@@ -59,7 +59,7 @@ actor NodeDriver {
 
     // MARK: For everyone
 
-    /// The newest published state; proves nothing.
+    /// The newest published state, without a leadership check.
     nonisolated var snapshot: ReplicaSnapshot { published.withLock { $0 } }
 
     /// Returns when the node has ended, or the task is cancelled. Only one task may wait.
@@ -76,7 +76,7 @@ actor NodeDriver {
         finishSteps(at: moment)
     }
 
-    /// Asks for a proof of leadership, for at most so long.
+    /// Runs a leadership check (ReadIndex), with `budget` as its timeout.
     func prove(within budget: Duration) async -> ProofOutcome {
         await withCheckedContinuation { continuation in
             let ticket = askers.add(.proof(continuation))
@@ -86,7 +86,7 @@ actor NodeDriver {
 
     /// Carries out an operator's command.
     ///
-    /// - Returns: its outcome, or that the outcome is unknown once the time is up.
+    /// - Returns: the command's outcome, which is `.unknown` after a timeout.
     func request(_ command: OperatorRequest.Command, within budget: Duration) async -> OperatorOutcome {
         await withCheckedContinuation { continuation in
             let ticket = askers.add(.command(continuation))
@@ -94,9 +94,9 @@ actor NodeDriver {
         }
     }
 
-    /// Looks at the node that waits at an address.
+    /// Looks up the node that waits to join at an address.
     ///
-    /// - Parameter member: the one whose place it takes; nil when it is added.
+    /// - Parameter member: the member that the node replaces, or nil if the node is only added.
     func look(_ lookup: NodeLookup, replacing member: NodeID?) async -> NodeLookup.Finding {
         await withCheckedContinuation { continuation in
             let ticket = askers.add(.lookup(continuation))
@@ -117,7 +117,7 @@ actor NodeDriver {
 
     func send(_ frame: TimelineFrame, to peer: NodeID) { transport?.send(.timeline(frame), to: peer) }
 
-    /// Ends the timer, and answers all waiting tasks with a failure.
+    /// Cancels the timer, and fails the requests of all waiting tasks.
     func shutDown() { end(with: nil) }
 
     // MARK: On the event loop
@@ -200,7 +200,7 @@ actor NodeDriver {
         }
     }
 
-    /// Encodes a snapshot away from the event loop, where a large cluster's would hold up heartbeats.
+    /// Encodes a snapshot off the event loop, because a large snapshot would delay heartbeats there.
     private func encode(_ request: SnapshotRequest) {
         snapshotQueue.async {
             let snapshot = request.encoded()
@@ -215,7 +215,7 @@ actor NodeDriver {
             let outcome: Job.Outcome = job.run()
             self.executor.execute {
                 self.assumeIsolated { $0.perform(.finished(outcome)) }
-                // The job has the last copy of the former targets, and freeing them takes long too.
+                // Release the job off the event loop. It holds the last copy of the former targets, and freeing them is slow.
                 self.jobQueue.async { withExtendedLifetime(job) {} }
             }
         }
@@ -230,7 +230,7 @@ actor NodeDriver {
         }
     }
 
-    /// The node stops, or cannot go on. Nothing of it may be stored or sent any more.
+    /// Stops the driver at a shutdown or after a failure. From then on, nothing may be stored or sent for the node.
     private func end(with error: (any Error)?) {
         guard !askers.isClosed else { return }
         executor.loop.cancel(timer)

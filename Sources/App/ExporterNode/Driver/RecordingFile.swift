@@ -2,13 +2,13 @@ import Foundation
 import Glibc
 import NodeReplica
 
-/// A recording on its way to the disk. What fails ends it, and nothing else.
+/// Encodes a recording and writes it to a file. A failure ends only the recording, not the node.
 struct RecordingFile: Sendable {
     private let path: String
     private let handle: FileHandle
     private let maximumBytes: Int
     private var encoder = RecordingEncoder()
-    /// Encoded and not yet written.
+    /// The bytes that are encoded and not yet written.
     private var buffer: [UInt8] = []
     private var written = 0
     private var end: RecordingEnd?
@@ -26,7 +26,7 @@ struct RecordingFile: Sendable {
         let description: String
     }
 
-    /// A quarter of a GiB: about a day of a leader of three.
+    /// The default size limit, which holds about a day on the leader of three nodes.
     static let usualMaximumBytes = 256 << 20
 
     init(path: String, maximumBytes: Int) throws(Failure) {
@@ -43,7 +43,7 @@ struct RecordingFile: Sendable {
     private static func create(_ path: String) throws -> FileHandle {
         let files = FileManager.default
         let previous = path + ".previous"
-        // A folder or a device would be moved away, and removed at the next start.
+        // Refuse a directory or a device, which the code below would rename, and delete at the next start.
         for place in [path, previous] {
             var found = stat()
             guard unsafe stat(place, &found) == 0 else { continue }
@@ -58,7 +58,7 @@ struct RecordingFile: Sendable {
         return try FileHandle(forWritingTo: URL(filePath: path))
     }
 
-    /// Encodes an item. Behind the end nothing counts.
+    /// Encodes an item. Items after the end of the recording are ignored.
     mutating func add(_ item: Item) {
         guard end == nil else { return }
         switch item {
@@ -79,13 +79,13 @@ struct RecordingFile: Sendable {
 
     private mutating func finish(_ end: RecordingEnd) {
         self.end = end
-        // Without a head there is nothing to end.
+        // Write the end marker only if the recording has its head.
         if written + buffer.count > 0 { buffer += encoder.end(end) }
     }
 
     /// Writes what is encoded.
     ///
-    /// - Returns: once, why the recording ended before its process did, in words.
+    /// - Returns: the reason, if this call has ended the recording early; otherwise nil.
     mutating func write() -> String? {
         guard !isClosed else { return nil }
         do {

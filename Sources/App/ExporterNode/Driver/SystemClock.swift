@@ -30,7 +30,7 @@ enum SystemClock {
 struct SleepWatch {
     private var known: Duration = SystemClock.asleep()
 
-    /// The sleep since the last one that it returned; nil below a second.
+    /// Returns how long the machine has slept since the last sleep that was reported, or nil if that is under a second.
     mutating func takeNew() -> Duration? {
         let new: Duration = SystemClock.asleep() - known
         guard new >= .seconds(1) else { return nil }

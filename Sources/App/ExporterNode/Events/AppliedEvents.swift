@@ -6,18 +6,18 @@ import StatusDocuments
 import ViewDocuments
 import WireFormat
 
-/// Follows the node's published state. It gives its `ViewStory` the view after each entry, and tells who leads.
+/// Turns the node's published states into events. Gives the `ViewStory` the view after each entry, and reports leader changes.
 struct AppliedEvents {
     private(set) var story: ViewStory
     /// The term of the last leader that this node has known.
     private var followedTerm: Term?
     private var hasLeader: Bool = false
-    /// The last term whose election is told, or is no news.
+    /// The last term whose election has been recorded, or needs no event.
     private var toldTerm: Term?
-    /// A term's first round, while its event waits for the election's cause. That comes with one of the first rounds.
+    /// The term whose election event still waits for its cause, and the time of its first round. One of the first rounds brings the cause.
     private var untold: (term: Term, at: Int64)?
 
-    /// A leader of an earlier version tells no cause.
+    /// How long an election event waits for its cause. A leader of an earlier version never reports one.
     private static let causeWaitMilliseconds: Int64 = 3_000
 
     init(_ story: ViewStory) { self.story = story }
@@ -25,10 +25,11 @@ struct AppliedEvents {
     mutating func events(of step: EventInbox.Step) -> [RecordedEvent] {
         let snapshot: ReplicaSnapshot = step.snapshot
         var events: [RecordedEvent] = snapshot.caughtUp ? contact(snapshot.status, at: step.at) : []
-        // A node that catches up publishes one view for many entries. Keeping the others would make the driver copy all targets for each.
+        // A node that catches up publishes one view for many entries, so rebuild the views in between here. If the driver kept them, it
+        // would have to copy all targets for each entry.
         for entry in step.entries.dropLast() where story.isNews(snapshot.appliedIndex, isReplay: step.isReplay) {
             guard var view = story.last?.view, entry.index == story.last?.index.next else { break }
-            // The replica exits at an entry that it cannot read.
+            // The error needs no report here, because the replica exits at an entry that it cannot read.
             do { try view.apply(entry) } catch { break }
             events += take(view, at: LogPosition(index: entry.index, term: entry.term), of: step)
         }
@@ -39,7 +40,7 @@ struct AppliedEvents {
         let name: String? = status.leader.flatMap { status.membership?.member($0)?.name }
         let hadLeader: Bool = exchange(&hasLeader, with: name != nil)
         guard let name else { return hadLeader ? [RecordedEvent(.node, RecordedEvent.noLeader, at: now)] : [] }
-        // A node that has only lost contact for a while has seen no election.
+        // The same term means that there was no election: this node only lost contact for a while.
         let isSame: Bool = exchange(&followedTerm, with: status.term) == status.term
         return isSame && !hadLeader ? [RecordedEvent(.node, "follows the leader \(name) again", at: now)] : []
     }

@@ -11,14 +11,14 @@ struct CommandEvents: Sendable {
     let admin: AdminRoutes
     let member: String
 
-    /// Holds what the handler of the present request has told `affects`.
+    /// Holds what the current request's handler has reported through `affects` or `affectsNothing`.
     private final class Affected: Sendable {
         let names: Mutex<[String]?> = Mutex(nil)
         let isNothing: Mutex<Bool> = Mutex(false)
     }
 
     private static let affected: TaskLocal<Affected?> = TaskLocal(wrappedValue: nil)
-    /// A route that is missing here is recorded by its method and path.
+    /// The event's wording for each route. A route that is missing here is recorded by its method and path.
     private static let words: [String: String] = [
         "POST members": "added", "DELETE members": "removed", "POST members/replace": "replaced", "POST members/promote": "promoted",
         "POST members/demote": "demoted", "POST members/maintenance": "maintenance started",
@@ -30,13 +30,13 @@ struct CommandEvents: Sendable {
     ]
     private static let maximumUserScalars: Int = 64
 
-    /// For a handler that changes only some of what its request selects. The event then has these names.
+    /// Sets the names in the current command's event. A handler calls this if it changes only some of what its request selects.
     static func affects(_ names: [String]) {
         guard let present = affected.get() else { return }
         present.names.withLock { $0 = Set(names).sorted() }
     }
 
-    /// For a handler whose request cannot change anything. There is no event then.
+    /// Suppresses the current command's event. A handler calls this if its request cannot change anything.
     static func affectsNothing() {
         guard let present = affected.get() else { return }
         present.isNothing.withLock { $0 = true }
@@ -47,7 +47,7 @@ struct CommandEvents: Sendable {
         guard route.method != .get, let inbox = admin.driver.events else { return route }
         let command: String = "\(route.method.rawValue) \(route.path.trimmingPrefix("/api/v1/"))"
         return Route(route.method, route.path, label: route.label, admission: route.admission) { request in
-            // Before the command, which may remove its subject.
+            // Look up the subjects before the command runs, because it may remove them.
             let (selected, time): ([String], Int64) = (isTrusted ? subjects(of: request) : [], SystemClock.wall().milliseconds)
             let affected: Affected = Affected()
             let response: WebResponse = try await Self.affected.withValue(affected) { try await route.handler(request) }

@@ -7,7 +7,7 @@ import Synchronization
 
 /// Where the event loops leave what is to be recorded. Each call only appends to a bounded list; `EventRecorder` does the work.
 final class EventInbox: Sendable {
-    /// Whether the node's store has a past, so that there should be a record of it.
+    /// Whether the store had log entries at startup, in which case an event record should exist too.
     let hasRunBefore: Bool
     private let state: Mutex<Content>
 
@@ -28,7 +28,8 @@ final class EventInbox: Sendable {
     }
 
     private static let maximumItems: Int = 2 * TargetList.maximumTargets
-    /// Each can hold a copy of all targets' rows. Beyond this, the newest replaces the one before, and takes over its entries.
+    /// The limit on waiting steps, each of which can hold a copy of all targets' rows.
+    /// At the limit, a new step replaces the last one and takes over its entries.
     private static let maximumSteps: Int = 8
 
     init(startingFrom snapshot: ReplicaSnapshot) {
@@ -40,7 +41,7 @@ final class EventInbox: Sendable {
         state.withLock { if $0.events.count < Self.maximumItems { $0.events += events } else { $0.dropped += events.count } }
     }
 
-    /// Takes a probe whose cause differs from that of the one before.
+    /// Adds the result of a probe whose cause differs from the previous probe's.
     func add(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way? = nil) {
         state.withLock { if $0.probes.count < Self.maximumItems { $0.probes.append((target, way, result)) } else { $0.dropped += 1 } }
     }

@@ -14,7 +14,7 @@ struct EventLog {
 
     /// - Parameter now: milliseconds of a clock that never goes back.
     mutating func write(_ event: RecordedEvent, at now: Int64) {
-        // `FindingBoard` and the node's own lines have told these.
+        // `FindingBoard` and the node already log events of these two kinds.
         guard event.kind != .finding, event.kind != .node else { return }
         guard limits[event.kind, default: Self.allowance].admits(at: now) else {
             return omitted[event.kind.rawValue, default: 0] += max(1, event.count)
@@ -23,7 +23,8 @@ struct EventLog {
         fields["event"] = event.kind.rawValue
         if event.count > 0 { fields["names"] = event.subjects.joined(separator: ",") }
         if event.count > 1 { fields["count"] = "\(event.count)" }
-        // The node's own lines name a member whose state changes, and the names of targets can be long.
+        // Only events about a role name their subjects in the message.
+        // The node already logs a member's change of state, and the names of targets can be long.
         let isAboutRole: Bool = event.kind == .leader || event.kind == .member
         let subject: String = isAboutRole ? "\(Words.list(event.subjects)) \(event.count == 1 ? "is" : "are") " : ""
         logger.info(subject + event.summary + event.detail, metadata: fields)

@@ -14,17 +14,17 @@ actor EventRecorder: Service {
     private let disk: RecordDisk
     private let problemChanged: @Sendable (String?) -> Void
     private var problem: String?
-    /// Nil until the record has said which entries it has. The inbox waits meanwhile.
+    /// Makes events from applied entries. Nil until the record on disk has said which entries it covers; the inbox is not read until then.
     private var applied: AppliedEvents?
     private var missing: MissingVoters = MissingVoters()
     private var damper: FlapDamper = FlapDamper()
     private var parents: Parents = Parents()
     private var log: EventLog
 
-    /// Every so many seconds it looks after the file, also without events.
+    /// The interval at which the record's file is maintained, even without new events.
     private static let upkeepSeconds: Int = 10
 
-    /// - Parameter problemChanged: gets why nothing is recorded, and nil when that is over.
+    /// - Parameter problemChanged: called with the reason when recording fails, and with nil when it works again.
     init(
         _ configuration: NodeConfiguration, inbox: EventInbox, documents: Documents, logger: Logger,
         problemChanged: @escaping @Sendable (String?) -> Void
@@ -94,6 +94,6 @@ actor EventRecorder: Service {
 }
 
 extension SystemClock {
-    /// For a `RateLimit`.
+    /// The monotonic time in milliseconds, as `RateLimit` takes it.
     static var steadyMilliseconds: Int64 { moment().monotonic.nanoseconds / 1_000_000 }
 }

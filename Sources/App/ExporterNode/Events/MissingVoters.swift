@@ -7,34 +7,35 @@ import ViewDocuments
 
 /// Tells which voters a node does not reach while it lacks a majority. Without a quorum there is no verdict, so nothing else names them.
 ///
-/// The words claim only what this node knows, because it may be the one that is cut off. Times are milliseconds since 1970.
+/// The events claim only what this node knows, because the node itself may be cut off. Times are milliseconds since 1970.
 struct MissingVoters {
     private var absences: NodeMap<Absence> = NodeMap()
-    /// Set while the node has no leader and reaches no majority.
+    /// Since when the node has had no leader and has reached no majority. Nil while it has either.
     private var aloneSince: Int64?
     private var ownName: String = ""
 
     private struct Absence {
         let name: String
-        /// Nil for a voter that this process has never reached.
+        /// When the voter became unreachable, or nil if this process has never reached it.
         let since: Int64?
         var isTold: Bool = false
         /// The voter was not yet down when the majority was lost, so an outage can cover only the end of its absence.
         var precedesVerdict: Bool = false
 
-        /// Empty if an outage covers the whole absence, because the outage's own event tells the length.
+        /// The length of the absence, in words. Empty if an outage covers the whole absence, because the outage's event has the length.
         func length(until now: Int64, isDown: Bool) -> String {
             guard let since, !isDown || precedesVerdict else { return "" }
             return ", after \(Words.span(seconds: Double(now - since) / 1_000))" + (isDown ? " (its outage counts from the verdict)" : "")
         }
     }
 
+    /// How long a voter must be missing before an event is recorded.
     /// A node that starts, or wakes from a pause, needs a moment for its connections.
     private static let waitMilliseconds: Int64 = 3_000
 
-    /// Takes the node's next state.
+    /// Takes the node's next state, and returns the events about voters that are missing or back.
     ///
-    /// - Parameter standing: of that state. It is computed only while there is no leader.
+    /// - Parameter standing: the cluster's standing in `snapshot`. It is computed only while there is no leader.
     mutating func events(of snapshot: ReplicaSnapshot, standing: @autoclosure () -> ClusterStanding, at now: Int64) -> [RecordedEvent] {
         var events: [RecordedEvent] = due(at: now)
         let status: RaftStatus = snapshot.status
@@ -49,7 +50,7 @@ struct MissingVoters {
             }
         }
         let isAlone: Bool = status.leader == nil && standing().shortfall > 0
-        // A voter that is still away at the next loss of the quorum is a cause of that one too.
+        // Report a voter again if it is still missing at the next loss of the quorum, because it is a cause of that loss too.
         if isAlone, aloneSince == nil { absences.updateEach { _, absence in absence.isTold = false } }
         if isAlone {
             absences.updateEach { id, absence in
@@ -61,7 +62,7 @@ struct MissingVoters {
         return events
     }
 
-    /// The event about the voters that have been missing for long enough, dated at its beginning.
+    /// Returns the event about the voters that have been missing for `waitMilliseconds`. The event is dated at the start of that wait.
     mutating func due(at now: Int64) -> [RecordedEvent] {
         guard let aloneSince else { return [] }
         var names: [String] = []

@@ -17,7 +17,7 @@ final class RecordDisk: Sendable {
     private struct State {
         var rows: [EventRow] = []
         var bytes: Int = 0
-        /// Events that the record will never have. It says so once it can be written again.
+        /// The number of events that could not be recorded. The record gets a `gap` event about them once it can be written again.
         var lost: Int = 0
         var problem: String?
         var toldThrough: LogIndex?
@@ -25,7 +25,7 @@ final class RecordDisk: Sendable {
 
     private static let maximumQueuedBytes: Int = 8 << 20
     private static let hangsAfter: Duration = .seconds(30)
-    /// A caller waits for its turn so many times for 20 ms.
+    /// How often `flush` tries to get the lane, with 20 ms between the attempts.
     private static let maximumAttempts: Int = 40
 
     init(_ settings: NodeConfiguration.Events, directory: String, member: String, hasRunBefore: Bool) {

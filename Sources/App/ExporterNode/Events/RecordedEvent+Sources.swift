@@ -8,7 +8,7 @@ import ProbeRuntime
 import StatusDocuments
 import ViewDocuments
 
-// The words for what a node's parts report.
+// Makes events from probe results and findings.
 extension RecordedEvent {
     init(_ result: ProbeResult, of target: String) {
         let time: Int64 = result.endedAt.milliseconds
@@ -23,7 +23,7 @@ extension RecordedEvent {
             result.scene?.address?.description, result.scene?.host, result.phases.last?.name
         )
         let (step, preposition): (String, String) = Self.words(for: problem, in: phase)
-        // Other details can quote the target, which must not reach the log.
+        // Include the detail only for a certificate error. Other details can quote the target's response, which must not reach the log.
         let parts: [String?] = [
             address.map { " \(preposition) \($0)" },
             problem.kind == .certificate ? ": \(result.detail)" : host.map { ", after a redirect to \($0)" },
@@ -34,7 +34,7 @@ extension RecordedEvent {
         response = result.scene?.response?.lines.map(\.printable)
     }
 
-    /// - Parameter way: nil for the target's verdict.
+    /// - Parameter way: the other address, or gzip, that the probe tried; nil for a probe that counts towards the verdict.
     init(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way?) {
         self.init(result, of: target)
         guard let way else { return }
@@ -46,7 +46,7 @@ extension RecordedEvent {
         response = probe.response
     }
 
-    /// The phase, where the cause does not imply it, and the word before the address.
+    /// The wording of a failure: its phase, unless the cause implies that, and the preposition before the address.
     private static func words(for problem: TargetProblem, in phase: String?) -> (step: String, preposition: String) {
         if problem.kind == .status { return ("", "from") }
         if problem.kind == .refused { return ("", "by") }
@@ -60,16 +60,17 @@ extension RecordedEvent {
         }
     }
 
-    /// Without the finding's lines, which can quote secrets.
+    /// The event for the start or end of a finding. The finding's lines are left out, because they can quote secrets.
     ///
-    /// - Parameter isBrief: whether it has ended before it could alert.
+    /// - Parameter isBrief: whether the finding ended before it could alert.
     init(_ finding: Finding, hasEnded: Bool, isBrief: Bool = false) {
         self.init(
             .finding, of: finding.member.isEmpty ? [] : [finding.member], (hasEnded ? Self.resolvedPrefix : "") + finding.phrase,
             fields: ["finding": finding.key, "brief": isBrief ? "true" : nil], at: SystemClock.wall().milliseconds)
     }
 
-    /// The finding has lasted for long enough to alert. Its end cannot tell that once the node has restarted.
+    /// The event for a finding that has lasted long enough to alert.
+    /// After a restart of the node, the event for the finding's end could no longer show that.
     init(due finding: Finding) {
         self.init(
             .finding, of: finding.member.isEmpty ? [] : [finding.member], "due to alert: " + finding.phrase,

@@ -9,22 +9,22 @@ import WireFormat
 
 /// Asks the other members for their events, and replies to them. It needs no leader.
 ///
-/// Its frames share the links with Raft, and anybody who reaches a web port can cause them. So their size and their rate are capped.
+/// Timeline frames share the links with Raft, and anybody who reaches a web port can cause them. So their size and rate are capped.
 actor TimelineExchange: Service {
     private let driver: NodeDriver
     /// Nil on a node that records nothing.
     private let recorder: EventRecorder?
     private let logger: Logger
-    /// By their sequence numbers.
+    /// The requests that wait for a peer's reply, by sequence number.
     private var awaited: [UInt64: (peer: NodeID, reply: AsyncStream<[UInt8]>.Continuation)] = [:]
     private var repliesInFlight: Int = 0
-    /// What `latestView` has made of the log up to this entry. It is kept, because any web client can ask for it.
+    /// The result of `latestView`, and the last entry applied to it. The result is cached, because any web client can ask for it.
     private var stored: (last: LogEntry, view: ClusterHealthView)?
-    /// Both count KiB, for all peers together: 32 at once, and 25 a second.
+    /// Both limits count KiB, for all peers together. Each allows a burst of 32 KiB, and then 25 KiB a second.
     private var requestLimit: RateLimit = RateLimit(burst: 32, thenEveryMilliseconds: 40)
     private var replyLimit: RateLimit = RateLimit(burst: 32, thenEveryMilliseconds: 40)
 
-    /// The status page waits for 3 s.
+    /// The timeout for a peer's reply. It stays below the 3 s that the status page waits.
     private static let replyTimeout: Duration = .seconds(2)
     private static let maximumWaitMilliseconds: Int64 = 700
     private static let maximumRepliesInFlight: Int = 8
@@ -46,7 +46,7 @@ actor TimelineExchange: Service {
         }
     }
 
-    /// The page of each member. Only this node's own has error responses.
+    /// Collects a page of events from each member. Only this node's own page includes the targets' error responses.
     func pages(_ query: EventQuery, ownName: String) async -> [(node: String, page: EventPage)] {
         let snapshot: ReplicaSnapshot = driver.snapshot
         return await withTaskGroup(of: (node: String, page: EventPage).self) { group in
@@ -87,9 +87,9 @@ actor TimelineExchange: Service {
 
     private func page(_ query: EventQuery, of peer: NodeID, _ snapshot: ReplicaSnapshot) async -> EventPage {
         guard snapshot.peers[peer]?.isUp == true else { return EventPage(absence: .silent) }
-        // An earlier version skips the frame. It is asked all the same, because without a quorum its known version may be out of date.
+        // A peer before 0.5 ignores the frame. Ask it anyway, because without a quorum its version in the view may be out of date.
         let isOld: Bool = snapshot.view.rows[peer]?.sample.map { $0.version.starts(with: #/0\.[0-4]\./#) } ?? false
-        // Random, so that a late reply to this node's former process matches nothing.
+        // The sequence number is random, so that a late reply to this node's former process matches nothing.
         let sequence: UInt64 = UInt64.random(in: 0 ... .max)
         let (replies, reply) = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingOldest(1))
         defer { awaited[sequence] = nil }
@@ -111,7 +111,7 @@ actor TimelineExchange: Service {
         return EventPage(absence: isOld ? .tooOld : .silent)
     }
 
-    /// - Returns: whether the frame is a request that has got a place among the replies in flight.
+    /// - Returns: whether the frame is a request that the caller must reply to. It then counts in `repliesInFlight`.
     private func takes(_ frame: TimelineFrame, from peer: NodeID) async -> Bool {
         if frame.isReply {
             if let request = awaited[frame.sequence], request.peer == peer { request.reply.yield(frame.content) }

@@ -18,11 +18,11 @@ struct TimelineRoute: Sendable {
         let text: String
     }
 
-    /// The query travels to every peer.
+    /// The size of a query is limited, because the query is sent to every peer.
     private static let maximumQueryBytes: Int = 2_560
 
     var route: Route { Route(.get, "/api/v1/timeline") { try await respond(to: $0, withResponses: false) } }
-    /// A path of its own, so that no parameter can make the web port show a response.
+    /// The timeline with the targets' error responses. It has a path of its own, so that no parameter can make the web port show them.
     var adminRoute: Route { Route(.get, "/api/v1/timeline/responses") { try await respond(to: $0, withResponses: true) } }
 
     private func respond(to request: WebRequest, withResponses: Bool) async throws -> WebResponse {

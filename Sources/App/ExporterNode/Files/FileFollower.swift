@@ -3,12 +3,12 @@ import Findings
 import Lifecycle
 import Logging
 
-/// Applies changes of some files while the node runs, and warns before a certificate ends.
+/// Applies changes to `FollowedFiles` while the node runs, and warns before a certificate expires.
 struct FileFollower: Service {
     let files: FollowedFiles
     let findings: FindingBoard
     let logger: Logger
-    /// How long the disk may take, before the log says that it does not answer.
+    /// How long a read may take before the disk is reported as not responding.
     var patience: Duration = .seconds(5)
 
     func run() async throws {

@@ -4,16 +4,16 @@ import Lifecycle
 
 /// Reads files at an interval until shutdown, on a thread that may hang with its disk.
 struct FilePoller {
-    /// Such as `the target list`.
+    /// The name of the files in messages, such as `the target list`.
     let name: String
     let findings: FindingBoard
     var interval: Duration = .seconds(1)
-    /// How long the disk may take before that is a finding.
+    /// How long a read may wait for the disk before a finding is reported.
     var timeout: Duration = .seconds(5)
 
     /// - Parameters:
     ///   - state: what `then` keeps from one poll to the next.
-    ///   - then: follows each poll. It gets nil while a reading is overdue.
+    ///   - then: called after each poll with the result of `read`, or with nil while the read is overdue.
     func run<Value: Sendable, State: Sendable>(
         _ state: State, read: @escaping @Sendable () -> Value, then: @escaping @Sendable (Value?, inout State) async -> Void
     ) async {

@@ -4,31 +4,31 @@ import Logging
 import StatusDocuments
 import WebSecurity
 
-/// Files that a node reads again and again while it runs, and how the log speaks of them.
+/// Files that a node polls while it runs, and the wording of the log lines about them.
 struct FollowedFiles: Sendable {
     /// The files as a whole, such as `the members' certificates`.
     let name: String
-    /// Between two looks.
+    /// The time between two polls.
     let interval: Duration
     /// Reads the files, applies their content, and returns whether it has changed. An error leaves the former content in use.
     ///
     /// The call waits for the disk.
     let reload: @Sendable () throws -> Bool
-    /// When the certificate among them ends, in seconds since 1970; nil without one.
+    /// When the certificate in these files expires, in seconds since 1970; nil without a certificate.
     let expirySeconds: @Sendable () -> Int64?
     /// Before this time, a short-lived certificate needs no reminder.
     var warningTime: @Sendable () -> Int64? = { nil }
     let words: Words
 
-    /// Parts of sentences.
+    /// The phrases from which `FileWatch` builds its log lines.
     struct Words: Sendable {
-        /// After a change.
+        /// Logged when changed files have been applied.
         var changed: String
-        /// After a mistake.
+        /// Follows an error message, and says that the former settings stay in use.
         var kept: String
-        /// After a mistake was corrected, when the settings are those from before it.
+        /// Logged when an error has been corrected, and the settings are the same as before the error.
         var repaired: String
-        /// The certificate that ends, and the consequence.
+        /// The certificate's name in a reminder. `consequence` says what happens once it has expired.
         var certificate: String
         var consequence: String
     }
@@ -59,7 +59,7 @@ struct FollowedFiles: Sendable {
     }
 }
 
-/// Decides which lines about such files the log gets.
+/// Decides what to log about `FollowedFiles`.
 struct FileWatch {
     let words: FollowedFiles.Words
     private var problem: String?
@@ -75,15 +75,15 @@ struct FileWatch {
     }
 
     private static let daySeconds: Int64 = 86_400
-    /// Within this time before the end there is a reminder each day.
+    /// How long before a certificate expires the daily reminders begin.
     private static let reminderSeconds = 7 * daySeconds
 
-    /// The files were read again.
+    /// Takes the result of a poll, and returns the line to log, if any.
     ///
-    /// They are written one after the other, so that a key and its certificate may not fit for a moment. A problem is told once, when it is
-    /// still there at the next look.
+    /// The files are written one after the other, so a key and its certificate may not match for a moment. A problem is therefore logged
+    /// only if the next poll finds it too, and only once.
     ///
-    /// - Parameter outcome: whether they had changed, or why they cannot be used.
+    /// - Parameter outcome: whether the files have changed, or why they cannot be used.
     mutating func looked(_ outcome: Result<Bool, any Error>, expirySeconds: Int64?) -> Line? {
         switch outcome {
         case .success(let isChanged):
@@ -102,7 +102,7 @@ struct FileWatch {
         }
     }
 
-    /// A reminder of the end of a certificate; nil when there is time, and within a day of the last reminder.
+    /// Returns a reminder that the certificate expires. Nil if a week or more is left, and within a day of the last reminder.
     mutating func reminder(expirySeconds: Int64?, nowSeconds: Int64) -> Line? {
         guard let expirySeconds, expirySeconds - nowSeconds < FileWatch.reminderSeconds else {
             remindedAt = nil

@@ -22,14 +22,14 @@ final class MountWatch: Service {
     func run() async throws {
         let poller: FilePoller = FilePoller(name: "a mounted file", findings: findings, interval: .seconds(5))
         await poller.run((), read: { [self] in Result(catching: staleFiles) }) { [findings] outcome, _ in
-            // Without a new reading, the former one holds.
+            // If the poll has failed or is overdue, keep the former finding.
             guard case .success(let paths) = outcome else { return }
             let lines: [String] = paths.map { "\($0) is mounted alone, and was replaced outside the mount" }
             findings.report([Finding(.mountStale, of: findings.member, lines: lines)], from: "mounts")
         }
     }
 
-    /// Ascending. Waits for the disk only if a mount is stale.
+    /// The sorted paths of the node's files whose mount is stale. Blocks on the disk only if some mount is stale.
     private func staleFiles() throws -> [String] {
         let table: String = String(decoding: try ListFile.bytes("/proc/self/mountinfo"), as: UTF8.self)
         let stale: Set<String> = mounts.withLock { $0.update(table: table) }

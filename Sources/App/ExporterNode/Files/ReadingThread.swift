@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Synchronization
 
-/// Tells a reading that waits for its disk from one that is busy parsing, by the state that the kernel gives its thread.
+/// Distinguishes a file read that is blocked on the disk from one that is busy parsing, by the kernel's state of its thread.
 final class ReadingThread: Sendable {
     /// The thread's directory below `/proc`, while it reads. It is empty if `/proc` is missing.
     private let directory: Mutex<String?> = Mutex(nil)
@@ -13,7 +13,7 @@ final class ReadingThread: Sendable {
         return read()
     }
 
-    /// It looks several times, because a busy thread also sleeps for moments.
+    /// Whether the reading thread is blocked. Its state is sampled several times, because a busy thread also sleeps briefly.
     func isBlocked() async throws -> Bool {
         for _ in 0..<5 {
             guard let directory = directory.withLock({ $0 }) else { return false }

@@ -7,11 +7,11 @@ import MetricCatalog
 import MetricsServer
 import Synchronization
 
-/// A part of the node that can take something new while it runs, such as certificates that were renewed.
+/// A part of the node that can be reloaded while the node runs, such as its certificates.
 struct ReloadStep: Sendable {
     /// The name of the part in the log, such as `certificates`.
     let name: String
-    /// Throws when the old state has to stay in use.
+    /// Reloads the part. Throws if the old state has to stay in use.
     let run: @Sendable () throws -> Void
 }
 
@@ -31,7 +31,7 @@ final class Reloader: Sendable {
 
     private struct Latest {
         var reload: NodeFacts.ConfigReload
-        /// Reloads that have ended.
+        /// The number of reloads that have finished.
         var count = 0
     }
 
@@ -43,8 +43,8 @@ final class Reloader: Sendable {
 
     /// - Parameters:
     ///   - running: the configuration that the node was started with.
-    ///   - startedAt: when that one was read.
-    ///   - patience: how long a reload may take, before its result is no longer waited for.
+    ///   - startedAt: when that configuration was read.
+    ///   - patience: how long a caller waits for the result of a reload.
     init(
         running: NodeConfiguration, read: @escaping @Sendable () throws(ConfigurationMistakes) -> NodeConfiguration,
         steps: [ReloadStep] = [], log: NodeLog, startedAt: WallTime, patience: Duration = .seconds(5)
@@ -59,13 +59,13 @@ final class Reloader: Sendable {
         latest = Mutex(Latest(reload: NodeFacts.ConfigReload(successful: true, lastSuccess: startedAt)))
     }
 
-    /// Adds a part of the node that was made after this one.
+    /// Adds a step for a part of the node that is created after the reloader.
     func add(_ step: ReloadStep) { steps.withLock { $0.append(step) } }
 
-    /// For the metrics.
+    /// The result of the latest reload, for the metrics.
     var state: NodeFacts.ConfigReload { latest.withLock(\.reload) }
 
-    /// Reloads, after a reload that is under way.
+    /// Reloads the configuration. If another reload is in flight, waits for it first.
     func reload() async -> Outcome {
         let begin = ContinuousClock.now
         let count = latest.withLock(\.count)
@@ -81,10 +81,11 @@ final class Reloader: Sendable {
         return Outcome(isSuccessful: false, message: "Nobody waits for the result of the reload any more")
     }
 
-    /// Between two questions whether the reload before has ended.
+    /// The interval between two checks whether the previous reload has finished.
     private static let pause = Duration.milliseconds(20)
 
-    /// Neither a request nor the end of the node waits for a disk for ever. The reload itself goes on, and may have ended just now.
+    /// Reports that a reload has timed out, so that neither a request nor a shutdown waits for a hung disk. The reload itself continues. If
+    /// it has finished just now, the metrics keep its result.
     private func hangs(since count: Int) -> Outcome {
         let outcome = Outcome(
             isSuccessful: false, message: "The configuration is not reloaded yet: the disk with one of its files does not respond")

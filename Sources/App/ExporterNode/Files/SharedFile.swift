@@ -12,10 +12,10 @@ import Synchronization
 
 /// What a node reads from a file that should be the same on all nodes.
 protocol SharedContent: Sendable {
-    /// Such as `the module file`.
+    /// The name of the file in messages, such as `the module file`.
     static var fileName: String { get }
     static var findingKinds: (refused: FindingKind, differing: FindingKind) { get }
-    /// For the log.
+    /// The parser's remarks about the file. They are logged, and so is `counts`.
     var remarks: [Remark] { get }
     var counts: Logger.Metadata { get }
     var sharedDigest: UInt64? { get }
@@ -32,13 +32,14 @@ extension SharedContent {
     }
 }
 
-/// The content of the last good reading of such a file.
+/// Holds the content of a file that should be the same on all nodes, as of the last successful read.
 final class SharedFile<Content: SharedContent>: Sendable {
     private let path: String?
     private let changed: @Sendable (Content) -> Void
     private let logger: Logger
     private let state: Mutex<(content: Content?, errors: [Remark], readings: Int)> = Mutex((nil, [], 0))
-    /// Of the file and those that it names, at the last reading and at the last poll. Locked while the disk is used, unlike `state`.
+    /// The stamps of the file and of the files that it names, at the last read and at the last poll. Unlike the lock of `state`, this lock
+    /// is held during disk access.
     private let stamps: Mutex<(read: [FileStamp], polled: [FileStamp])> = Mutex(([], []))
 
     /// - Parameter changed: gets the content of each good reading, in order.
@@ -46,19 +47,19 @@ final class SharedFile<Content: SharedContent>: Sendable {
         (self.path, self.logger, self.changed) = (path, logger, changed)
     }
 
-    /// Nil without a path, and until the first `reload`.
+    /// The last valid content. Nil without a path, and until the first `reload`.
     var content: Content? { state.withLock { $0.content } }
 
-    /// How many good readings there were.
+    /// How often the file has been read successfully.
     var readings: Int { state.withLock { $0.readings } }
 
-    /// The file and those that it names, as of the last reading. Waits for the disk.
+    /// The paths of the file and of the files that it names, as of the last read. May block on the disk.
     var paths: [String] { stamps.withLock { $0.read.map(\.path) } }
 
     /// Why the file is refused; empty when it is not.
     var errors: [String] { state.withLock { $0.errors }.map(\.description) }
 
-    /// The other voters that are up and have another content, ascending.
+    /// The sorted names of the other voters that are up and whose file differs from this node's.
     func differingVoters(in view: ClusterHealthView, own: String) -> [String] {
         let digest: UInt64? = content?.sharedDigest
         return view.rows.compactMap { _, row in

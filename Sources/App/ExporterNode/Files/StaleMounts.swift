@@ -28,7 +28,7 @@ struct StaleMounts {
         return stale
     }
 
-    /// The table writes a space, a tab, a newline and a backslash in octal.
+    /// Unescapes a path of `mountinfo`, which writes a space, a tab, a newline and a backslash in octal.
     private static func path(_ field: String) -> String {
         guard field.contains("\\") else { return field }
         return field.replacing("\\040", with: " ").replacing("\\011", with: "\t").replacing("\\012", with: "\n")

@@ -18,7 +18,8 @@ struct AuditService: Service {
     let thresholds: ThresholdCheck
     let findings: FindingBoard
 
-    /// A finding is reported at the second look, because a list and a file that change together arrive one after the other.
+    /// The interval between two checks. A finding of the audit is reported only at the second check, because a list and a file that change
+    /// together arrive one after the other.
     private static let interval: Duration = .seconds(2)
 
     func run() async throws {
@@ -32,7 +33,7 @@ struct AuditService: Service {
                         view.roster.targets, [modules.readings, windows.readings], view.membership?.voterNames ?? [],
                         view.roster.list?.isByHand
                     )
-                    // Arrays that share their storage compare in constant time.
+                    // This comparison is usually cheap, because arrays that share their storage compare in constant time.
                     if now != inputs { found = audit(view) }
                     inputs = now
                     let unknown: [Finding?] = TargetAudit.unknownTargets(view, measurements: watcher.measurements)

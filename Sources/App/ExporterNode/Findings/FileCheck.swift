@@ -8,11 +8,11 @@ import WatchList
 
 /// The part of `check-config` about the target, module and maintenance files. It needs nothing else of the machine.
 struct FileCheck {
-    /// Continues the sentence about how the node would start.
+    /// The target counts, worded to continue the sentence about how the node would start.
     private(set) var summary: String = ""
     /// The next occurrences of each window.
     private(set) var planned: [String] = []
-    /// Nil without target files, and while one is refused.
+    /// The targets in the files. Nil without target files, or if one of them is refused.
     private(set) var targets: [Target]?
     private var found: [Finding?] = []
 

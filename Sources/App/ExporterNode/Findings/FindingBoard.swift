@@ -32,11 +32,11 @@ final class FindingBoard: Sendable {
 
     var tracker: FindingTracker { state.withLock(\.tracker) }
 
-    /// For the node's sample.
+    /// This node's own findings, in the form that its sample carries.
     var reported: [ReportedFinding] { Finding.report(state.withLock(\.own)) }
 
-    /// Replaces all that one detector has found. The lines of a new finding are logged at once, and so are new lines about a file.
-    /// Other causes, such as network errors, can change with every attempt.
+    /// Replaces all findings of one detector. The lines of a new finding are logged at once, and so are new lines about a file. Other
+    /// causes, such as network errors, are not logged again, because they can change with every attempt.
     func report(_ findings: [Finding?], from detector: String) {
         let found: [Finding] = findings.compactMap(\.self)
         let former: [Finding] = state.withLock { $0.byDetector.updateValue(found, forKey: detector) ?? [] }
@@ -49,7 +49,7 @@ final class FindingBoard: Sendable {
 
     /// Joins this node's findings with those in the view, and logs which have begun and ended.
     func follow(_ snapshot: ReplicaSnapshot, atMilliseconds now: UInt64) {
-        // What is applied again after a start is no news.
+        // Ignore the view while the node replays its log after a start, because the findings in it are old.
         let view: ClusterHealthView = snapshot.caughtUp ? snapshot.view : ClusterHealthView()
         let (due, changes): ([Finding], FindingTracker.Changes) = state.withLock { state in
             (state.tracker.due, state.tracker.update(view, own: (snapshot.status.id, state.own), atMilliseconds: now))
@@ -65,8 +65,8 @@ final class FindingBoard: Sendable {
         for finding in changes.ended { logger.info("resolved: \(finding.phrase)", metadata: ["finding": finding.key]) }
     }
 
-    /// A restarted node has not seen the others' findings begin, so it records only their ends. It records those that concern itself,
-    /// because after a restart of all nodes nobody else would.
+    /// Updates and returns `State.inherited`. A restarted node has not seen the other members' findings begin, so it records only their
+    /// ends. Findings that concern this node are not inherited, because after a restart of all nodes nobody else would record them.
     private func updateInherited() -> [String] {
         state.withLock { state in
             let foreign: [Finding] = state.tracker.present.filter { !$0.isOwn && $0.member != member && !$0.names.contains(member) }

@@ -17,7 +17,7 @@ struct NodeInspection: Sendable {
 
     /// After a start, the slowest detectors need this long to find again what the former process knew.
     private static let startMilliseconds: UInt64 = 30_000
-    /// As in `rules/quorum.rules.yml`.
+    /// How long a diverged replica or a replaced history stays a finding. The time is the same as in `rules/quorum.rules.yml`.
     private static let divergenceMilliseconds: Int64 = 86_400_000
 
     var member: String { facts.member }

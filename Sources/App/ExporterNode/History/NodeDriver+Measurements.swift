@@ -14,6 +14,7 @@ struct MeasurementPoll {
     let deadline: IOLoop.Timer
     let continuation: CheckedContinuation<NodeMap<TargetMeasurement>, Never>
 
+    /// The limit on polls in flight.
     /// Further requests get only this node's measurement, so that web clients cannot fill the queues between nodes.
     static let maximumInFlight = 64
 }
@@ -26,7 +27,7 @@ extension NodeDriver {
         own[snapshot.status.id] = watcher?.measurement(of: target)
         let peers = probers.filter { snapshot.peers[$0]?.isUp == true }
         guard !peers.isEmpty, polls.count < MeasurementPoll.maximumInFlight else { return own }
-        // Random, so that a late reply to this node's former process matches nothing.
+        // The sequence number is random, so that a late reply to this node's former process matches nothing.
         let sequence = UInt64.random(in: 0 ... .max)
         return await withCheckedContinuation { continuation in
             let deadline = executor.loop.schedule(after: timeout) {

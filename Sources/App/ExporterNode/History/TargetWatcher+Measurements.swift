@@ -32,7 +32,7 @@ extension TargetWatcher {
 
     var presentCauses: (TargetID) -> PresentCause? { { [measurements] id in measurements?.result(of: id)?.presentCause } }
 
-    /// Whether a target has a verdict, or a probe of it has ended here.
+    /// Returns a closure that says whether a target has a verdict, or this node has finished a probe of it.
     ///
     /// The closure lives as long as a scrape. If it kept the measurements, the next probe would have to copy them all.
     func isProbed(in roster: Roster) -> @Sendable (TargetID) -> Bool {
@@ -51,7 +51,7 @@ extension TargetWatcher {
         }
     }
 
-    /// Of the targets whose latest probe has succeeded and is fresh.
+    /// The latencies of the targets whose latest probe has succeeded and is fresh.
     func latencies(of roster: Roster, names: LatencyNames) -> [TargetLatency] {
         guard let measurements else { return [] }
         let rendered: [TargetLatency.Name] = names.of(roster.targets)
@@ -76,7 +76,7 @@ extension TargetMeasurement {
     fileprivate mutating func estimateTraffic(by result: ProbeResult, every interval: Duration) {
         let bytes: Int = result.traffic.sentBytes + result.traffic.receivedBytes
         guard result.obstacle == nil || bytes > 0 else { return }
-        // The probes of one target never overlap.
+        // A probe that outlasts the interval lowers the rate, because the probes of one target never overlap.
         let probes: Double = Duration.seconds(86_400) / max(interval, result.duration)
         requestsPerDay = UInt64((probes * Double(max(1, result.traffic.httpRequests))).rounded())
         bytesPerDay = UInt64((probes * Double(bytes)).rounded())
@@ -94,7 +94,8 @@ extension TargetMeasurement {
         show(result.certificates)
     }
 
-    /// The earliest expiry, and in words what that alone would hide.
+    /// Sets the earliest expiry of the certificates. Adds a note if that certificate is a CA's or follows a redirect, or if the warning is
+    /// about another certificate.
     fileprivate mutating func show(_ certificates: ShownCertificates?) {
         guard let certificates else { return }
         certificateExpiry = WallTime(milliseconds: certificates.earliest.expiry * 1_000)

@@ -10,7 +10,7 @@ extension WebRoutes {
     /// How long a request waits for the other probers.
     private static let measurementTimeout = Duration.seconds(1)
 
-    /// Every node serves them from its own copy of the view.
+    /// The routes for a target's details and for uptime. Every node serves them from its own copy of the view.
     var historyRoutes: [Route] {
         [
             Route(.get, "/api/v1/target", handler: detail), Route(.get, "/api/v1/uptime", handler: filtered(uptime)),

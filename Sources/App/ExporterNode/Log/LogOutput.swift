@@ -15,15 +15,15 @@ final class LogOutput: Sendable {
     private let queue = DispatchQueue(label: "log")
     private let waiting = Mutex(Waiting())
     private let dropped = Atomic<UInt64>(0)
-    /// Used on the queue only, so the lock is always free.
+    /// Only `queue` uses the sink, so the lock is never contended.
     private let sink: Mutex<LogSink>
 
     private struct Waiting {
         var lines: [String] = []
         var bytes = 0
-        /// Lines that came after `lines` and found no room.
+        /// The number of lines that came after `lines` and were dropped for lack of room.
         var overflow: UInt64 = 0
-        /// A block that takes all lines is on its way.
+        /// Whether a block that will write all lines is already on the queue.
         var isScheduled = false
 
         /// - Returns: whether there was room.
@@ -39,7 +39,7 @@ final class LogOutput: Sendable {
         }
     }
 
-    /// Lines and bytes that may wait to be written. As many again may be under way.
+    /// The limits on the lines and bytes that wait to be written. The queue may be writing as much again.
     static let maximumLines = 4_096
     static let maximumBytes = 1 << 20
 
@@ -82,11 +82,11 @@ final class LogOutput: Sendable {
     }
 }
 
-/// The descriptor at the end of the log, and what is missing there.
+/// Writes log lines to the descriptor, and keeps count of the lines that were lost.
 struct LogSink: Sendable {
     private let descriptor: CInt
     private let notice: @Sendable (UInt64, String) -> String
-    /// Lines lost since the last notice, and why the last of them was.
+    /// The number of lines lost since the last notice. `reason` says why the last one was lost.
     private var lost: UInt64 = 0
     private var reason = ""
     /// Whether the last write stopped in the middle of a line.
@@ -99,7 +99,7 @@ struct LogSink: Sendable {
 
     /// Writes a line, after a notice of the lines that are missing before it. May block.
     ///
-    /// - Returns: whether it is written. If not, it is counted for the next notice.
+    /// - Returns: whether the line was written. A lost line is counted for the next notice.
     mutating func write(_ line: String) -> Bool {
         if tellLoss(), put(line) { return true }
         lost += 1
@@ -112,9 +112,9 @@ struct LogSink: Sendable {
         self.reason = reason
     }
 
-    /// Writes a line about those that are missing.
+    /// Writes a notice about the lost lines, if there are any.
     ///
-    /// - Returns: whether the log now tells about all of them.
+    /// - Returns: whether the log now accounts for all lost lines.
     @discardableResult
     mutating func tellLoss() -> Bool {
         guard lost > 0 else { return true }

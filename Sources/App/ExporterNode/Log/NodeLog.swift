@@ -23,7 +23,7 @@ final class NodeLog: Sendable {
         }
     }
 
-    /// The least important messages that are written. Loggers made before a change obey it too.
+    /// The lowest level that is logged. A change also applies to existing loggers.
     var level: NodeConfiguration.Log.Level {
         get { threshold.withLock { $0 } }
         set { threshold.withLock { $0 = newValue } }
@@ -60,7 +60,7 @@ extension NodeConfiguration.Log.Level {
 }
 
 extension NodeConfiguration.Log.Format {
-    /// A whole line with its time.
+    /// Formats a whole log line, with the current time.
     func line(level: NodeConfiguration.Log.Level, message: String, _ fields: [(String, String)]) -> String {
         let time = Date().formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
         let all = [("ts", time), ("level", level.rawValue), ("msg", Redaction.text(message))] + fields.map { ($0.0, Redaction.text($0.1)) }
@@ -77,7 +77,7 @@ extension NodeConfiguration.Log.Format {
 
     func json(_ field: (String, String)) -> String { quoted(field.0) + ":" + quoted(field.1) }
 
-    /// In double quotes, with what would end the line or the quotes escaped as JSON does.
+    /// Puts the text in double quotes, and escapes quotes, backslashes and control characters as JSON does.
     private func quoted(_ text: String) -> String {
         var result = "\""
         for scalar in text.unicodeScalars {

@@ -39,7 +39,7 @@ extension WindowFile: SharedContent {
 
     /// What `check-config` prints.
     ///
-    /// - Parameter targets: nil when the files do not list all of them.
+    /// - Parameter targets: all targets, or nil if the files do not list all of them.
     func summary(targets: [Target]?) -> [String] {
         windows.flatMap { window in
             let covered: Int? = targets?.count(where: MaintenancePlan.Subject.labels(window.labels).covers)

@@ -7,7 +7,7 @@ import ViewDocuments
 import WireFormat
 
 extension AdminRoutes {
-    /// Has the leader end a running maintenance, or else cancel the planned ones. This node's view only gives names and advice.
+    /// Asks the leader to end a running maintenance, or else to cancel the planned ones. This node's view only supplies names and advice.
     func endMaintenance(_ request: WebRequest, onlyPlans: Bool) async throws -> WebResponse {
         let found: Result<Maintained, HTTPError> = maintained(request)
         let subject: MaintenancePlan.Subject
@@ -16,7 +16,7 @@ extension AdminRoutes {
         case (nil, .success(.member(let member))): subject = .member(member.id)
         case (nil, .success(.targets(let names, _))): subject = .target(names[0])
         case (nil, .failure(let refusal)):
-            // The target may be new, or may have been removed since it got a plan.
+            // Pass an unknown name on to the leader. The target may be new, or may have been removed since its maintenance was planned.
             guard refusal.status == 409, let name = request.queryValue("member") else { return try refused(refusal) }
             subject = .target(name)
         }
@@ -43,7 +43,7 @@ extension AdminRoutes {
             !snapshot.view.member(leader, hasLevel: FeatureLevel.decisions)
         else { return await driver.request(command, within: budget) }
 
-        // A leader of version 0.2.0 must be told each step.
+        // A leader of version 0.2.0 does not know this command, so work out the steps here and send them one by one.
         guard snapshot.caughtUp else { return .unavailable(notCaughtUp.document.message) }
         let ending: MaintenanceEnding
         do throws(RosterRefusal) {
@@ -65,7 +65,7 @@ extension AdminRoutes {
         return .ended(last, ending.summary)
     }
 
-    /// - Parameter name: for when only one has left its maintenance.
+    /// - Parameter name: what the message calls the member or target, if only one has left maintenance.
     private static func words(_ summary: MaintenanceEnding.Summary, _ name: String) -> String {
         func text(_ time: WallTime) -> String { Timestamp(milliseconds: time.milliseconds).description }
         switch summary {
@@ -79,7 +79,7 @@ extension AdminRoutes {
         }
     }
 
-    /// For the end of a refusal: how to cancel what is planned for a group that these targets are in.
+    /// A hint to append to a refusal: how to cancel the maintenance that is planned for a group which includes the first chosen target.
     private func hint(about chosen: Maintained) -> String {
         let roster: Roster = driver.snapshot.view.roster
         guard case .targets(let names, _) = chosen, let target = roster.targets.first(where: { $0.name == names[0] }),

@@ -8,11 +8,11 @@ import ViewDocuments
 import WireFormat
 
 extension AdminRoutes {
-    /// The longest maintenance, in seconds: what lasts longer than a month is forgotten.
+    /// The longest maintenance, in seconds. An operator would forget a maintenance that lasts longer than a month.
     static let maximumMaintenanceSeconds: UInt64 = 30 * 86_400
 
-    /// Puts a member, a watched server or a group of servers aside for a time. It ends by the cluster's own time, which every node's
-    /// applied view tells to within a round.
+    /// Puts a member, a target or a group of targets in maintenance. The end is set in cluster time, which every node knows from its
+    /// applied view to within one round.
     func beginMaintenance(_ request: WebRequest) async throws -> WebResponse {
         let chosen: Maintained
         switch maintained(request) {
@@ -25,7 +25,7 @@ extension AdminRoutes {
         case .success(let found): wanted = found
         }
         let view = driver.snapshot.view
-        // Before it has caught up, this node has the cluster's time of long ago.
+        // Until this node has caught up, the cluster time in its view is out of date.
         guard driver.snapshot.caughtUp, let now = view.clusterTime else { return try refused(notCaughtUp) }
         let maintenance = Membership.Maintenance(endMilliseconds: now.milliseconds + wanted.seconds * 1_000, reason: wanted.reason)
         let outcome = await driver.request(chosen.command(maintenance), within: budget(of: request))
@@ -35,7 +35,7 @@ extension AdminRoutes {
         return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)\(behind)\(note)")
     }
 
-    /// Continues the response with the number of other targets that depend on these. Empty for none.
+    /// A clause for the response that says how many other targets depend on the named ones. Empty if none does.
     static func dependents(in view: ClusterHealthView, of names: Set<String>) -> String {
         let roster: Roster = view.roster
         let chosen: [Int] = roster.targets.indices.filter { names.contains(roster.targets[$0].name) }
@@ -53,10 +53,10 @@ extension AdminRoutes {
         refusal(503, "no_round", "this node has not caught up with the cluster yet; try again in a moment")
     }
 
-    /// A member, or watched servers. No two of them have the same name.
+    /// The subject of a maintenance: a member, or targets. Names are unique across members and targets.
     enum Maintained {
         case member(Membership.Member)
-        /// At least one, and the title of the one that was named.
+        /// The names of one or more targets. `title` is set if the request named a single target.
         case targets([String], title: String? = nil)
 
         var name: String {
@@ -88,7 +88,7 @@ extension AdminRoutes {
         }
     }
 
-    /// The member or server that a request names by `member`, or all servers with each `label` that it gives.
+    /// The member or target that the request names in `member`, or all targets that have every `label` of the request.
     func maintained(_ request: WebRequest) -> Result<Maintained, HTTPError> {
         let labels = request.query.filter { $0.name == "label" }
         let name = request.queryValue("member")
@@ -122,7 +122,7 @@ extension AdminRoutes {
         return .success(found.map { view.roster.targets[$0].name })
     }
 
-    /// A mistake in a request, in one line.
+    /// An error in a request, in one line.
     struct Mistake: Error, Equatable {
         var text: String
     }

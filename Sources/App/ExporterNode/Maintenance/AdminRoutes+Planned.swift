@@ -49,7 +49,8 @@ extension AdminRoutes {
         return try answer(outcome, done: "maintenance of \(chosen.name) is planned from \(start) until \(end)\(suffix)")
     }
 
-    /// Ascending by name, each once; nil without any, and beside a name.
+    /// The request's labels, sorted by name and without duplicates.
+    /// Nil if they are missing or invalid, or if the request also has `member`.
     func labels(of request: WebRequest) -> [Target.Label]? {
         guard request.queryValue("member") == nil,
             case .success(let question) = Result(catching: { try TargetsQuestion(request.query.filter { $0.name == "label" }) })

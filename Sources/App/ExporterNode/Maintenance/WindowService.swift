@@ -8,13 +8,13 @@ import WireFormat
 
 /// Keeps the next occurrences of the recurring windows in the replicated schedule. The leader begins and ends them from there.
 ///
-/// It also runs without a file, to withdraw the windows when no member has one any more.
+/// The service also runs without a maintenance file, to withdraw the windows once no member has such a file.
 struct WindowService: Service {
     let file: ActiveWindows
     let driver: NodeDriver
     let findings: FindingBoard
 
-    /// The occurrences of one reading of the file, for as long as none of them has ended.
+    /// The windows' next occurrences, computed from one read of the file. They are reused until one of them ends, for at most a day.
     private struct Occurrences {
         let plans: [MaintenancePlan]
         let reading: Int
@@ -38,7 +38,8 @@ struct WindowService: Service {
         }
     }
 
-    /// Saves sending what the leader would ignore. A node that has lost its file waits until the view knows that.
+    /// Whether this node should send its windows. The leader would ignore those of any node but their owner. A node that has lost its file
+    /// waits until the view shows that no member has one.
     private func isAsked(_ snapshot: ReplicaSnapshot) -> Bool {
         snapshot.caughtUp && snapshot.status.leader.flatMap(snapshot.view.windowsOwner) == snapshot.status.id
             && (file.content != nil || snapshot.view.windowHolders.isEmpty)
@@ -47,12 +48,12 @@ struct WindowService: Service {
     private func occurrences(at now: WallTime) -> Occurrences {
         let reading: Int = file.readings
         let plans: [MaintenancePlan] = file.content?.windows.flatMap { $0.plans(at: now) } ?? []
-        // The horizon moves, too.
+        // Recompute after a day at the latest, because the planning horizon moves even if no occurrence ends.
         let end: WallTime = plans.map(\.end).reduce(WallTime(milliseconds: now.milliseconds + 86_400_000), min)
         return Occurrences(plans: plans, reading: reading, period: now..<max(now, end))
     }
 
-    /// - Returns: why the cluster refuses them.
+    /// - Returns: why the cluster refuses the plans, or nil if it does not.
     private func send(_ plans: [MaintenancePlan], to schedule: MaintenanceSchedule, at now: WallTime) async -> String? {
         guard schedule.replacingWindows(by: plans, at: now) != schedule,
             case .refused(let reason, _) = await driver.request(.changeRoster(.windows(plans)), within: .seconds(5))

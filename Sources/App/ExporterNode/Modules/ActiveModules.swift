@@ -14,7 +14,7 @@ import TargetAudits
 typealias ActiveModules = SharedFile<ModuleSet>
 
 extension SharedFile<ModuleSet> {
-    /// Only the built-in modules without a file.
+    /// The modules in use. Without a module file, these are only the built-in ones.
     var current: ModuleSet { content ?? .builtIn }
 
     /// Adds what is wrong with the modules to the node's status.

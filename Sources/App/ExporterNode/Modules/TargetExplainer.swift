@@ -6,7 +6,7 @@ import StatusDocuments
 import TargetProbes
 import ViewDocuments
 
-/// Adds to a target's document what only this node knows: the kind of its module, and why it is down or unknown.
+/// Adds to a target's document what only this node knows: the kind of the target's module, and why the target is down or unknown.
 struct TargetExplainer: OwnResults {
     let modules: ActiveModules
     let watcher: TargetWatcher

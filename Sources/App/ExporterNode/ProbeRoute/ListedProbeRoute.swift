@@ -6,9 +6,10 @@ import Redaction
 import TargetProbes
 import ViewDocuments
 
-/// Probes a listed target once, for `probe --target`. The node does it, because it has the modules, their secrets and its own network.
+/// Probes a listed target once, for `probe --target`.
+/// The node runs the probe, because the command may lack the node's modules, secrets and network.
 ///
-/// Only for the admin socket, because the report has the error response.
+/// Only the admin socket has this route, because the report includes the target's error response.
 struct ListedProbeRoute: Sendable {
     let admin: AdminRoutes
     let settings: ProbeLoop.Settings

@@ -11,9 +11,9 @@ import WireFormat
 
 /// All that the command `probe` prints, whether it has probed by itself or has asked a node to.
 package struct ProbeReport: Codable, Sendable {
-    /// As the API gives a prober's result, under the target's address.
+    /// The result in the API's format for a prober, with the target's address as the name.
     package private(set) var document: ProberDocument
-    /// Each has a name and a value.
+    /// The rows of the printed table, each with a name and a value.
     package private(set) var rows: [[String]]
     /// The verdict, its detail and the error response.
     package let conclusion: [String]
@@ -34,7 +34,7 @@ package struct ProbeReport: Codable, Sendable {
             case .failure(let problem): "down: \(problem.label)"
             case .noResult: "no result"
             }
-        // The verdict stays at the end, where scripts find it. The bar keeps a response from passing for it.
+        // The verdict stays at the end, where scripts find it. The prefix `|` keeps a line of the response from looking like the verdict.
         let response: [String] = document.response.map { $0.map { $0.isEmpty ? "|" : "| \($0)" } + [""] } ?? []
         conclusion = response + [verdict] + (result.detail.isEmpty ? [] : [result.detail])
     }

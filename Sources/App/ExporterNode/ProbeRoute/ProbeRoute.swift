@@ -9,12 +9,12 @@ import RaftCore
 import TargetProbes
 import ViewDocuments
 
-/// blackbox_exporter's `/probe`: the committed verdict where there is one, otherwise a probe by this node alone, unless the
-/// target names other probers.
+/// Serves blackbox_exporter's `/probe`. The response is the committed verdict if there is one. Otherwise this node probes the target alone,
+/// unless the target names other probers.
 ///
-/// Its probes have their own threads and their own limit, so they delay neither other routes nor scheduled probes.
+/// These probes have their own threads and their own limit, so they delay neither other routes nor scheduled probes.
 struct ProbeRoute: Service {
-    /// Probes in flight. Each occupies a web connection. Verdicts are served beyond it.
+    /// The limit on probes in flight, each of which occupies a web connection. Verdicts are still served at the limit.
     static let maximumProbes = 1_000
 
     let driver: NodeDriver
@@ -28,12 +28,12 @@ struct ProbeRoute: Service {
     init(driver: NodeDriver, documents: Documents, watcher: TargetWatcher, modules: ActiveModules, stored: StoredRoster?) {
         (self.driver, self.documents, self.watcher, self.modules, self.stored) = (driver, documents, watcher, modules, stored)
         var settings: ProbeSettings = watcher.settings.probes
-        // A scrape has no time for a second probe, which a stream would need if compression held it back.
+        // Compression can hold back a streamed response. That would need a second probe, for which a scrape has no time.
         settings.allowsCompression = false
         probes = OneOffProbes(settings, maximumInFlight: Self.maximumProbes)
     }
 
-    /// Without `--web.enable-probe`. Its requests are counted as those of any path without a route.
+    /// The route for `/probe` without `--web.enable-probe`. Its requests are counted like those for any unknown path.
     static var disabled: Route {
         Route(.get, "/probe", label: "unknown", admission: .uncounted) { _ in
             .text("not found: start the node with --web.enable-probe to serve /probe", status: 404)
@@ -50,7 +50,7 @@ struct ProbeRoute: Service {
         }
     }
 
-    /// Must stop before the web server, which waits for the requests in flight.
+    /// Stops the probes at shutdown. This service must stop before the web server, which waits for the requests in flight.
     func run() async throws {
         do { try await gracefulShutdown() } catch {
             // Cancelled, because another service has failed.
@@ -94,7 +94,7 @@ struct ProbeRoute: Service {
         return ProbeResponse(isUp: result.isSuccess, isVerdict: false, result: result, timeout: timeout)
     }
 
-    /// Empty for a learner, because only voters follow their name in a label.
+    /// This node's name as a prober. Empty for a learner, because only voters probe the targets whose `quorum_probers` names them.
     private func proberName(in snapshot: ReplicaSnapshot) -> String {
         snapshot.status.membership?.member(documents.own.id)?.role == .voter ? documents.own.name : ""
     }
@@ -106,7 +106,7 @@ struct ProbeRoute: Service {
         else { return nil }
         guard isProbedHere else { return ProbeResponse(isUp: isUp, isVerdict: true, result: nil) }
         let measurements: ProbeMeasurements? = watcher.measurements
-        // A single probe without a result leaves no gap.
+        // Prefer the last conclusive result while it is fresh, so that a single probe without a result leaves no gap in the metrics.
         let fresh: ProbeResult? = measurements?.conclusiveResult(of: id).flatMap {
             measurements?.timing(of: id)?.isFresh($0) == true ? $0 : nil
         }

@@ -2,7 +2,7 @@ import EventLoops
 import Foundation
 import Logging
 
-/// systemd, when it runs the node with `Type=notify`. `systemctl start` then waits for the node, and fails if the node cannot start.
+/// Notifies systemd if it runs the node with `Type=notify`. `systemctl start` then waits for the node, and fails if it cannot start.
 enum ServiceManager {
     /// `EX_TEMPFAIL`. The unit gives up after a configuration error, but must try again for an address that a VPN or DHCP brings up late.
     static let retryExitStatus: Int32 = 75

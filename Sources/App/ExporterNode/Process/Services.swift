@@ -16,11 +16,12 @@ struct DriverService: Service {
     let driver: NodeDriver
     let store: LogStore
     let recorder: FlightRecorder?
-    /// Nothing may go on for a moment without the driver. After any other failure, such as a web address in use, the node stops in order.
+    /// If the driver fails, all other services must stop at once.
+    /// After any other failure, such as a web address in use, the node shuts down in order.
     let isEssential: Bool = true
 
     func run() async throws {
-        // Nothing more is handed to the replica by then, also when the node could not go on.
+        // When this function returns or throws, the replica gets no more inputs, so the recording can end.
         defer { recorder?.finish() }
         await cancelWhenGracefulShutdown { await driver.waitForEnd() }
         await driver.shutDown()
@@ -42,7 +43,7 @@ struct TransportService: Service {
     }
 }
 
-/// Tries again to begin probes that could not begin. Ends all probes at shutdown, also when another service has failed.
+/// Retries starting the probes if that has failed. Stops all probes at shutdown, also when another service has failed.
 struct WatcherService: Service {
     let watcher: TargetWatcher
     var interval: Duration = .seconds(10)
@@ -62,7 +63,7 @@ struct SamplingService: Service {
     let board: ProbeBoard
     let storage: StorageWatch
     let interval: Duration
-    /// Off where another exporter measures the machine: the sample then says only that the member lives.
+    /// Whether the sample includes this machine's resources. False where another exporter measures the machine.
     let measuresResources: Bool
     let modules: ActiveModules
     let windows: ActiveWindows
@@ -106,7 +107,7 @@ struct SamplingService: Service {
     }
 }
 
-/// The first to stop: hands leadership over while everything else still answers.
+/// Hands leadership over at shutdown. This service stops first, while everything else still responds.
 struct HandoverService: Service {
     let driver: NodeDriver
     let isStopping: StopFlag
@@ -119,13 +120,14 @@ struct HandoverService: Service {
         try await gracefulShutdown()
         isStopping.set()
         logger.info("stopping")
-        // The announcement would make the exit a clean shutdown, whose page waits. The others elect a leader as soon as the process is gone.
+        // Do not announce the stop after a failure. The exit would count as a clean shutdown, whose page is held longer. The other nodes
+        // elect a leader as soon as the process is gone.
         guard !isStoppingAfterFailure else { return }
         await driver.stop(within: HandoverService.budget)
     }
 }
 
-/// Runs a service, and logs its failure at once: the others take a while to stop.
+/// Runs a service, and logs its failure at once, because the other services take a while to stop.
 struct ReportingService: Service {
     let service: any Service
     let logger: Logger
@@ -141,7 +143,7 @@ struct ReportingService: Service {
     }
 }
 
-/// A failure that the log has told about.
+/// A failure that has already been logged.
 struct ReportedFailure: Error {
     /// The exit status of the process.
     let exitStatus: Int32
@@ -164,7 +166,7 @@ struct ReportedFailure: Error {
     }
 }
 
-/// Calls once when a number of ports are open.
+/// Calls `whenOpen` once, when the given number of ports have opened.
 final class PortCount: Sendable {
     private let missing: Mutex<Int>
     private let whenOpen: @Sendable () -> Void

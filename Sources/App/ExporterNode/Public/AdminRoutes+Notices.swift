@@ -53,7 +53,7 @@ extension AdminRoutes {
         return try answer(outcome, done: deletes ? "the notice is deleted" : "the notice has ended, and stays public among the past ones")
     }
 
-    /// On one line.
+    /// The validated text of the request's notice, on one line and with credentials masked.
     private func noticeText(_ request: WebRequest) throws(HTTPError) -> String {
         let text: String = Redaction.text((request.queryValue("text") ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " "))
         guard (1...Notice.maximumTextBytes).contains(text.utf8.count), !text.unicodeScalars.contains(where: \.isControl) else {
@@ -80,7 +80,7 @@ extension AdminRoutes {
             let cause: String = meant.isEmpty ? "no target is named \(name)" : "\(name) is not on the public page"
             throw refusal(409, "no_such_server", cause + "; give a public target, or none")
         }
-        // Of several with one title, any will do.
+        // A name that matches several targets is ambiguous only if their public titles differ.
         if shown.contains(where: { selection.title(at: $0) != title }), let message = titles.ambiguity(of: name, shown) {
             throw refusal(409, "no_such_server", message)
         }

@@ -39,7 +39,8 @@ actor PublicSite {
 
     nonisolated func server(at address: String, onListening: @escaping @Sendable () -> Void) throws -> MetricsServer {
         var limits: WebLimits = WebLimits()
-        // Strangers can hold all of these. With the web port's, the connections stay within the descriptors that probes leave.
+        // Anonymous clients can use up these limits. The connections of this port and of the web port together fit into the file
+        // descriptors that the probes leave free.
         (limits.connections, limits.unreadBytes, limits.requestBodyBytes, limits.idleTimeout) = (128, 16 << 20, 0, .seconds(60))
         var portLogger: Logger = logger
         portLogger.metadata["port"] = "public"
@@ -107,7 +108,8 @@ actor PublicSite {
             ?? .text("no such title or key", status: 404)
     }
 
-    /// One request renders, on a thread that no scrape waits for. The others wait for its result.
+    /// Returns the cached copy, or a new one if that has expired. One request renders it, on a thread that no scrape waits for, and the
+    /// other requests wait for the result.
     private func current() async throws -> Copy {
         if let latest, latest.madeAt + Self.copyLasts > .now { return latest }
         if let rendering { return try await rendering.value }

@@ -6,12 +6,12 @@ import RaftCore
 import WireFormat
 
 extension AdminRoutes {
-    /// The applied view is one value, so the copy is consistent and has only committed changes. It needs no quorum.
+    /// Serves a backup, which needs no quorum. The applied view is one value, so the copy is consistent and has only committed changes.
     func backup(_ request: WebRequest) async throws -> WebResponse {
         let (published, unapplied): (ReplicaSnapshot, [LogEntry]) = await driver.snapshotAndUnappliedEntries
         var snapshot: ReplicaSnapshot = published
-        // After a start, the view lacks the log's entries until a leader says that they are committed. Without one, `watch export` asks
-        // for what the store ends with.
+        // After a start, the view lacks the log's entries until a leader says that they are committed. Without a leader, `stored=true`
+        // includes them anyway, as `watch export` and `backup --stored` request.
         let takesStored: Bool = !snapshot.caughtUp && snapshot.status.leader == nil && request.queryValue("stored") == "true"
         for entry in takesStored ? unapplied : [] {
             try snapshot.view.apply(entry)

@@ -4,7 +4,7 @@ import RaftCore
 import WireFormat
 
 extension AdminRoutes {
-    /// The node's `LeadershipTransfer` decides the result.
+    /// Transfers the leadership. The node's `LeadershipTransfer` decides the result.
     func transfer(_ request: WebRequest) async throws -> WebResponse {
         var target: Membership.Member?
         if let name = request.queryValue("to") {

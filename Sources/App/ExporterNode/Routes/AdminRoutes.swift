@@ -8,10 +8,10 @@ import StatusDocuments
 import TargetAudits
 import WireFormat
 
-/// Administration over HTTP; only ever given to the server on the admin socket.
+/// The routes for operators' commands. Only the server on the admin socket gets them.
 ///
-/// 200 when it is done and committed; 400 for a request that names nothing usable; 409 when it was refused and nothing has changed; 503
-/// when nobody can decide, and nothing has changed; 504 when it is not known what came of it.
+/// Status 200 means that the change is committed, and 400 that the request is invalid. With 409 the change was refused, and with 503 nobody
+/// could decide; in both cases nothing has changed. With 504 the outcome is unknown.
 struct AdminRoutes: Sendable {
     let driver: NodeDriver
     let clusterName: String
@@ -28,7 +28,7 @@ struct AdminRoutes: Sendable {
     let servesPublicPage: Bool
     let ownList: OwnListFiles
 
-    /// The most a request waits, whatever its client would.
+    /// The longest that a request waits, even if its client's timeout is longer.
     static let maximumBudget = Duration.seconds(60)
 
     var routes: [Route] {
@@ -40,7 +40,7 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/members/demote", handler: demote),
             Route(.post, "/api/v1/members/maintenance", handler: beginMaintenance),
             Route(.delete, "/api/v1/members/maintenance") { try await endMaintenance($0, onlyPlans: false) },
-            // Not a parameter of the route above, which a node of an earlier version would ignore and begin at once.
+            // Planning has a route of its own. An older node would ignore a new parameter, and begin the maintenance at once.
             Route(.post, "/api/v1/maintenance/planned", handler: planMaintenance),
             Route(.delete, "/api/v1/maintenance/planned") { try await endMaintenance($0, onlyPlans: true) },
             Route(.post, "/api/v1/leadership", handler: transfer),
@@ -49,7 +49,7 @@ struct AdminRoutes: Sendable {
         ] + targetRoutes + silenceRoutes + noticeRoutes
     }
 
-    /// Takes in a node that waits at an address: the store of such a node has no cluster yet.
+    /// Adds the node that waits to join at an address. The store of such a node has no cluster yet.
     private func add(_ request: WebRequest) async throws -> WebResponse {
         guard let name = request.queryValue("member"), let address = request.queryValue("address"), !name.isEmpty, !address.isEmpty else {
             return try refused(refusal(400, "bad_request", "the name of a member or its address is missing"))
@@ -62,7 +62,7 @@ struct AdminRoutes: Sendable {
         }
     }
 
-    /// Removes a member and takes in the node that waits at an address, in one step; it may have the same name.
+    /// Removes a member and adds the node that waits at an address, in one step. The new node may have the member's name.
     private func replace(_ request: WebRequest) async throws -> WebResponse {
         guard let address = request.queryValue("address"), !address.isEmpty else {
             return try refused(refusal(400, "bad_request", "the address of the new node is missing"))
@@ -86,7 +86,7 @@ struct AdminRoutes: Sendable {
         }
         let outcome: OperatorOutcome = await driver.request(
             .changeMembership(.replace(old.id, with: successor)), within: budget(of: request))
-        // Clients know this refusal by its own code.
+        // Clients recognise the refusal to replace a member with itself by the code `no_such_node`.
         if case .refused(let reason, _) = outcome, successor.id == old.id { return try refused(refusal(409, "no_such_node", reason)) }
         let next: String =
             provesNames
@@ -155,7 +155,7 @@ struct AdminRoutes: Sendable {
         let document: ErrorDocument
     }
 
-    /// The member with a name, as this node has it.
+    /// Looks up a member by name, in this node's copy of the membership.
     func named(_ name: String?) -> Result<Membership.Member, HTTPError> {
         guard let name, !name.isEmpty else { return .failure(refusal(400, "bad_request", "the name of a member is missing")) }
         guard let membership = driver.snapshot.status.membership else {
@@ -176,7 +176,7 @@ struct AdminRoutes: Sendable {
         }
     }
 
-    /// Ends before the client does, so that it is told.
+    /// The timeout for a command. It is shorter than the client's timeout, so that the client still gets a response.
     func budget(of request: WebRequest) -> Duration { request.patience(atMost: AdminRoutes.maximumBudget) }
 
     func answer(_ outcome: OperatorOutcome, done: String) throws -> WebResponse {

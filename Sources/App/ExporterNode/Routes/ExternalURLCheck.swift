@@ -5,9 +5,10 @@ import ProbeHTTP
 import StatusDocuments
 
 extension NodeConfiguration.Web {
-    /// Says when links to this node would fail the certificate check.
+    /// A warning if links to this node would fail the certificate check, or else nil.
     ///
-    /// The URL is not corrected, because service discovery makes it the label `instance`. A given URL may be that of a proxy.
+    /// A derived URL is not corrected, because service discovery makes it the label `instance`. An explicit `--web.external-url` is not
+    /// checked, because it may belong to a proxy.
     var certificateWarning: String? {
         guard isExternalURLDerived, let pem = file?.tls?.certificate.bytes, let url = HTTPURL(externalURL) else { return nil }
         let names: [String]

@@ -15,7 +15,7 @@ import StatusPage
 import ViewDocuments
 import WebSecurity
 
-/// What the node answers over HTTP, as routes for a server that knows nothing of it.
+/// The node's read-only HTTP routes. The server that runs them knows nothing about the node.
 struct WebRoutes: Sendable {
     let driver: NodeDriver
     let facts: NodeFactsSource
@@ -23,7 +23,7 @@ struct WebRoutes: Sendable {
     let documents: Documents
     let telemetry: NodeTelemetry
     let telemetryPath: String
-    /// How long a scrape waits for a proof when its own timeout allows more.
+    /// The longest that a scrape waits for a leadership check, even if its own timeout allows more.
     let proofBudget: Duration
     let exportsLatency: Bool
     /// The values of `--watch.prometheus`.
@@ -54,7 +54,7 @@ struct WebRoutes: Sendable {
 
     // MARK: Scrapes
 
-    /// Always 200: the node's own families, and the view when this node has just proved that it leads.
+    /// Serves the node's own metrics, and those of the view if the node has just passed a leadership check. The status is always 200.
     private func metrics(_ request: WebRequest) async throws -> WebResponse {
         let outcome = await prove(request)
         let snapshot = picture(outcome)
@@ -68,7 +68,7 @@ struct WebRoutes: Sendable {
         return try await scrape(node: node, view: view, request)
     }
 
-    /// The view alone, or 503.
+    /// Serves only the view's metrics, or 503 if the leadership check fails.
     private func clusterMetrics(_ request: WebRequest) async throws -> WebResponse {
         let outcome = await prove(request)
         guard let view = viewFacts(outcome) else { return try unproven(outcome) }
@@ -87,7 +87,7 @@ struct WebRoutes: Sendable {
     // MARK: Proofs
 
     private func prove(_ request: WebRequest) async -> ProofOutcome {
-        // A node that knows it does not lead need not ask; one that campaigns may lead in a moment.
+        // Skip the check on a node that knows that it does not lead. A candidate runs the check, because it may lead in a moment.
         guard [.leader, .candidate].contains(driver.snapshot.status.role) else {
             countFailure(.notLeader)
             return .failed(.notLeader)
@@ -101,7 +101,7 @@ struct WebRoutes: Sendable {
         return outcome
     }
 
-    /// To follow a leader is no failure: the view is to be had there.
+    /// Counts a failed leadership check. Following a known leader is no failure, because that leader serves the view.
     private func countFailure(_ reason: ProofFailure) {
         if reason == .notLeader, driver.snapshot.status.leader != nil { return }
         telemetry.proofFailed(reason)
@@ -132,7 +132,7 @@ struct WebRoutes: Sendable {
         return view
     }
 
-    /// 503, with when to come back and whom to ask instead.
+    /// The response to a failed leadership check: 503, with `Retry-After` and, if it is known, the leader's URL.
     private func unproven(_ outcome: ProofOutcome) throws -> WebResponse {
         let snapshot = driver.snapshot
         var reason = ProofFailure.notLeader
@@ -149,7 +149,8 @@ struct WebRoutes: Sendable {
 
     // MARK: Documents
 
-    /// All nodes' web addresses, in Prometheus's form; 503 until they are known, since an empty list would drop every target.
+    /// Serves all nodes' web addresses for Prometheus's HTTP service discovery. Responds with 503 until the members are known, because an
+    /// empty list would drop every scrape target.
     private func discovery(_ request: WebRequest) async throws -> WebResponse {
         let snapshot = driver.snapshot
         guard let membership = snapshot.status.membership else {
@@ -168,7 +169,7 @@ struct WebRoutes: Sendable {
         return .text(facts.isStopping.isSet ? "stopping" : "not caught up with the cluster yet", status: 503)
     }
 
-    /// With `label`, what it says of targets is about those with the labels. What it says of the cluster stays.
+    /// Serves the node's status. The parameter `label` filters the parts about targets, but not the parts about the cluster.
     private func status(_ request: WebRequest) async throws -> WebResponse {
         let question: TargetsQuestion
         do throws(TargetsQuestion.Mistake) {
@@ -200,7 +201,7 @@ struct WebRoutes: Sendable {
             if !silenced.isEmpty { document.silences = silenced }
         }
         await inspection.run()
-        // Last: it names the nodes that are waited for.
+        // Make the headline last, because it names the nodes that this one waits for.
         let now = SystemClock.moment()
         document.conclude(
             facts.findings.tracker, view: documents.replicatedView(snapshot, at: now),
@@ -208,7 +209,7 @@ struct WebRoutes: Sendable {
         return try json(document)
     }
 
-    /// The proven view, or with `?proven=false` the one that this node has.
+    /// Serves the view after a leadership check. With `?proven=false`, serves this node's own copy without the check.
     private func view(_ request: WebRequest) async throws -> WebResponse {
         switch request.queryValue("proven") {
         case nil, "true": break
@@ -223,7 +224,7 @@ struct WebRoutes: Sendable {
 
     private func events(_ request: WebRequest) async throws -> WebResponse { try json(documents.events(driver.snapshot)) }
 
-    /// Watched servers, from this node's own copy of the view.
+    /// Serves the targets from this node's own copy of the view.
     private func targets(_ request: WebRequest) async throws -> WebResponse {
         let question: TargetsQuestion
         do throws(TargetsQuestion.Mistake) {
@@ -262,8 +263,8 @@ struct DiscoveryTarget: Encodable, Equatable {
     let targets: [String]
     let labels: [String: String]
 
-    /// The members in the order of their names. One whose web address cannot be used is left out: it was chosen by that member, and
-    /// Prometheus would go wherever it points.
+    /// One entry for each member, sorted by name. A member with an invalid web URL is left out, because each member chooses its own URL,
+    /// and Prometheus would go wherever that points.
     static func all(
         _ members: [Membership.Member], clusterName: String, telemetryPath: (NodeID) -> String = { _ in "/metrics" }
     ) -> [DiscoveryTarget] {

@@ -48,7 +48,7 @@ final class SetupWatch: Service {
         return setup
     }
 
-    /// Nil when there is nothing to say.
+    /// The part of the status about the set-up, or nil if there is nothing to report.
     func document(_ snapshot: ReplicaSnapshot, deliveries: DeliveryBoard?) -> SetupDocument? {
         var document: SetupDocument = SetupDocument(comparing: snapshot.view, own: snapshot.status.id, now: SystemClock.wall())
         document.certificateErrors = certificates.withLock { $0.errors.isEmpty ? nil : $0.errors }

@@ -5,13 +5,13 @@ import ProbeOptions
 
 /// The certificates that no part of the node loads for itself: those for the Alertmanagers, and those of `--setup.certificate`.
 struct WatchedCertificates: Sendable {
-    /// Each with its name in messages.
+    /// The validity period of each certificate, with the certificate's name in messages.
     private(set) var terms: [(name: String, term: CertificateTerm)] = []
     private(set) var errors: [String] = []
 
-    /// Waits for the disk.
+    /// Reads the certificates. Blocks on the disk.
     init(_ configuration: NodeConfiguration) {
-        // The alerts report an error of this file.
+        // Ignore an error in `--alert.alertmanager-config-file` here, because the delivery of alerts reports it.
         if case .success(let client) = Result(catching: { try configuration.alerts.client() }) {
             if let chain = client.tls.certificate { _ = add(chain, "the client certificate for Alertmanager") }
             if let authorities = client.tls.ca { _ = add(authorities, "the CA of Alertmanager") }

@@ -8,12 +8,12 @@ import Redaction
 import StatusDocuments
 import ViewDocuments
 
-// Silences live in Alertmanager alone, so these need neither a leader nor a quorum.
+// The routes for silences. Only Alertmanager stores silences, so these routes need neither a leader nor a quorum.
 extension AdminRoutes {
     private static let maximumSilenceSeconds: Int64 = 30 * 86_400
     private static let maximumSilenceTextBytes: Int = 200
 
-    /// What both commands start from.
+    /// The context that `silence` and `unsilence` both need.
     private struct Scope {
         let service: SilenceService
         let sender: AlertSender
@@ -37,7 +37,7 @@ extension AdminRoutes {
         ]
     }
 
-    /// For who reaches for maintenance to stop the pager. Nil unless it hides an outage.
+    /// A note that suggests a silence to an operator who uses maintenance to stop the pager. Nil unless the maintenance hides an outage.
     func note(onMaintaining chosen: Maintained, in view: ClusterHealthView) -> String? {
         let down: Int
         switch chosen {
@@ -118,8 +118,8 @@ extension AdminRoutes {
             + (lasting.isEmpty ? [] : [quiet])
     }
 
-    /// The end of a silence is no news to Alertmanager, which repeats by the time of its group's last notification. Its API tells
-    /// neither that time nor whether the alert was in that notification, so this names no time of day.
+    /// Says when the next notification comes after a silence. Alertmanager times a repeat from the group's last notification, not from the
+    /// end of the silence. Its API shows neither that time nor whether the notification had this alert, so the text names no time of day.
     private static func reminder(afterSeconds seconds: Int64, repeatInterval: Duration?) -> String {
         let interval: Int64? = repeatInterval?.components.seconds
         if let interval, interval <= seconds { return "next notification comes within the route's group_interval." }

@@ -7,14 +7,14 @@ import ViewDocuments
 /// The silences that this node has last read, and what they cover.
 actor SilenceBoard {
     private let urls: [String]
-    /// Nil for an Alertmanager that does not respond.
+    /// The silences of each Alertmanager, or nil for one that does not respond.
     private var listings: [[Silence]?]
     /// The revision of the targets and the time of the last match; nil after a listing has changed.
     private var matched: (revision: UInt64, at: ContinuousClock.Instant)?
-    /// Outside the actor, so that no request waits for a match.
+    /// The summary is kept outside the actor's isolation, so that no request waits for `match`.
     private nonisolated let latest: Mutex<SilenceSummary> = Mutex(SilenceSummary())
 
-    /// Members change without a new revision.
+    /// How long the result of `match` is reused. It has to expire, because members change without a new revision of the targets.
     private static let matchLasts: Duration = .seconds(5)
 
     init(urls: [String]) { (self.urls, listings) = (urls, urls.map { _ in nil }) }

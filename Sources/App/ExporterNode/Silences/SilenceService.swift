@@ -6,9 +6,9 @@ import Logging
 import NodeReplica
 import ViewDocuments
 
-/// Reads the silences of each Alertmanager on every node, apart from the posting of alerts.
+/// Reads the silences of each Alertmanager. Runs on every node, independently of the posting of alerts.
 ///
-/// It matches them against the view, because listing alerts costs an old Alertmanager far more than listing silences.
+/// The service matches silences against the view, because listing alerts costs an old Alertmanager far more than listing silences.
 struct SilenceService: Service {
     let board: SilenceBoard
     let alerts: AlertService
@@ -17,7 +17,7 @@ struct SilenceService: Service {
     private let logger: Logger
 
     private static let interval: Duration = .seconds(5)
-    /// More than a restart of Alertmanager causes.
+    /// A warning is logged after this many failed reads in a row. A restart of Alertmanager causes fewer.
     private static let lastingFailures: Int = 6
 
     init(_ alerts: AlertService, driver: NodeDriver, titles: TitleCache, logger: Logger) {

@@ -7,7 +7,8 @@ import StatusDocuments
 
 /// One command's requests to all Alertmanagers.
 ///
-/// Peers share silences, so only the first of them is changed, and the others once the change has failed to arrive in time.
+/// Alertmanager peers share silences by gossip, so only the first peer is changed.
+/// Another peer is changed directly only if the gossip does not reach it in time.
 struct SilenceSession {
     private(set) var alertmanagers: [Alertmanager]
 
@@ -16,13 +17,13 @@ struct SilenceSession {
         fileprivate var gossip: Gossip?
         fileprivate(set) var routing: Routing?
         fileprivate var millisecondsAhead: Int64 = 0
-        /// When the command began. Nil when it did not respond.
+        /// The Alertmanager's silences when the command began, or nil if it did not respond.
         fileprivate(set) var silences: [Silence]?
         fileprivate(set) var alerts: [Alert] = []
         fileprivate(set) var error: String?
 
         var url: String { client.url }
-        /// Its time in milliseconds.
+        /// The current time on the Alertmanager's clock, in milliseconds.
         var now: Int64 { SystemClock.wall().milliseconds + millisecondsAhead }
     }
 
@@ -83,7 +84,8 @@ struct SilenceSession {
             one.error = error.text
             return one
         }
-        // A proxy may hide the status, which has the configuration. A second copy of a silence does no harm.
+        // The status is optional: a proxy may hide it, because it contains the configuration. The peers are then unknown and may get a
+        // second copy of a silence, which does no harm.
         (one.gossip, one.routing, _) = await one.client.status()
         return one
     }

@@ -7,14 +7,14 @@ import StatusDocuments
 
 /// A file in the storage path that tells the next process that this node's replica stopped because it differed from the cluster.
 ///
-/// It stays until the storage path is emptied, which is also the way to be sure of the replica again.
+/// The file stays until the storage path is emptied, which is also the way to make the replica trustworthy again.
 struct DivergenceMark: Equatable {
     let at: WallTime
     let reason: String
 
     private static func path(in storagePath: String) -> String { storagePath + "/diverged" }
 
-    /// Writes the mark when that is why the node ended.
+    /// Writes the mark if `error` says that the replica has diverged.
     static func leave(after error: any Error, in storagePath: String, logger: Logger) {
         guard case NodeFailure.diverged(let reason, _)? = error as? NodeFailure else { return }
         let mark = DivergenceMark(at: SystemClock.moment().wall, reason: reason)
@@ -25,7 +25,7 @@ struct DivergenceMark: Equatable {
         }
     }
 
-    /// The mark of an earlier process, named in the log; nil when there is none.
+    /// Reads and logs the mark that an earlier process has left. Returns nil if there is none.
     static func found(in storagePath: String, of member: String, logger: Logger) -> DivergenceMark? {
         guard let mark = read(in: storagePath) else { return nil }
         logger.warning(
@@ -42,11 +42,11 @@ struct DivergenceMark: Equatable {
         try Data(text.utf8).write(to: URL(filePath: DivergenceMark.path(in: storagePath)), options: .atomic)
     }
 
-    /// A mark that was damaged still says when it was written, by the file's own time.
+    /// Reads the mark. If its content is damaged, the file's modification time dates the mark.
     static func read(in storagePath: String) -> DivergenceMark? {
         let path = path(in: storagePath)
         var found = stat()
-        // A pipe in its place would block the reader.
+        // Read only a regular file, because a named pipe would block.
         guard unsafe stat(path, &found) == 0, found.st_mode & S_IFMT == S_IFREG else { return nil }
         let text = FileManager.default.contents(atPath: path).map { String(decoding: $0.prefix(4_096), as: UTF8.self) } ?? ""
         let words = text.split(separator: " ", maxSplits: 1)

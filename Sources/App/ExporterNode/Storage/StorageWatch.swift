@@ -23,7 +23,7 @@ final class StorageWatch: Sendable {
         self.isInPlace = isInPlace
     }
 
-    /// Looks, and logs a change. While the disk does not answer, the former result counts.
+    /// Checks that the store is still at its path, and logs a change. While the disk does not respond, the former result is used.
     ///
     /// - Returns: why the member is degraded, for its sample.
     func degradedReasons() async -> [String] {

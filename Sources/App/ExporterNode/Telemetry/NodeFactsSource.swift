@@ -21,7 +21,7 @@ struct NodeFactsSource: Sendable {
     var prefersStoredHost: Bool = false
     let store: LogStore
     let transport: ClusterTransport
-    /// Of the web port; nil without a file for it.
+    /// The web port's TLS and passwords. Nil without `--web.config.file`.
     let security: WebSecurity?
     let telemetry: NodeTelemetry
     let probes: ProbeBoard
@@ -44,7 +44,7 @@ struct NodeFactsSource: Sendable {
     let setup: SetupWatch
     let findings: FindingBoard
 
-    /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
+    /// Whether the node has caught up with the cluster and is not stopping. `/-/ready`, the documents and the metrics all use this.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
 
     func ownURL(_ snapshot: ReplicaSnapshot) -> String { snapshot.status.ownURL(configured: webURL, prefersStoredHost: prefersStoredHost) }
@@ -99,7 +99,7 @@ struct NodeFactsSource: Sendable {
         return facts
     }
 
-    /// The versions of the programs of those that this node is connected to.
+    /// The program versions of the peers that this node is connected to.
     func peerVersions() async -> [NodeID: String] {
         let pairs = await transport.statistics().peers.compactMap { peer in
             peer.endpoint.id.flatMap { id in peer.programVersion.map { (id, $0) } }
@@ -146,7 +146,7 @@ struct NodeFactsSource: Sendable {
     }
 }
 
-/// The latest results of the probes, for the scrapes.
+/// The latest results of the host collectors, for scrapes to read.
 final class ProbeBoard: Sendable {
     private let results = Mutex<[ProbeResult]>([])
 

@@ -4,7 +4,7 @@ import MetricsServer
 import NodeReplica
 import Synchronization
 
-/// What the parts around the replica count; since the process started.
+/// Counts leadership checks and HTTP requests since the process started.
 final class NodeTelemetry: Sendable {
     private struct Counts {
         var proofFailures: [ProofFailure: UInt64] = [:]
@@ -29,7 +29,7 @@ final class NodeTelemetry: Sendable {
         counts.withLock { $0.requests[RequestKey(handler: report.label, code: report.status), default: 0] += 1 }
     }
 
-    /// With every reason, also those that never happened.
+    /// The number of failed leadership checks for each reason, including the reasons with a count of 0.
     var proofFailures: [NodeFacts.LabelledCount] {
         let failures = counts.withLock { $0.proofFailures }
         return ProofFailure.allCases.map { NodeFacts.LabelledCount(label: $0.rawValue, count: failures[$0] ?? 0) }

@@ -13,14 +13,14 @@ import WatchList
 import WireFormat
 
 extension AdminRoutes {
-    /// A long list takes long on a slow machine or link.
+    /// The longest timeout for applying a target list. A long list needs time on a slow machine or link.
     private static let maximumListBudget: Duration = .seconds(150)
 
-    /// The admin socket takes a whole list of servers in one request. Only the user that runs the node can open it.
+    /// The admin socket's limits, which allow a whole target list in one request. Only the user that runs the node can open the socket.
     static var limits: WebLimits {
         var limits = WebLimits()
         limits.requestBodyBytes = 4 * TargetList.maximumBytes
-        // `alerts test` waits for its notification.
+        // The timeout is long, because `alerts test` waits for its notification.
         limits.responseTimeout = .seconds(180)
         return limits
     }
@@ -47,7 +47,7 @@ extension AdminRoutes {
         return try answer(await driver.request(.changeRoster(.dropSource(name)), within: budget(of: request)), done: "\(name) is dropped")
     }
 
-    /// Puts a list of watched servers in force, or with `dry-run=true` only says what it would change.
+    /// Makes a target list the active list. With `dry-run=true`, only reports what would change.
     func watch(_ request: WebRequest) async throws -> WebResponse {
         let list: TargetList
         switch AdminRoutes.list(request.body) {
@@ -57,7 +57,8 @@ extension AdminRoutes {
         guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
         let node = driver.snapshot.status.membership?.member(driver.snapshot.status.id)?.name ?? ""
         let command = OperatorRequest.Command.changeRoster(.apply(list, at: node))
-        // Each node must be able to read what the log holds, and this node may be the leader.
+        // Every node must be able to decode the log entry.
+        // Check that here, because a leader's own command never passes through the decoder.
         if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
         if request.queryValue("dry-run") == "true" { return try changes(list, at: node) }
         let budget: Duration = request.patience(atMost: Self.maximumListBudget)
@@ -136,7 +137,7 @@ extension AdminRoutes {
 }
 
 extension TargetChangesDocument {
-    /// - Parameter change: of this roster; nil when there is none.
+    /// - Parameter change: the change to the target set, or nil if nothing changes.
     init(_ change: RosterChange?, of roster: Roster) {
         func names(_ ids: [TargetID]?) -> Set<String> { Set((ids ?? []).compactMap(roster.position(of:)).map { roster.targets[$0].name }) }
         let (removed, added): (Set<String>, Set<String>) = (names(change?.removed), Set(change?.added.map(\.name) ?? []))

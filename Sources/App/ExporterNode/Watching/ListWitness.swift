@@ -2,22 +2,23 @@ import ClusterHealth
 import NodeReplica
 import RaftCore
 
-/// Learns from this node's own copy what became of a list, when the leader's reply is lost.
+/// Finds out from this node's own view whether a target list was committed, when the leader's reply is lost.
 ///
-/// A long list can clog a narrow link until its connection is dialled anew. The leader usually commits it all the same.
+/// A long list can clog a slow link until the connection is dialled again. The leader usually commits the list anyway.
 struct ListWitness {
     let digest: ListDigest
-    /// Whether that list was active before it was sent.
+    /// Whether the list was already active before it was sent.
     let wasActive: Bool
     let lostAt: MonotonicInstant
 
     private static let pause: Duration = .milliseconds(100)
 
-    /// Nil while the list may be on its way. A round from after the loss would follow it in the log.
+    /// The outcome, or nil while the list may still be in flight.
+    /// A round from after `lostAt` ends the wait, because it would follow the list in the log.
     func outcome(active: ListDigest?, appliedIndex: LogIndex, lastRoundAt: MonotonicInstant?, unknown: OperatorOutcome) -> OperatorOutcome?
     {
         if active == digest, !wasActive { return .done(appliedIndex) }
-        // A copy that had the list before may only be behind, as when an operator undoes an edit.
+        // If the list was active here before, this node's view may just be behind, as when an operator undoes an edit.
         guard let lastRoundAt, lastRoundAt > lostAt else { return nil }
         return active == digest ? .done(nil) : unknown
     }

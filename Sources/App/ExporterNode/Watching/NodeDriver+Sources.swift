@@ -7,7 +7,7 @@ import StatusDocuments
 extension NodeDriver {
     /// The cluster's sources, and those of this node that the cluster refuses.
     ///
-    /// - Parameter polled: the servers that this node polls.
+    /// - Parameter polled: the Prometheus servers that this node polls.
     func sources(polled: [String]) -> [TargetSourceDocument] {
         let roster = snapshot.view.roster
         let known = roster.sources.map { source in

@@ -11,19 +11,20 @@ import StatusDocuments
 import Synchronization
 import WatchList
 
-/// Reads this node's own list of servers, and hands it to the node whenever it has changed.
+/// Reads this node's own target files, and hands the list to the node whenever it has changed.
 struct OwnListService: Service {
     let driver: NodeDriver
     let files: OwnListFiles
     let modules: ActiveModules
     let findings: FindingBoard
     let logger: Logger
-    /// Between two looks at the files. A change is taken at the second look.
+    /// The time between two polls of the files. A change is accepted at the second poll that sees it.
     var interval: Duration = .seconds(1)
-    /// How long the disk may take before the log names it.
+    /// How long a read may take before the disk is reported as not responding.
     var patience: Duration = .seconds(5)
 
-    /// The looks at the view before the first one at the files, so that a list need not wait for the second.
+    /// How often the service checks whether the node has caught up, within one interval before the first poll of the files. Otherwise the
+    /// list would have to wait for the second poll.
     private static let firstLooks: Int = 50
 
     func run() async throws {
@@ -32,7 +33,7 @@ struct OwnListService: Service {
         }
         let poller: FilePoller = FilePoller(name: "the target list", findings: findings, interval: interval, timeout: patience)
         await poller.run((), read: read) { _, _ in
-            // Also of a reading that took longer than the poller waits for.
+            // Take the result from `files`, so that a read which outlasted the poller's timeout is reported too.
             if case .success(let servers) = files.takeNewest() {
                 findings.report(servers.findings(of: findings.member), from: "target list")
                 logger.info("read a list of \(servers.list.targets.count) targets")
@@ -55,12 +56,12 @@ struct OwnListService: Service {
 }
 
 extension NodeDriver {
-    /// As `OwnListFiles.errors`, with what the cluster has said.
+    /// The errors in this node's target files, including a refusal by the cluster. See `OwnListFiles.errors`.
     func errors(of files: OwnListFiles) -> [Remark]? {
         files.errors(refusal: node.ownListRefusal, members: snapshot.status.membership?.members.map(\.name) ?? [])
     }
 
-    /// Nil while that is not known: until the node has caught up and has read its files.
+    /// Whether `--watch.protect` holds back this node's target files. Nil until the node has caught up and has read the files.
     func holdsList(of files: OwnListFiles) -> Bool? {
         guard files.isProtected else { return false }
         return snapshot.caughtUp && node.hasOwnList ? node.heldList != nil : nil
@@ -76,11 +77,11 @@ extension NodeDriver {
 
 /// The files with this node's own list.
 final class OwnListFiles: Sendable {
-    /// Whether there are files, and `--watch.protect`.
+    /// Whether `--watch.protect` is on and target files are configured.
     let isProtected: Bool
     private let patterns: [String]
     private let files: Mutex<WatchedFiles>
-    /// Where `known` is kept; nil for nowhere.
+    /// The directory in which `known` is stored, or nil to keep it only in memory.
     private let storagePath: String?
     private let known: Mutex<KnownContents>
     private let state = Mutex(State())
@@ -88,17 +89,17 @@ final class OwnListFiles: Sendable {
     typealias Content = (list: TargetList, formerReadings: [ListDigest])
 
     private struct State {
-        /// Of the last good list; nil before the first.
+        /// The digest of the last valid list, or nil before there is one.
         var digest: ListDigest?
-        /// Of the last good list, as in `WatchedServers`.
+        /// The file positions of the targets in the last valid list, by name. Only names that a member could also have are included.
         var locations: [String: Remark.Place] = [:]
-        /// Absolute, as of the last reading.
+        /// The absolute paths of the files, as of the last read.
         var paths: [String] = []
-        /// What the last reading has found.
+        /// The errors that the last read has found.
         var errors: [Remark] = []
         /// The result of the last reading, until somebody takes it.
         var newest: Result<WatchedServers, WatchMistakes>?
-        /// The last good reading until `settle`, and what that has made of it until somebody takes it.
+        /// The last valid read, until `settle` turns it into `content`. `takeContent` then takes that.
         var unsettled: WatchedServers?
         var content: Content?
     }
@@ -114,9 +115,9 @@ final class OwnListFiles: Sendable {
 
     var paths: [String] { state.withLock(\.paths) }
 
-    /// Whether the files have another content than the list in force, or a mistake. Nil before the first reading.
+    /// Whether the files differ from the active list, or have an error. Nil before the first read.
     ///
-    /// - Parameter digest: of the list in force.
+    /// - Parameter digest: the digest of the active list.
     func differ(from digest: ListDigest?) -> Bool? {
         state.withLock { state in state.errors.isEmpty ? state.digest.map { digest?.differs(from: $0) ?? true } : true }
     }
@@ -125,7 +126,7 @@ final class OwnListFiles: Sendable {
     ///
     /// - Parameters:
     ///   - refusal: the cluster's reason, which names no file.
-    ///   - members: their names, which no target may have.
+    ///   - members: the members' names, which no target may have.
     func errors(refusal: String?, members: [String]) -> [Remark]? {
         let known = state.withLock { $0 }
         guard known.errors.isEmpty else { return known.errors }
@@ -151,9 +152,9 @@ final class OwnListFiles: Sendable {
         }
     }
 
-    /// Finds out whether the last good reading is of a content that the cluster knows. May wait for the disk.
+    /// Finds out whether the cluster already knows the content of the last valid read, and prepares `takeContent`. May block on the disk.
     ///
-    /// - Throws: if the digest of the content cannot be stored. The reading counts all the same.
+    /// - Throws: if the digest of the content cannot be stored. The list is used anyway.
     func settle(accepted: ListDigest?) throws {
         guard let reading = state.withLock({ $0.unsettled.take() }) else { return }
         try known.withLock { known in

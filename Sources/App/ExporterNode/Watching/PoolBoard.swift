@@ -4,14 +4,14 @@ import Findings
 import PrometheusTargets
 import Synchronization
 
-/// Joins what the Prometheus servers give for the named pools, because each may have only some of them.
+/// Combines the Prometheus servers' results for the configured scrape pools, because each server may have only some of the pools.
 final class PoolBoard: Sendable {
-    /// By server and pool. A server that fails keeps its last word.
+    /// The latest results, by server and pool. A server whose poll fails keeps its last result.
     private let yields: Mutex<[String: [String: PoolYield]]> = Mutex([:])
 
     func post(_ found: TargetImport, of server: String, options: NodeConfiguration.Prometheus, roster: Roster, to findings: FindingBoard) {
         guard !found.pools.isEmpty else { return }
-        // Another node may poll another server.
+        // Do not complain about a pool with active targets, because another node may import them from another server.
         let active: Set<String> = Set(zip(roster.targets, roster.rows).filter { !$0.1.isMissing }.map { $0.0.source })
         yields.withLock { yields in
             yields[server] = found.pools

@@ -27,7 +27,8 @@ struct PrometheusService: Service {
 
     private static let requestTimeout = Duration.seconds(30)
     private static let maximumRemembered = 256
-    /// A poll that fails says nothing about the targets that are left out. After this many, the other nodes' word counts.
+    /// For this many failed polls in a row, the finding about skipped targets is kept, because a failed poll says nothing about them. After
+    /// that, this node withdraws its finding, and only the other nodes' reports count.
     private static let toleratedFailures: Int = 5
 
     init(
@@ -46,7 +47,7 @@ struct PrometheusService: Service {
             var relabelling: MetricRelabelling = MetricRelabelling()
             while !Task.isCancelled {
                 var next = ContinuousClock.now + .milliseconds(100)
-                // The import depends on the members and on the targets that the cluster has.
+                // The first poll waits until the node has caught up, because the import depends on the cluster's members and targets.
                 if logged != nil || driver.snapshot.caughtUp {
                     next = .now + options.interval
                     let found = await poll(&relabelling)
@@ -64,12 +65,12 @@ struct PrometheusService: Service {
     }
 
     private func poll(_ relabelling: inout MetricRelabelling) async -> TargetImport {
-        // Read for each poll, so that tokens and certificates can rotate.
+        // Read the client's configuration for each poll, so that tokens and certificates can rotate.
         guard case .returned(let client, _) = await lane.run({ Result { try options.client() } }) else {
             return TargetImport(failure: "this node is too slow to read --watch.prometheus-config-file or the last response")
         }
         do {
-            // First, so that the larger response is not held meanwhile.
+            // Fetch the relabelling rules first, so that the larger response with the targets is not held in memory meanwhile.
             let rules: MetricRelabelling = await refreshed(relabelling, try client.get())
             relabelling = rules
             return try await targets(after: rules, client.get())
@@ -78,7 +79,7 @@ struct PrometheusService: Service {
         }
     }
 
-    /// Prometheus takes one pool in a request.
+    /// Fetches the targets, with one request for each configured scrape pool, because Prometheus accepts only one pool in a request.
     private func targets(after rules: MetricRelabelling, _ client: HTTPClientOptions) async throws -> TargetImport {
         let tooSlow: TargetImport = TargetImport(failure: "this node is too slow to read the response")
         let pools: [String?] = options.pools.isEmpty ? [nil] : options.pools
@@ -117,7 +118,8 @@ struct PrometheusService: Service {
         return failed
     }
 
-    /// Each time that downloads are short of memory, one of them goes on. So there are as many attempts as there may be sources.
+    /// Downloads a path, and retries if memory is short. In each shortage, one of the competing downloads continues. So there are as many
+    /// attempts as there may be sources.
     private func download(_ path: String, _ client: HTTPClientOptions, limit: Int) async throws -> FetchedResponse {
         var attempts = TargetSource.maximumCount
         while true {
@@ -155,7 +157,7 @@ struct PrometheusService: Service {
 
     /// Logs only what differs from the poll before.
     ///
-    /// - Returns: the warnings of this poll. Without a list, also the former ones, so that errors that alternate are logged once.
+    /// - Returns: the warnings of this poll. If it found no targets, the former warnings too, so that alternating errors are logged once.
     private func log(_ found: TargetImport, after former: [String]?) -> [String] {
         var warnings = found.warnings.filter { !found.ignored.lines.contains($0) }
         switch found.result {
@@ -179,7 +181,7 @@ extension NodeConfiguration.Prometheus {
         }
     }
 
-    /// Waits for the disk.
+    /// Reads `--watch.prometheus-config-file`. Blocks on the disk.
     func client() throws(OptionError) -> HTTPClientOptions {
         guard let clientFile else { return HTTPClientOptions() }
         return try HTTPClientOptions(file: clientFile)

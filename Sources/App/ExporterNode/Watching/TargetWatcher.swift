@@ -10,7 +10,7 @@ import RaftCore
 import Synchronization
 import TargetProbes
 
-/// Probes the watched servers for this node. It has a thread only once there is a server to watch.
+/// Probes the targets for this node. The probing thread starts only once there is a target.
 final class TargetWatcher: Sendable {
     let settings: ProbeLoop.Settings
     private let logger: Logger
@@ -22,16 +22,16 @@ final class TargetWatcher: Sendable {
         var loop: ProbeLoop?
         var modules = ModuleSet.builtIn
         var isStopped = false
-        /// An order that waits, because its thread could not begin.
+        /// The order to retry, because the probing thread could not be started.
         var waiting: WatchOrder?
         var requests: ProbeWishes = ProbeWishes()
-        /// Whether the place can judge, and when it said so; nil before the first report.
+        /// Whether this prober is ready, and when it last reported. Nil before the first report.
         var fitness: (isFit: Bool, at: MonotonicInstant)?
-        /// Why some kinds of probes are impossible here. Each is given once.
+        /// Why some kinds of probes are impossible on this machine. Each obstacle is reported once.
         var obstacles: [ProbeNotice] = []
     }
 
-    /// A place reports once a second. One that has been silent for longer than this hangs.
+    /// A prober reports once a second. If it has not reported for this long, it hangs and counts as not ready.
     private static let longestSilence = Duration.seconds(5)
 
     /// - Parameters:
@@ -48,7 +48,7 @@ final class TargetWatcher: Sendable {
         self.report = report
     }
 
-    /// Takes other modules, for all probes that begin from now on.
+    /// Replaces the modules for all probes that begin from now on.
     func use(_ modules: ModuleSet) {
         state.withLock { state in
             state.modules = modules
@@ -56,7 +56,7 @@ final class TargetWatcher: Sendable {
         }
     }
 
-    /// Probes exactly its share of the targets of a roster, as one of several places.
+    /// Makes this prober probe exactly its share of the order's target set.
     func watch(_ order: WatchOrder) { state.withLock { begin(order, &$0) } }
 
     private func begin(_ order: WatchOrder, _ state: inout State) {
@@ -68,7 +68,7 @@ final class TargetWatcher: Sendable {
         loop.ask(state.requests)
     }
 
-    /// Probes these targets soon, unless it has since their requests.
+    /// Probes the requested targets soon, unless they have been probed since they were requested.
     func ask(_ requests: ProbeWishes) {
         state.withLock { state in
             state.requests = requests
@@ -76,7 +76,7 @@ final class TargetWatcher: Sendable {
         }
     }
 
-    /// Begins what could not begin before, such as when the process had no descriptor left.
+    /// Retries starting the probes after a failure, such as when the process had no file descriptor left.
     func tryAgain() {
         state.withLock { state in
             if let order = state.waiting { begin(order, &state) }
@@ -92,7 +92,7 @@ final class TargetWatcher: Sendable {
         loop?.stop()
     }
 
-    /// These are about the scheduled probes, and nil while there are none.
+    /// The next four properties describe the scheduled probes, and are nil until those have started.
     var measurements: ProbeMeasurements? { state.withLock { $0.loop }?.measurements }
     var statistics: ProbeStatistics? { state.withLock { $0.loop }?.statistics }
     var connectionsPerSecond: Double? { state.withLock { $0.loop }?.connectionsPerSecond }
@@ -102,7 +102,7 @@ final class TargetWatcher: Sendable {
     /// Whether almost no target responds to this node.
     var isIsolated: Bool { state.withLock { $0.loop }?.isIsolated ?? false }
 
-    /// For the metrics; nil while nothing is probed.
+    /// The probe statistics for the metrics, or nil while there is nothing to probe.
     var facts: NodeFacts.TargetProbeFacts? {
         let (loop, fitness, isWaiting) = state.withLock { ($0.loop, $0.fitness, $0.waiting != nil) }
         let now = SystemClock.moment().monotonic
@@ -124,7 +124,7 @@ final class TargetWatcher: Sendable {
             }, isFit: fitness.map { $0.isFit && now - $0.at < TargetWatcher.longestSilence })
     }
 
-    /// By direction, with those of `/probe`.
+    /// The bytes that probes have received and sent, including the probes of `/probe`.
     var probeBytes: [NodeFacts.LabelledCount] {
         let total: ProbeTraffic = settings.probes.traffic.total
         return [
@@ -138,9 +138,9 @@ final class TargetWatcher: Sendable {
         if notice.impossible != nil { state.withLock { $0.obstacles.append(notice) } }
     }
 
-    /// Why this node cannot probe some of the servers that were never judged; nil when it knows no reason.
+    /// Why this node cannot probe some of the targets that have no verdict or no data. Nil if it knows no reason.
     ///
-    /// An obstacle may be gone by now. Then those servers are judged soon.
+    /// The obstacle may be gone by now. In that case, those targets get a verdict soon.
     func obstacle(in roster: Roster, of member: String) -> String? {
         let (obstacles, modules) = state.withLock { ($0.obstacles, $0.modules) }
         return obstacles.first { obstacle in
@@ -151,7 +151,7 @@ final class TargetWatcher: Sendable {
         }?.description
     }
 
-    /// The ends of the certificates that this node was shown.
+    /// The expiry times of the certificates that targets have presented to this node.
     func certificates(of roster: Roster) -> [ViewFacts.TargetCertificate] {
         guard let measurements else { return [] }
         var certificates: [ViewFacts.TargetCertificate] = []
