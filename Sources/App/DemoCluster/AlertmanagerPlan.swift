@@ -16,13 +16,13 @@ struct AlertmanagerPlan: Equatable {
     }
 
     /// - Parameters:
-    ///   - home: the folder with the bundled `prometheus.yml`, if there is one.
-    ///   - folder: for its data and its configuration.
+    ///   - home: the directory with the bundled `prometheus.yml`, if there is one.
+    ///   - folder: the directory for Alertmanager's data and configuration.
     ///   - receiverPort: where notifications go.
     ///   - path: the `PATH`.
     /// - Returns: nil when Alertmanager is not installed, or the example is not there.
     init?(home: String?, folder: String, port: UInt16, receiverPort: UInt16, path: String) throws(DemoError) {
-        // Debian's package calls it otherwise.
+        // Debian's package names the executable `prometheus-alertmanager`.
         let candidates = path.split(separator: ":").flatMap { ["\($0)/alertmanager", "\($0)/prometheus-alertmanager"] }
         guard let executable = candidates.first(where: { unsafe access($0, X_OK) == 0 }), let home,
             let example = FileManager.default.contents(atPath: home + "/rules/alertmanager.example.yml")
@@ -35,7 +35,7 @@ struct AlertmanagerPlan: Equatable {
         try PrometheusPlan.write(text, to: configurationPath)
     }
 
-    /// The example with a chat as the receiver of everything but the watchdog.
+    /// Returns the example configuration, with a Slack receiver that posts to the demo for everything but the watchdog.
     static func filledIn(_ example: String, home: String, receiverPort: UInt16) -> String {
         let chat = """
                 slack_configs:

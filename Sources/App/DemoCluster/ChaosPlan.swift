@@ -1,4 +1,5 @@
-/// Decides whom to harm and when to undo it. At most one member is harmed at a time, and none before all three are well again.
+/// Decides which member to kill, freeze or stop, and when to undo the fault. At most one member has a fault at a time, and the next fault
+/// waits until all three are healthy again.
 struct ChaosPlan {
     private var phase = Phase.calm(until: nil)
 
@@ -12,21 +13,21 @@ struct ChaosPlan {
     }
 
     private enum Phase {
-        /// Nil until all are well for the first time since.
+        /// No member has a fault. `until` is the time of the next fault, or nil while the members are not all healthy.
         case calm(until: Double?)
         case harmed(undo: Act, until: Double)
     }
 
-    /// Seconds all are well between two harms.
+    /// How long all members stay healthy between two faults.
     static let calmSeconds = 5.0...10.0
-    /// Seconds a harm lasts: longer than `down-after`, so that a frozen member is seen down.
+    /// How long a fault lasts. This is longer than `--health.down-after`, so that a frozen member is declared down.
     static let harmSeconds = 6.0...10.0
 
     /// The next act, if it is time for one.
     /// - Parameters:
-    ///   - seconds: monotonic.
-    ///   - isWell: whether all three run and agree.
-    ///   - leader: the leader's index; it is struck half the time.
+    ///   - seconds: the current time on the monotonic clock.
+    ///   - isWell: whether all three members run and agree.
+    ///   - leader: the leader's index. Half of the faults are aimed at the leader, and the rest at a random member.
     ///   - count: how many members there are.
     mutating func next(
         at seconds: Double, isWell: Bool, leader: Int?, count: Int, using random: inout some RandomNumberGenerator

@@ -2,7 +2,7 @@ import Glibc
 import OperatorCommands
 
 extension Demo {
-    /// Looks, acts and draws until told to stop.
+    /// The demo's main loop: polls the nodes, injects faults and redraws the screen until the demo is stopped.
     mutating func show() throws(DemoError) {
         while !isOver {
             let start = SystemCalls.monotonicSeconds()
@@ -24,7 +24,7 @@ extension Demo {
     private var elapsed: Double { SystemCalls.monotonicSeconds() - began }
 
     private var isOver: Bool {
-        // The last victim of chaos has time to exit, so that the story is complete.
+        // Give the member that `--chaos` stopped last time to exit, so that the output shows its exit.
         let isExiting = table.processes.contains { if case .stopping = $0.state { true } else { false } }
         let grace = isExiting ? settings.stopSeconds : 0
         return StopSignals.count > 0 || isOutputGone || settings.durationSeconds.map { elapsed >= Double($0) + grace } ?? false
@@ -93,7 +93,7 @@ extension Demo {
             let rest = end - SystemCalls.monotonicSeconds()
             guard SystemCalls.waitForInput(readsInput ? 0 : -1, atMost: rest), readsInput else { continue }
             try takeInput()
-            // The answer to a key is not to wait for the next picture's time.
+            // Show the effect of a key at once, instead of at the next redraw.
             if !pending.isEmpty { return }
         }
     }
@@ -109,7 +109,7 @@ extension Demo {
             for _ in bytes[..<count].filter({ $0 == 0x0A }) { block.noteEnteredLine() }
         }
         press(bytes[..<count])
-        // Without a terminal that hands over each key, Enter also ends a line with keys.
+        // A line-buffered terminal sends Enter after the other keys. So with targets, only a leading Enter restores everything.
         guard servers == nil || bytes[0] == 0x0A else { return }
         for name in plan.members.map(\.name) + [Demo.serversProcess] where table[name].map({ $0.pid == nil }) ?? false {
             try table.restart(name)
@@ -126,7 +126,7 @@ extension Demo {
             let lines = screen.lines(next, nowMilliseconds: SystemCalls.wallMilliseconds())
             write(block.frame(events: pending, block: [""] + lines))
         } else {
-            // Every change, and now and then that nothing changed.
+            // Print a status line after every change, and every 10 s if nothing changes.
             if !pending.isEmpty || plainShownAt.map({ elapsed - $0 >= 10 }) ?? true {
                 pending.append(timed(screen.plainLine(next)))
                 plainShownAt = elapsed

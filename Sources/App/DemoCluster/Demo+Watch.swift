@@ -3,15 +3,15 @@ import Glibc
 import OperatorCommands
 import StatusDocuments
 
-/// The servers that the nodes watch, and the notifications about them.
+/// The targets that the nodes probe, and the notifications about them.
 extension Demo {
     static let serversProcess = "the targets' process"
 
-    /// How long the servers have to start.
+    /// How long the targets' process may take to start.
     private static let startSeconds = 20.0
 
-    /// Starts the servers and waits for their list.
-    /// - Returns: the flags with which a node watches them.
+    /// Starts the targets' process, and waits until it has written the target list.
+    /// - Returns: the flags that make a node probe these targets.
     mutating func startServers(in folder: String) throws(DemoError) -> [String] {
         let list = "\(folder)/servers.json"
         let command = ["demo-servers", list] + (settings.hasRacks ? [] : ["--services"])
@@ -31,8 +31,8 @@ extension Demo {
     }
 
     /// Starts Alertmanager where it is installed, with this process as the receiver of its notifications.
-    /// - Parameter home: the folder with the bundled configuration.
-    /// - Returns: its port.
+    /// - Parameter home: the directory with the bundled configuration.
+    /// - Returns: Alertmanager's port, or nil if it was not started.
     mutating func startAlertmanager(in folder: String, home: String?) throws(DemoError) -> UInt16? {
         let notifications = try DemoNotifications()
         guard let free = LoopbackSocket.bound() else { throw .cannotStart("Alertmanager", reason: SystemCalls.reason()) }
@@ -47,7 +47,7 @@ extension Demo {
         return port
     }
 
-    /// Does what the pressed keys stand for.
+    /// Breaks or restores targets, according to the pressed keys.
     mutating func press(_ keys: ArraySlice<UInt8>) {
         let before = servers?.broken
         for key in keys {
@@ -66,7 +66,7 @@ extension Demo {
         table.order((servers?.broken ?? []).sorted().joined(separator: " "), to: Demo.serversProcess)
     }
 
-    /// Notes what the nodes newly say of the servers, and the notifications that have arrived.
+    /// Queues output lines about changes in the targets' states, and about the notifications that have arrived.
     mutating func noteServers(_ next: DemoPicture) {
         if let line = next.servers.flatMap({ $0.isKnown ? $0.line : nil }), line != serversShown {
             serversShown = line

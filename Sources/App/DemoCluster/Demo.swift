@@ -17,13 +17,13 @@ struct Demo {
     var plainShownAt: Double?
     var isOutputGone = false
     var readsInput: Bool
-    /// Nil when the nodes watch none.
+    /// The demo's targets, or nil if the nodes probe none.
     var servers: DemoServers?
-    /// The last line about the servers that was an event.
+    /// The summary of the targets that was last printed as an event.
     var serversShown: String?
     var timelines: DemoTimelines = DemoTimelines()
     var notifications: DemoNotifications?
-    /// Nil when keys arrive only with Enter.
+    /// The terminal's single-key mode, or nil if keys arrive only after Enter.
     var keys: TerminalKeys?
 
     /// What the command line says.
@@ -31,13 +31,13 @@ struct Demo {
         var basePort = DemoPlan.standardBasePort
         var prometheusPort: UInt16?
         var isChaotic = false
-        /// Whether the nodes also watch servers.
+        /// Whether the nodes also probe targets.
         var hasServers = false
-        /// Whether those are ten racks, or a few services.
+        /// Whether the targets are ten racks instead of a few services.
         var hasRacks = true
-        /// Nil: until stopped.
+        /// How long the demo runs. If nil, it runs until it is stopped.
         var durationSeconds: Int?
-        /// The program that the nodes run, and what comes before its command.
+        /// The executable that the nodes run. `leadingArguments` come before its subcommand.
         var executable = SystemCalls.ownExecutable()
         var leadingArguments: [String] = []
         var environment: [String: String] = [:]
@@ -46,7 +46,7 @@ struct Demo {
         var stopSeconds = 8.0
     }
 
-    /// Between two pictures: short until the three agree.
+    /// The interval between two polls is `restlessSeconds` until the three nodes first agree, and `calmSeconds` afterwards.
     static let restlessSeconds = 0.1
     static let calmSeconds = 1.0
 
@@ -68,7 +68,7 @@ struct Demo {
         try result.get()
     }
 
-    /// Names every port that is taken before anything is started.
+    /// Throws an error that names every port that is already in use. Runs before any process is started.
     static func checkPorts(_ plan: DemoPlan, _ settings: Settings) throws(DemoError) {
         let nodes = plan.ports.filter { !SystemCalls.isFree($0.port) }
         let prometheus = settings.prometheusPort.flatMap { SystemCalls.isFree($0) ? nil : (port: $0, use: "Prometheus") }
@@ -82,7 +82,7 @@ struct Demo {
         self.plan = plan
         self.settings = settings
         readsInput = settings.isTerminal && isatty(0) == 1
-        // A configuration of the user's own is not meant for these three.
+        // Drop the user's `QUORUM_` variables, which are not meant for the demo's nodes.
         let kept = settings.environment.filter { !$0.key.hasPrefix("QUORUM_") }
         table = try ProcessTable(environment: kept.map { "\($0.key)=\($0.value)" }.sorted())
     }

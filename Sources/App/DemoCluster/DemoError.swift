@@ -1,13 +1,13 @@
 /// Why the demo cannot start or go on.
 enum DemoError: Error, Equatable, CustomStringConvertible {
-    /// These ports are taken, each with its purpose. Flags choose others.
+    /// Ports are already in use. The values are each port with its purpose, and the flags that choose other ports.
     case portsBusy([String], flags: [String])
     case cannotMakeFolder(String, reason: String)
     case cannotStart(String, reason: String)
     case noPrometheus
-    /// All three ended by themselves before they ever answered; the ends of their logs.
+    /// All three nodes exited before they ever agreed. The value has the last lines of their logs.
     case nothingRuns([String])
-    /// The time given was over before the three agreed.
+    /// `--duration` ran out before the three nodes agreed.
     case neverAgreed(seconds: Int)
 
     var description: String {
@@ -28,10 +28,10 @@ enum DemoError: Error, Equatable, CustomStringConvertible {
 enum ProcessEnd: Equatable, Sendable, CustomStringConvertible {
     case exited(Int32)
     case signalled(Int32)
-    /// Nobody can tell: somebody else waited for it.
+    /// The exit status is unknown, because something else has reaped the process.
     case unknown
 
-    /// - Parameter waitStatus: what `waitpid` gave; its macros are not imported.
+    /// - Parameter waitStatus: the status from `waitpid`. It is decoded by hand, because Swift does not import the C macros.
     init(waitStatus: Int32) {
         let signal = waitStatus & 0x7F
         self = signal == 0 ? .exited((waitStatus >> 8) & 0xFF) : .signalled(signal)

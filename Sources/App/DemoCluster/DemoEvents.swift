@@ -1,12 +1,12 @@
 import StatusDocuments
 
-/// What changes from picture to picture, in words.
+/// Describes the changes from one `DemoPicture` to the next.
 struct DemoEvents {
     private var leader: String?
-    /// Each member's last known state. It outlasts pictures without a view, so that a change during an election is told too.
+    /// Each member's last known state. The states are kept while there is no view, so that a change during an election is reported too.
     private var states: [String: String] = [:]
 
-    /// One line a change: who leads, and each member's state in the view.
+    /// Returns one line for each change of the leader, or of a member's state in the view.
     mutating func changes(to now: DemoPicture) -> [String] {
         (leaderChange(now) + now.nodes.compactMap { stateChange($0.member.name, now) }).map(\.printable)
     }
@@ -22,7 +22,7 @@ struct DemoEvents {
 
     private mutating func stateChange(_ name: String, _ now: DemoPicture) -> String? {
         guard let state = now.state(of: name), state.state != states[name] ?? "unknown" else { return nil }
-        // The first reports of a new cluster are no news unless something is wrong.
+        // A member's first state is reported only if it is not "up".
         guard states.updateValue(state.state, forKey: name) != nil || state.state != "up" else { return nil }
         return "\(name) is \(state.state)" + (state.downReason.map { " (\($0))" } ?? "")
     }

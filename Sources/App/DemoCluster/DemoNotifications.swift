@@ -2,12 +2,12 @@ import FoundationEssentials
 import Glibc
 import OperatorCommands
 
-/// Receives notifications as a chat would, and has their texts.
+/// Stands in for a Slack webhook: receives Alertmanager's notifications, and extracts their texts.
 final class DemoNotifications {
     private let listener: CInt
     let port: UInt16
 
-    /// How long a notification may take to arrive once its sender has connected. It comes from this machine.
+    /// The timeout for reading a notification once its sender has connected. The sender is on this machine.
     private static let patienceSeconds = 0.5
     private static let maximumBytes = 1 << 20
 
@@ -76,7 +76,7 @@ final class DemoNotifications {
                 [attachment.title] + attachment.text.split(separator: "\n").map(String.init)
             }
         } catch {
-            // Another program has found the port.
+            // The request is not a notification, so another program must have sent it.
             return []
         }
     }

@@ -1,27 +1,27 @@
 import OperatorCommands
 import StatusDocuments
 
-/// What the demo knows of the three at one moment.
+/// What the demo knows about its three nodes at one moment.
 struct DemoPicture: Equatable {
-    /// In the plan's order.
+    /// The nodes, in the order of `DemoPlan.members`.
     var nodes: [Node]
-    /// What the proven leader answered; nil when none of the three could prove itself.
+    /// The leader's view, or nil if no node passed a leadership check.
     var view: ViewDocument?
-    /// What the proven leader says of the watched servers; nil without a leader or without servers.
+    /// The targets as the leader reports them, or nil without a leader or without targets.
     var servers: DemoServersPicture?
 
     /// One node: its process, and what it says of itself.
     struct Node: Equatable {
         let member: DemoPlan.Member
         let process: ProcessTable.State
-        /// Nil when it does not answer.
+        /// The node's status, or nil if the node does not respond.
         let status: StatusDocument?
     }
 
-    /// The member the proven leader's view has for a name.
+    /// The state of the named member in the leader's view.
     func state(of name: String) -> MemberStateDocument? { view?.members.first { $0.member == name } }
 
-    /// The member that leads and has proved it.
+    /// The name of the member that passed the leadership check.
     var leader: String? { view?.leader?.member }
 
     /// The leader's own headline; without a leader, that of the first node that answers.
@@ -30,14 +30,14 @@ struct DemoPicture: Equatable {
         return (answers.first { $0.node.member == leader } ?? answers.first)?.headline
     }
 
-    /// Whether all three follow the proven leader in its term, and its view has all three up.
+    /// Whether all three nodes follow the leader in its term, and are up in its view.
     var isAgreed: Bool {
         guard let view, let leader, view.members.count == nodes.count else { return false }
         return nodes.allSatisfy { $0.status?.leader?.member == leader && $0.status?.term == view.term }
             && view.members.allSatisfy { $0.state == "up" }
     }
 
-    /// Whether chaos may strike: all three run and agree.
+    /// Whether all three nodes run and agree. `--chaos` injects a fault only then.
     var isWell: Bool {
         isAgreed
             && nodes.allSatisfy {
@@ -46,9 +46,9 @@ struct DemoPicture: Equatable {
     }
 }
 
-/// Asks the three.
+/// Polls the three nodes to make a `DemoPicture`.
 enum DemoPoll {
-    /// Within this an answer must be there.
+    /// The timeout for the nodes' responses.
     static let budgetSeconds = 0.8
 
     static func picture(_ plan: DemoPlan, _ table: ProcessTable, withServers: Bool, isCancelled: () -> Bool) -> DemoPicture {
@@ -62,7 +62,7 @@ enum DemoPoll {
                 member: member, process: table[member.name]?.state ?? .ended(.unknown),
                 status: DocumentReader.document(StatusDocument.self, outcome))
         }
-        // Two may both have proved themselves, one after the other: the later view counts.
+        // Two nodes may have passed a leadership check one after the other. Use the later view.
         let views = outcomes[count...].compactMap { DocumentReader.document(ViewDocument.self, $0) }
         var picture = DemoPicture(nodes: nodes, view: views.max { ($0.term, $0.index) < ($1.term, $1.index) })
         if withServers, let leader = plan.members.first(where: { $0.name == picture.leader }) {

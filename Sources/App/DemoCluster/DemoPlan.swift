@@ -3,23 +3,22 @@ import OperatorCommands
 
 /// What the demo runs: three members on loopback, and how each is started.
 struct DemoPlan: Equatable, Sendable {
-    /// The three, in the order of their ports.
+    /// The three members, in the order of their ports.
     let members: [Member]
 
-    /// One of the three.
     struct Member: Equatable, Sendable {
         let name: String
         let webPort: UInt16
         let clusterPort: UInt16
 
-        /// Where its page is.
+        /// The URL of the member's status page.
         var url: String { "http://127.0.0.1:\(webPort)/" }
     }
 
-    /// The ports of the bundled `prometheus.yml`.
+    /// The base port that matches the bundled `prometheus.yml`.
     static let standardBasePort = StatusCommand.defaultPort
 
-    /// Ports between one member's web port and the next one's.
+    /// The distance from one member's web port to the next member's.
     static let step = 10
 
     /// The base ports for which all six ports exist and need no privileges.
@@ -39,8 +38,8 @@ struct DemoPlan: Equatable, Sendable {
         members.flatMap { [($0.webPort, "web port of \($0.name)"), ($0.clusterPort, "cluster port of \($0.name)")] }
     }
 
-    /// The flags of one member. Heartbeat and election timeout are the defaults, so that what the demo shows is what a cluster does;
-    /// rounds come more often, to be watched.
+    /// The flags of one member. The heartbeat interval and the election timeout are the defaults, so that the demo behaves like a real
+    /// cluster. Rounds are more frequent, so that changes show sooner.
     func flags(for member: Member, dataFolder: String) -> [String] {
         let all = members.map { "\($0.name)=127.0.0.1:\($0.clusterPort)" }.joined(separator: ",")
         return [

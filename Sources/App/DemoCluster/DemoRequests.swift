@@ -1,21 +1,21 @@
 import Glibc
 import OperatorCommands
 
-/// The open connections of the demo's HTTP targets. Each gets its response when its time comes, whatever it asks for.
+/// The open connections of the demo's HTTP targets. Each connection gets a response after its target's delay, whatever the request is.
 struct DemoRequests {
     private var waiting: [(descriptor: CInt, due: Double, status: String)] = []
     private var unreliableCount: Int = 0
 
     private static let maximumCount = 256
-    /// How long after its time a connection may still be without a request.
+    /// How long a connection may stay without a request after its response was due.
     private static let timeoutSeconds = 5.0
-    /// So far apart that no prober of three sees two failures in a row, and each has its turn.
+    /// The unreliable target fails one of this many requests. So the three probers take turns, and none sees two failures in a row.
     private static let failureSpacing: Int = 5
 
     /// For `poll`: the milliseconds until `respond` has work, or -1.
     var pollTimeout: CInt { waiting.map(\.due).min().map { CInt(max(5, 1_000 * ($0 - SystemCalls.monotonicSeconds()))) } ?? -1 }
 
-    /// Takes over the descriptor. The delay varies, so that the probers' latencies differ.
+    /// Takes ownership of a connection, and schedules its response. The delay varies, so that the probers' latencies differ.
     mutating func add(_ descriptor: CInt, delaySeconds: Double, mayFail: Bool) {
         if mayFail { unreliableCount = (unreliableCount + 1) % DemoRequests.failureSpacing }
         let status: String = mayFail && unreliableCount == 0 ? "500 Internal Server Error" : "200 OK"

@@ -1,17 +1,17 @@
 import OperatorCommands
 import StatusDocuments
 
-/// The demo's picture as lines of text: how things are, the three members, and a thing to try.
+/// Renders a `DemoPicture` as lines of text: the headline, the three members, and a suggestion of what to try.
 struct DemoScreen {
     let colour: TextColour
-    /// Whether Enter starts what has ended.
+    /// Whether Enter restarts the processes that have exited.
     let takesEnter: Bool
-    /// Nil when the nodes watch none.
+    /// The demo's targets, or nil if the nodes probe none.
     var servers: DemoServers?
-    /// Whether notifications about the servers arrive.
+    /// Whether the demo receives notifications about the targets.
     var hasNotifications = false
 
-    /// - Parameter nowMilliseconds: wall time since 1970, for how long a state lasts.
+    /// - Parameter nowMilliseconds: the wall time since 1970, used to show how long each state has lasted.
     func lines(_ picture: DemoPicture, nowMilliseconds: Int64) -> [String] {
         let table = TextColumns.lines(picture.nodes.map { cells($0, picture, nowMilliseconds).map(\.printable) })
         let rows = zip(table, picture.nodes).map { line, node in
@@ -21,7 +21,7 @@ struct DemoScreen {
         return [headline(picture)] + findings(picture) + [""] + rows + [""] + serversLine(picture) + links + hints(picture)
     }
 
-    /// The same on one line, for output that is not a terminal.
+    /// Renders the picture on one line, for output that is not a terminal.
     func plainLine(_ picture: DemoPicture) -> String {
         let members = picture.nodes.map { node in
             "\(node.member.name) \(picture.state(of: node.member.name)?.state ?? "unknown") (\(processText(node.process)))"
@@ -120,8 +120,8 @@ struct DemoScreen {
 struct TerminalBlock {
     private var height = 0
 
-    /// What to write so that the former block is gone, the events stand above, and the new block below them. Long lines are cut at
-    /// the edge instead of wrapped, because the block would otherwise be higher than it counts.
+    /// Returns the output that erases the previous block, prints the events, and draws the new block below them. Long lines are cut off,
+    /// because wrapped lines would make the block taller than `height`.
     mutating func frame(events: [String], block: [String]) -> String {
         let up = height > 0 ? "\u{1B}[\(height)A" : ""
         height = block.count

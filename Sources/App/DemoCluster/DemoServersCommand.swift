@@ -2,10 +2,10 @@ public import CommandParsing
 import Glibc
 import OperatorCommands
 
-/// `quorum-exporter demo-servers`: the servers that the demo's nodes watch, in one process.
+/// `quorum-exporter demo-servers`: runs all of the demo's targets in one process.
 ///
-/// It writes their list, and then reads from its standard input which of them are broken: their names on one line, separated by spaces.
-/// It ends with its input.
+/// The command writes the target list, and then reads its standard input. Each line names the targets that are broken, separated by spaces.
+/// The command exits at the end of its input.
 public struct DemoServersCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "demo-servers", abstract: "The targets that the demo probes.", shouldDisplay: false)
@@ -34,10 +34,10 @@ private struct DemoListeners {
     private var requests = DemoRequests()
     private var input: [UInt8] = []
 
-    /// - Throws: `CommandFailure` when the system has no port or no sockets for them.
+    /// - Throws: `CommandFailure` when the system has no port or no sockets for the targets.
     init(_ servers: [DemoServers.Server]) throws(CommandFailure) {
         self.servers = servers
-        // The system chooses a port that is free on the first address. Another program may have it on all addresses, so there are tries.
+        // The system chooses a port that is free on the first address. Another program may hold that port on the others, so retry.
         for _ in 0..<10 {
             guard let free = LoopbackSocket.bound(to: servers[0].address) else { break }
             port = LoopbackSocket.port(of: free)
@@ -61,7 +61,7 @@ private struct DemoListeners {
     mutating func serve() {
         while true {
             var entries = [pollfd(fd: 0, events: Int16(POLLIN), revents: 0)]
-            // Poll passes over negative descriptors.
+            // `poll` ignores negative descriptors.
             entries += sockets.map { pollfd(fd: $0.isListening ? $0.descriptor : -1, events: Int16(POLLIN), revents: 0) }
             requests.respond()
             guard unsafe poll(&entries, nfds_t(entries.count), requests.pollTimeout) > 0 else { continue }

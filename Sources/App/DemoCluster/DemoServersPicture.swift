@@ -1,26 +1,26 @@
 import StatusDocuments
 
-/// The watched servers as the leader's metrics show them.
+/// The targets as the leader's metrics show them.
 struct DemoServersPicture: Equatable {
-    /// How many are in each state.
+    /// The number of targets in each state.
     private(set) var counts: [String: Int] = [:]
-    /// Those that are down.
+    /// The targets that are down.
     private(set) var down: [Down] = []
-    /// Such as `slow-search is slow`.
+    /// The warnings about targets, such as `slow-search is slow`.
     private var warnings: [String] = []
-    /// How many are unknown because their probers are missing.
+    /// The number of targets that are unknown because their probers are missing.
     private var withoutProbers: Int = 0
 
     /// A server that is down.
     struct Down: Equatable {
         let name: String
         let rack: String
-        /// Such as `refused`.
+        /// Why the target is down, such as `refused`.
         let reason: String
     }
 
-    /// - Parameter metrics: the answer to `/metrics`.
-    /// - Returns: nil when it says nothing of servers. Only the leader's does.
+    /// - Parameter metrics: the response to `/metrics`.
+    /// - Returns: nil if the response has no target counts, which only the leader exports.
     init?(metrics: [UInt8]) {
         for line in metrics.split(separator: 0x0A) {
             if line.starts(with: "quorum_targets{".utf8) {
@@ -42,10 +42,10 @@ struct DemoServersPicture: Equatable {
         if counts.isEmpty { return nil }
     }
 
-    /// Whether the nodes know the state of each server that has its probers.
+    /// Whether the state of every target is known, apart from the targets whose probers are missing.
     var isKnown: Bool { counts["unknown", default: 0] == withoutProbers }
 
-    /// Such as `200 servers: 180 up, 20 down (rack r7: refused)`.
+    /// A one-line summary, such as `200 targets: 180 up, 20 down (rack r7: refused)`.
     var line: String {
         let states: [String] = ["up", "down", "maintenance", "unknown"].compactMap { (state: String) -> String? in
             guard let count = counts[state], count != 0 else { return nil }
@@ -56,10 +56,10 @@ struct DemoServersPicture: Equatable {
         return "\(total) targets: \(states.joined(separator: ", "))\(notes)"
     }
 
-    /// The word of a headline's level.
+    /// The severity of `line`, as a level of `HeadlineDocument`.
     var level: String { down.isEmpty ? isKnown ? warnings.isEmpty ? "ok" : "warning" : "unknown" : "critical" }
 
-    /// Whole racks and single servers, by the reason why they are down.
+    /// The racks and single targets that are down, grouped by reason.
     private var causes: String {
         guard !down.isEmpty else { return "" }
         var reasons: [String] = []

@@ -8,7 +8,7 @@ struct DemoTimelines {
 
     private static let leadMilliseconds: Int64 = 10_000
 
-    /// At most one timeline, so that the picture keeps moving.
+    /// Returns the timeline of a rack or target that has recovered. A call fetches at most one, so that the screen keeps updating.
     mutating func lines(after picture: DemoPicture) -> [String] {
         guard let servers = picture.servers, servers.isKnown,
             let leader = picture.nodes.first(where: { $0.member.name == picture.leader })?.member

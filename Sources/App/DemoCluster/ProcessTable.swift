@@ -4,19 +4,19 @@ import OperatorCommands
 
 /// The processes the demo started, by name. It alone starts, signals and waits for them.
 struct ProcessTable {
-    /// In the order they were added.
+    /// The processes, in the order in which they were added.
     private(set) var processes: [Managed] = []
     private let lifeline: Lifeline
-    /// Of the processes that take orders.
+    /// The input pipes of the processes that were started with `takesOrders`, by name.
     private var orders: [String: Lifeline] = [:]
     private let environment: [String]
 
-    /// One process: how it is started, and how it is.
+    /// One process, with its command line and its state.
     struct Managed: Equatable {
         let name: String
         let executable: String
         let arguments: [String]
-        /// Where its output goes.
+        /// The file that gets the process's output.
         let logPath: String
         fileprivate(set) var state: State
 
@@ -28,7 +28,6 @@ struct ProcessTable {
         }
     }
 
-    /// How a process is.
     enum State: Equatable {
         case running(pid_t)
         /// Stopped by SIGSTOP.
@@ -48,7 +47,7 @@ struct ProcessTable {
     subscript(_ name: String) -> Managed? { processes.first { $0.name == name } }
 
     /// Adds a process and starts it.
-    /// - Parameter takesOrders: whether `order` reaches it.
+    /// - Parameter takesOrders: whether the process gets an input pipe of its own, to which `order` writes.
     mutating func start(
         name: String, executable: String, arguments: [String], logPath: String, takesOrders: Bool = false
     ) throws(DemoError) {
@@ -59,7 +58,7 @@ struct ProcessTable {
             Managed(name: name, executable: executable, arguments: arguments, logPath: logPath, state: .running(pid)))
     }
 
-    /// Starts a process again that has ended; nothing otherwise.
+    /// Restarts a process that has exited. Does nothing if the process is still alive.
     mutating func restart(_ name: String) throws(DemoError) {
         guard let index = index(of: name), case .ended = processes[index].state else { return }
         let process = processes[index]
@@ -69,28 +68,28 @@ struct ProcessTable {
     /// Writes a line to the standard input of a process that takes orders.
     func order(_ line: String, to name: String) { orders[name]?.write(line + "\n") }
 
-    /// SIGKILL.
+    /// Sends SIGKILL to the process.
     mutating func kill(_ name: String) {
         guard let index = index(of: name), let pid = processes[index].pid else { return }
         send(SIGKILL, to: name)
         processes[index].state = .stopping(pid)
     }
 
-    /// SIGSTOP; only of a running process.
+    /// Sends SIGSTOP to the process, if it is running.
     mutating func freeze(_ name: String) {
         guard let index = index(of: name), case .running(let pid) = processes[index].state else { return }
         send(SIGSTOP, to: name)
         processes[index].state = .frozen(pid)
     }
 
-    /// SIGCONT.
+    /// Sends SIGCONT to the process, if it is frozen.
     mutating func resume(_ name: String) {
         guard let index = index(of: name), case .frozen(let pid) = processes[index].state else { return }
         send(SIGCONT, to: name)
         processes[index].state = .running(pid)
     }
 
-    /// SIGTERM; a frozen process is resumed, so that it can obey.
+    /// Sends SIGTERM to the process, and then SIGCONT, so that a frozen process can exit too.
     mutating func stop(_ name: String) {
         guard let index = index(of: name), let pid = processes[index].pid else { return }
         send(SIGTERM, to: name)
@@ -98,7 +97,7 @@ struct ProcessTable {
         processes[index].state = .stopping(pid)
     }
 
-    /// Takes note of the processes that have ended since.
+    /// Reaps the processes that have exited since the last call.
     /// - Returns: their names and how each ended.
     mutating func reap() -> [(name: String, end: ProcessEnd)] {
         var ended: [(name: String, end: ProcessEnd)] = []
@@ -110,7 +109,8 @@ struct ProcessTable {
         return ended
     }
 
-    /// Stops all: SIGTERM, then SIGKILL for what has not ended in time or when `isImpatient` says so. Returns when all have ended.
+    /// Sends SIGTERM to all processes, and returns once all have exited. After `seconds`, or as soon as `isImpatient` returns true, the
+    /// remaining processes get SIGKILL.
     mutating func stopAll(within seconds: Double, isImpatient: () -> Bool = { false }) {
         for process in processes { stop(process.name) }
         let deadline = SystemCalls.monotonicSeconds() + seconds
@@ -127,7 +127,7 @@ struct ProcessTable {
 
     private func index(of name: String) -> Int? { processes.firstIndex { $0.name == name } }
 
-    /// A process that has not been waited for keeps its id, so a signal cannot reach a stranger.
+    /// Signals a process. Its PID is not reused until it is reaped, so the signal cannot reach an unrelated process.
     private func send(_ signal: Int32, to name: String) {
         guard let pid = self[name]?.pid else { return }
         _ = Glibc.kill(pid, signal)
@@ -148,8 +148,8 @@ struct ProcessTable {
     }
 }
 
-/// A pipe whose read end is the standard input of processes. Each sees the end of its input when the process holding this is gone,
-/// however that ended.
+/// A pipe whose read end is the standard input of child processes.
+/// They see the end of their input when the demo exits, even if it is killed.
 private final class Lifeline {
     let readEnd: CInt
     private let writeEnd: CInt
@@ -163,7 +163,7 @@ private final class Lifeline {
         _ = fcntl(writeEnd, F_SETFL, O_NONBLOCK)
     }
 
-    /// What does not fit is lost: a reader that is frozen must not stop the writer.
+    /// Drops whatever does not fit into the pipe, so that a frozen reader cannot block the demo.
     func write(_ text: String) { _ = SystemCalls.write(text, to: writeEnd) }
 
     deinit {

@@ -8,13 +8,13 @@ struct PrometheusPlan: Equatable {
     let configurationPath: String
     let dataFolder: String
     let port: UInt16
-    /// What the reader should know of the configuration.
+    /// Tells the user which configuration Prometheus runs with.
     let note: String
 
     /// Where Prometheus listens unless told otherwise.
     static let standardPort = 9_090
 
-    /// The program's arguments. What it keeps is gone with the demo, so it keeps little.
+    /// Prometheus's arguments. The retention is short, because the data is deleted when the demo exits.
     var arguments: [String] {
         [
             "--config.file=\(configurationPath)", "--storage.tsdb.path=\(dataFolder)", "--storage.tsdb.retention.time=6h",
@@ -23,10 +23,10 @@ struct PrometheusPlan: Equatable {
     }
 
     /// - Parameters:
-    ///   - plan: whose web ports are scraped.
-    ///   - folder: for its data and, where needed, a configuration made for these ports.
+    ///   - plan: the members whose web ports are scraped.
+    ///   - folder: the directory for Prometheus's data and, where needed, for a configuration with these ports.
     ///   - path: the `PATH`.
-    ///   - home: the folder with the bundled `prometheus.yml`, if there is one.
+    ///   - home: the directory with the bundled `prometheus.yml`, if there is one.
     ///   - alertmanagerPort: where alerts go, if anywhere.
     /// - Throws: `DemoError.noPrometheus`, `.cannotMakeFolder`.
     init(
@@ -46,8 +46,8 @@ struct PrometheusPlan: Equatable {
         }
     }
 
-    /// The current folder, and the folders above the executable: `.build/debug/quorum-exporter` lies below the project. For the
-    /// installed `/usr/bin/quorum-exporter` also `/usr/share/quorum-exporter`.
+    /// The directories to search for the bundled `prometheus.yml`: the current one, and those above the executable, because
+    /// `.build/debug/quorum-exporter` lies inside the project. `/usr/bin/quorum-exporter` also searches `/usr/share/quorum-exporter`.
     static func searchedFolders(executable: String) -> [String] {
         var folders = [FileManager.default.currentDirectoryPath]
         if executable.hasSuffix("/bin/quorum-exporter") {
@@ -69,7 +69,8 @@ struct PrometheusPlan: Equatable {
         return String(decoding: data, as: UTF8.self).contains("127.0.0.1:\(DemoPlan.standardBasePort)")
     }
 
-    /// The bundled file itself for its own ports, else a copy with other targets. A copy also says where alerts go.
+    /// Chooses the bundled `prometheus.yml` if the demo has the default ports and no Alertmanager. Otherwise writes a copy with the demo's
+    /// ports and its Alertmanager.
     private static func adapt(
         home: String, _ plan: DemoPlan, _ folder: String, _ alertmanagerPort: UInt16?
     ) throws(DemoError) -> (path: String, note: String) {

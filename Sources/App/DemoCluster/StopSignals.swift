@@ -4,14 +4,14 @@ import Synchronization
 /// How often this process was asked to stop.
 private let stopRequests = Atomic<Int>(0)
 
-/// SIGINT, SIGTERM and SIGHUP, counted instead of obeyed.
+/// Catches and counts SIGINT, SIGTERM and SIGHUP, so that they do not terminate the process.
 enum StopSignals {
-    /// Counts the three while the body runs. Afterwards they do what they did before.
+    /// Counts the three signals while `body` runs, and then restores their former handlers.
     static func counted<Result>(_ body: () -> Result) -> Result {
         stopRequests.store(0, ordering: .sequentiallyConsistent)
         let former = [SIGINT, SIGTERM, SIGHUP].map { number in
             var counting = sigaction()
-            // An atomic add is all it does: that is allowed in a signal handler.
+            // The handler only does an atomic add, which is async-signal-safe.
             unsafe counting.__sigaction_handler.sa_handler = { _ in stopRequests.add(1, ordering: .sequentiallyConsistent) }
             counting.sa_flags = CInt(SA_RESTART)
             var before = sigaction()
@@ -20,7 +20,8 @@ enum StopSignals {
         }
         defer {
             for (number, action) in former {
-                // Ignoring a signal discards one that is pending, which was sent while it was still to be counted.
+                // Ignore the signal first.
+                // That discards a pending signal, which was meant to be counted and must not reach the former handler.
                 _ = signal(number, SIG_IGN)
                 var action = action
                 unsafe sigaction(number, &action, nil)
@@ -29,6 +30,6 @@ enum StopSignals {
         return body()
     }
 
-    /// How often one of them came since.
+    /// The number of stop signals since `counted` began.
     static var count: Int { stopRequests.load(ordering: .sequentiallyConsistent) }
 }

@@ -2,11 +2,11 @@ import FoundationEssentials
 import Glibc
 import OperatorCommands
 
-/// A folder of one's own that lasts as long as one needs it.
+/// A private temporary directory, which exists until `remove` is called.
 struct TemporaryFolder {
     let path: String
 
-    /// - Parameter parent: where to make it, usually `TMPDIR` or `/tmp`.
+    /// - Parameter parent: where to create the directory, usually `TMPDIR` or `/tmp`.
     /// - Throws: `DemoError.cannotMakeFolder`.
     init(in parent: String) throws(DemoError) {
         let pattern = parent + "/quorum-demo-XXXXXX"
@@ -17,8 +17,8 @@ struct TemporaryFolder {
         path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
-    /// Removes it with all that is in it.
-    /// - Returns: why not; nil when it is gone.
+    /// Removes the directory with its contents.
+    /// - Returns: an error message, or nil on success.
     func remove() -> String? {
         do {
             try FileManager.default.removeItem(atPath: path)
@@ -31,7 +31,7 @@ struct TemporaryFolder {
 
 /// The end of a log file.
 enum LogTail {
-    /// The last lines of a file, few and cut to a length one can read; none when it cannot be read.
+    /// The last `count` lines of a file, each cut to 500 characters. Empty if the file cannot be read.
     static func lines(of path: String, count: Int = 5) -> [String] {
         guard let data = FileManager.default.contents(atPath: path) else { return [] }
         let end = String(decoding: data.suffix(16 << 10), as: UTF8.self)

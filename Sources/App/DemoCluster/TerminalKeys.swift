@@ -1,6 +1,6 @@
 import Glibc
 
-/// Makes the terminal hand over each key when it is pressed, and not show it. Lines and echoes are back when `restore` is called.
+/// Turns off the terminal's line buffering and echo until `restore` is called, so that each key arrives as it is pressed.
 struct TerminalKeys {
     private let former: termios
 
@@ -19,6 +19,6 @@ struct TerminalKeys {
         if TerminalKeys.isOurs { _ = unsafe tcsetattr(0, TCSANOW, &settings) }
     }
 
-    /// The system stops a program in the background that changes its terminal.
+    /// Whether this process is in the terminal's foreground. The system stops a background process that changes the terminal's settings.
     private static var isOurs: Bool { isatty(0) == 1 && tcgetpgrp(0) == getpgrp() }
 }

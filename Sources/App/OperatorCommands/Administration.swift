@@ -2,29 +2,29 @@ import CommandParsing
 import FoundationEssentials
 import StatusDocuments
 
-/// Asks a node to change something, and says what came of it.
+/// Sends an operator's command to a node, and prints the outcome.
 struct Administration {
     let node: AskedNode
-    /// Within this the node must have answered.
+    /// The timeout for the node's response.
     let seconds: Double
 
     /// - Parameters:
-    ///   - path: of the API, without a query.
-    ///   - parameters: of the query; those without a value are left out.
-    ///   - body: in JSON.
-    /// - Throws: `CommandFailure` with one line: refused, or not known whether done.
+    ///   - path: the API path, without a query.
+    ///   - parameters: the query parameters. Those without a value are left out.
+    ///   - body: the request body, in JSON.
+    /// - Throws: `CommandFailure` with one line, if the command was refused or its outcome is unknown.
     func perform(_ method: String, _ path: String, _ parameters: [(name: String, value: String?)], body: [UInt8] = []) throws {
         let request = node.request(path + Administration.query(parameters), method: method, body: body)
         print(try Administration.line(HTTPFetch.all([request], within: seconds)[0], of: node))
     }
 
-    /// The parameters that have a value, with a question mark before them; empty without any.
+    /// Builds a query string, with its leading `?`, from the parameters that have a value. Empty if none has one.
     static func query(_ parameters: [(name: String, value: String?)]) -> String {
         let given = parameters.compactMap { name, value in value.map { "\(name)=\(Words.percentEncoded($0))" } }
         return given.isEmpty ? "" : "?" + given.joined(separator: "&")
     }
 
-    /// Who gives a command: the user who ran sudo, or this one.
+    /// The user who gives the command: the one who ran sudo, or else the current user.
     static var user: String? {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         return (["SUDO_USER", "USER"].compactMap { environment[$0] } + [ProcessInfo.processInfo.userName]).first { !$0.isEmpty }
@@ -32,16 +32,16 @@ struct Administration {
 
     static let unknown = "the outcome is unknown. Run 'quorum-exporter status' before you try again"
 
-    /// What to print when it was done.
+    /// The line to print for a successful command. Throws for any other outcome.
     static func line(_ outcome: HTTPOutcome, of node: AskedNode) throws -> String {
         let done = try document(OutcomeDocument.self, outcome, of: node, otherwise: "; " + unknown)
         return done.message.printable + (done.index.map { " (committed at index \($0))" } ?? "")
     }
 
-    /// A node's answer to a question or a command.
+    /// Decodes a node's response to a query or a command.
     ///
-    /// - Parameter consequence: for the end of a message, when the node may have got the request and its answer did not come.
-    /// - Throws: `CommandFailure` with one line, which is the node's own where it refuses.
+    /// - Parameter consequence: appended to the error message if the node may have got the request, but no valid response came.
+    /// - Throws: `CommandFailure` with one line. If the node refuses the request, that line is the node's own message.
     static func document<Document: Decodable>(
         _ type: Document.Type, _ outcome: HTTPOutcome, of node: AskedNode, otherwise consequence: String = ""
     ) throws -> Document {
@@ -51,7 +51,7 @@ struct Administration {
         return document
     }
 
-    /// The body of a 200; otherwise as `document`.
+    /// Returns the body of a response with status 200. Otherwise throws as `document` does.
     static func body(_ outcome: HTTPOutcome, of node: AskedNode, otherwise consequence: String = "") throws -> [UInt8] {
         switch outcome {
         case .failed(let reason) where AskedNode.isUnreached(reason): throw CommandFailure(description: node.explanation(of: reason))
@@ -71,7 +71,7 @@ struct Administration {
         do {
             return try JSONDecoder().decode(type, from: Data(body))
         } catch {
-            // Somebody else's document: to the reader it says nothing.
+            // The body comes from another program, so the decoding error would not help the user.
             return nil
         }
     }

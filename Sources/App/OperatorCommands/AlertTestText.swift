@@ -1,6 +1,6 @@
 import StatusDocuments
 
-/// What `alerts test` makes of the node's response.
+/// Formats the node's response to `alerts test`, and decides whether the test has passed.
 struct AlertTestText {
     let document: AlertingDocument
 

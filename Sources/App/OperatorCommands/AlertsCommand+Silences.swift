@@ -46,7 +46,7 @@ extension AlertsCommand {
         func run() throws { try silenced.perform("DELETE", [], on: options) }
     }
 
-    /// What a silence is about.
+    /// The arguments that select the member, targets or alert of a silence.
     struct Silenced: ParsableArguments {
         @OptionGroup var chosen: MaintenanceCommand.Chosen
         @Flag(help: "All targets instead.") var all: Bool = false

@@ -5,12 +5,11 @@ struct ApplyResult: Encodable {
     /// Whether the active list was replaced, or in a dry run whether it would be.
     let hasChanges: Bool
     let isDryRun: Bool
-    /// As the asked node has compared the lists.
+    /// The differences from the active list, according to the node that was asked.
     let changes: TargetChangesDocument
     /// The log index of the new list.
     let index: UInt64?
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case changes, index
         case hasChanges = "has_changes"

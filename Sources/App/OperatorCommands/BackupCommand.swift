@@ -60,7 +60,7 @@ public struct BackupCommand: ParsableCommand {
         }
     }
 
-    /// Nil when there is no store, or when only a socket is named.
+    /// Reads the store of a stopped node. Returns nil if there is no store, or if only a socket was given.
     private func readStore() throws -> SavedState? {
         guard let path = options.storage() else { return nil }
         do {
@@ -70,7 +70,7 @@ public struct BackupCommand: ParsableCommand {
         }
     }
 
-    /// The file is replaced by a rename, which must not hit a store, a link or a device.
+    /// Whether `file` is missing, empty or an earlier backup. The rename that replaces it must not hit a store, a link or a device.
     private var mayReplace: Bool {
         var found = stat()
         guard unsafe lstat(file, &found) == 0 else { return true }

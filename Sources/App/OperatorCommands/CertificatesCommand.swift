@@ -29,7 +29,7 @@ struct CertificatePlace: ParsableArguments {
     @Flag(help: "Replaces files that exist.")
     var force = false
 
-    /// The name of the authority's files, which no member's may have.
+    /// The base name of the CA's files. No member's files may have this name.
     static let authority = "authority"
 
     init() {}

@@ -4,15 +4,15 @@ import StatusDocuments
 /// worst first.
 struct ClusterText {
     let status: StatusDocument
-    /// The node's view, without a proof; nil when it did not answer that.
+    /// The node's view, without a leadership check. Nil if the node did not send it.
     let view: ViewDocument?
     let colour: TextColour
-    /// Since 1970, for how long a state has lasted.
+    /// The current time since 1970, used to show how long a state has lasted.
     let nowMilliseconds: Int64
-    /// The watched servers that are not simply up; nil when the node did not answer that.
+    /// The targets that are not up, or are flapping or have a warning. Nil if the node did not send them.
     var targets: TargetsDocument?
 
-    /// For `status`.
+    /// The output of `status`.
     var summary: [String] {
         let head = ["MEMBER", "STATE", "ROLE", "NOTE"]
         let rows = members.map { [$0.member, lastingState(of: $0), role(of: $0), note(on: $0)] }
@@ -22,14 +22,14 @@ struct ClusterText {
             + [origin, leader, status.election?.text, guide, log, lag, connections].compactMap { $0?.printable } + sources + alerting
     }
 
-    /// For `members list`: one word for the state, so that programs can read the columns.
+    /// The output of `members list`. The state is one word, so that programs can read the columns.
     var list: [String] {
         let head = ["MEMBER", "ROLE", "STATE", "ADDRESS", "WEB", "ID"]
         return headline(with: memberRows)
             + table(head, members.map { [$0.member, role(of: $0), state(of: $0), $0.address, $0.webURL, $0.id] })
     }
 
-    /// The headline has the reasons.
+    /// The table of the nodes that this node waits for. The reasons are in the headline.
     private var awaited: [String] {
         let rows: [[String]] = (status.waitingFor ?? []).map { [$0.member.printable, $0.address.printable] }
         return rows.isEmpty ? [] : TextColumns.lines([["AWAITED", "ADDRESS"]] + rows)
@@ -37,7 +37,7 @@ struct ClusterText {
 
     private var sources: [String] { (status.targetSources ?? []).map { "Targets from \($0.line)".printable } }
 
-    /// The headline has those that fail.
+    /// The lines about the Alertmanagers that work. The failing ones are in the headline.
     private var alerting: [String] {
         let urls: [String] = (status.alerting?.alertmanagers ?? []).filter { $0.error == nil }.map(\.url)
         return urls.isEmpty ? [] : (["Alerts go to \(Words.list(urls))."] + (status.alerting?.notes ?? [])).map(\.printable)
@@ -58,7 +58,7 @@ struct ClusterText {
         return rows.isEmpty ? [] : [""] + TextColumns.lines([head] + rows.map { $0.map(\.printable) })
     }
 
-    /// The worst problem may be a target's, and then says nothing about the members.
+    /// The members' problems, to print below the headline. The headline shows the worst problem, which may be about a target instead.
     private var memberRows: [FindingDocument] {
         guard let view, let headline = status.headline else { return [] }
         return Headline(status, view, isStarting: false).memberRows(of: headline)
@@ -70,7 +70,7 @@ struct ClusterText {
         return [colour.bold(colour.text(headline.line.printable, level: headline.level))] + others + [""]
     }
 
-    /// In the order of the headline's concerns, then the others by name.
+    /// The members in the order of the headline's concerns, and then the other members by name.
     private var members: [MemberDocument] {
         let concerns = (status.headline?.concerns ?? []).map(\.id)
         let named = concerns.compactMap { id in status.members.first { $0.id == id } }
@@ -93,7 +93,7 @@ struct ClusterText {
 
     private func level(of member: MemberDocument) -> String? { concern(member)?.level }
 
-    /// `unknown` when the view is not the present.
+    /// The member's state, or `unknown` if the view is stale.
     private func state(of member: MemberDocument) -> String { verdict(member)?.state ?? "unknown" }
 
     private func lastingState(of member: MemberDocument) -> String {
@@ -135,7 +135,8 @@ struct ClusterText {
             + (status.isReady ? "" : ", not caught up yet")
     }
 
-    /// Only the leader knows it. A healthy follower lags by an entry for a moment, which is left out.
+    /// The line about replication lag, which only the leader knows.
+    /// A lag under a second is left out, because healthy followers have it too.
     private var lag: String? {
         let lagging: [String] = (view?.members ?? []).compactMap { member in
             guard let seconds = member.lagSeconds, seconds >= 1 else { return nil }

@@ -2,13 +2,13 @@ import FoundationEssentials
 
 /// Reads the API's documents.
 package enum DocumentReader {
-    /// The document of a 200, nil for anything else.
+    /// Decodes the body of a response with status 200. Returns nil for anything else.
     package static func document<Document: Decodable>(_ type: Document.Type, _ outcome: HTTPOutcome) -> Document? {
         guard case .answered(200, let body) = outcome else { return nil }
         do {
             return try JSONDecoder().decode(type, from: Data(body))
         } catch {
-            // Another program has the port, or another version: to the reader it does not answer.
+            // Another program or another version has the port. Treat that like no response.
             return nil
         }
     }

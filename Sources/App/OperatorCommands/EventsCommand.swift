@@ -71,7 +71,8 @@ public struct EventsCommand: ParsableCommand {
     private func period() throws -> (start: Timestamp, end: Timestamp?) {
         let now: Int64 = SystemCalls.wallMilliseconds()
         let given: Timestamp? = try since.map { try Self.time($0, of: "--since", now: now) }
-        // Such a duration names no day, and includes each time of day.
+        // If `--since` is a duration of a day or more, it names no day and includes every time of day.
+        // A time in `--until` then means today.
         let spansDays: Bool = since.flatMap(Self.duration).map { $0 >= .seconds(86_400) } ?? false
         let end: Timestamp? = try until.map { text in
             let isTimeOfDay: Bool = text.contains(":") && text.allSatisfy { $0.isNumber || $0 == ":" }

@@ -14,7 +14,7 @@ package struct HTTPEndpoint: Sendable {
         let description: String
     }
 
-    /// - Parameter options: without any, redirects are not followed.
+    /// - Parameter options: the HTTP client's options. If nil, redirects are not followed.
     package init(origin: String, options: HTTPClientOptions? = nil) {
         var plain = HTTPClientOptions()
         plain.followsRedirects = false

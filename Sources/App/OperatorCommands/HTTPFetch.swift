@@ -6,16 +6,15 @@ import ProbeRuntime
 import StatusDocuments
 import Synchronization
 
-/// What is to be fetched.
 package struct HTTPRequest: Sendable {
     let endpoint: HTTPEndpoint
-    /// Begins with `/`; may have a query.
+    /// The path, which begins with `/` and may have a query.
     let path: String
-    /// Such as `GET`.
+    /// The HTTP method, such as `GET`.
     var method: String
-    /// In JSON; empty for none.
+    /// The request body in JSON, or empty for none.
     var body: [UInt8]
-    /// In bytes.
+    /// The size limit of the response, in bytes.
     var responseLimit = 64 << 20
 
     package init(endpoint: HTTPEndpoint, path: String, method: String = "GET", body: [UInt8] = []) {
@@ -26,10 +25,10 @@ package struct HTTPRequest: Sendable {
     }
 }
 
-/// What came of it.
+/// The result of an `HTTPRequest`.
 package enum HTTPOutcome: Equatable, Sendable {
     case answered(status: Int, body: [UInt8])
-    /// Such as `Connection refused`.
+    /// The request got no response. The value is the reason, such as `Connection refused`.
     case failed(String)
 }
 
@@ -39,8 +38,8 @@ package enum HTTPFetch {
 
     /// - Parameters:
     ///   - requests: at most a few dozen.
-    ///   - seconds: until everything must be there.
-    ///   - isCancelled: asked after each wait; when true, what is not there fails.
+    ///   - seconds: the timeout for all responses.
+    ///   - isCancelled: polled while waiting. Once it returns true, the requests in flight fail.
     /// - Returns: an outcome for each request, in their order.
     package static func all(_ requests: [HTTPRequest], within seconds: Double, isCancelled: () -> Bool = { false }) -> [HTTPOutcome] {
         let (probes, pending) = (OneOffProbes(), DispatchGroup())
@@ -53,7 +52,7 @@ package enum HTTPFetch {
                 pending.leave()
             }
         }
-        // Each request ends at its own timeout.
+        // This loop needs no deadline, because each request has its own timeout.
         while !isCancelled(), pending.wait(timeout: .now() + .milliseconds(50)) == .timedOut {}
         probes.stop()
         pending.wait()

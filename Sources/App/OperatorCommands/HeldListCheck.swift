@@ -8,7 +8,7 @@ package import WatchList
 
 /// The part of `check-config` that needs the cluster's data.
 package enum HeldListCheck {
-    /// Says that the node holds its target files as they are now, or will. Nil when it does not, or knows no cluster.
+    /// A finding if the node holds back its current target files, or will do so. Nil otherwise, or if the node knows no cluster.
     package static func finding(_ configuration: NodeConfiguration, modules: ListModules) -> Finding? {
         guard configuration.watch.protectsList, !configuration.watch.files.isEmpty else { return nil }
         do {

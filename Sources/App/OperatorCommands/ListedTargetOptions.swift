@@ -10,7 +10,7 @@ package struct ListedTargetOptions: ParsableArguments {
     package var name: String?
     @OptionGroup var options: NodeOptions
 
-    /// The probe ends at its own timeout, so this only bounds the wait for a node that hangs.
+    /// The timeout for the node's response. The probe has its own timeout, so this only bounds the wait for a node that hangs.
     private static let budgetSeconds: Double = 150
 
     package init() {}

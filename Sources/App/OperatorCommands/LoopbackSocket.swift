@@ -1,9 +1,9 @@
 import Glibc
 import NameResolution
 
-/// Sockets on addresses of this machine that no other machine reaches.
+/// TCP sockets on loopback addresses.
 package enum LoopbackSocket {
-    /// A socket that does not wait and does not listen yet.
+    /// Creates a bound, non-blocking socket that does not listen yet.
     /// - Parameters:
     ///   - address: such as `127.0.0.1`.
     ///   - port: 0 lets the system choose.
@@ -14,7 +14,7 @@ package enum LoopbackSocket {
         let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
         let descriptor = socket(AF_INET, kind, 0)
         guard descriptor >= 0 else { return nil }
-        // Connections that have ended would otherwise keep a socket that has stopped listening from doing so again.
+        // Without SO_REUSEADDR, closed connections would keep a socket that has stopped listening from listening again.
         var yes: CInt = 1
         unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<CInt>.size))
         guard unsafe host.withSocketAddress(port: port, { unsafe bind(descriptor, $0, $1) }) == 0 else {

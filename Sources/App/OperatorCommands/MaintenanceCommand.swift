@@ -44,7 +44,7 @@ extension MaintenanceCommand {
 
         public func validate() throws {
             _ = try MaintenanceCommand.seconds(duration)
-            // Before the parser reports the second half of an unquoted start as a word too many.
+            // Check `--at` here, before the parser reports the second half of an unquoted date and time as an unexpected argument.
             _ = try at.map(MaintenanceCommand.start)
             guard !reason.isEmpty else { throw ValidationError("--reason: say what is done to the member") }
         }
@@ -60,7 +60,7 @@ extension MaintenanceCommand {
         }
     }
 
-    /// What a maintenance is about.
+    /// The arguments that select the member or targets of a maintenance.
     struct Chosen: ParsableArguments {
         @Argument(help: "The name of the member or target.") var name: String?
         @Option(help: ArgumentHelp("All targets with this label instead. Can be repeated.", valueName: "name=value")) var label: [String] =
@@ -68,7 +68,8 @@ extension MaintenanceCommand {
 
         func validate() throws { _ = try label.map(WatchCommand.label) }
 
-        /// Not in `validate`, which runs before an unknown flag is reported, and would take that flag's value for a name.
+        /// Returns the selection as query parameters. The check for either a name or labels cannot be in `validate`, which runs before an
+        /// unknown flag is reported, and would take that flag's value for a name.
         func query() throws -> [(String, String?)] {
             guard (name == nil) != label.isEmpty else {
                 let cause: String? = name.map { ". \"\($0.printable)\" was taken for a name; a value with spaces needs quotes" }
@@ -123,7 +124,7 @@ extension MaintenanceCommand {
             }
             let found =
                 switch outcomes[1] {
-                // A version without targets.
+                // The node runs a version that has no targets.
                 case .answered(404, _): TargetsDocument(total: 0, targets: [])
                 case .answered, .failed: try Administration.document(TargetsDocument.self, outcomes[1], of: node)
                 }
@@ -140,7 +141,7 @@ extension MaintenanceCommand {
         }
     }
 
-    /// The whole seconds that a duration says.
+    /// Parses the value of `--for` into whole seconds.
     static func seconds(_ text: String) throws(ValidationError) -> Int64 {
         guard let duration = DurationText.parse(text), (.seconds(1)...(.seconds(30 * 86_400))).contains(duration) else {
             throw ValidationError("--for: \"\(text.printable)\" is no duration from 1s to 30d, such as 30m or 2h")
@@ -172,7 +173,7 @@ extension MaintenanceCommand {
         return rows.isEmpty ? [] : TextColumns.lines([["PLANNED", "START", "FOR", "REASON"]] + rows)
     }
 
-    /// Warnings about the plans and windows whose labels select nothing. It asks about the next 20 sets of labels.
+    /// Warnings about the plans and windows whose labels select no target. Only the next 20 sets of labels are checked.
     private static func unmatched(_ planned: [PlannedMaintenanceDocument], at node: AskedNode) -> [String] {
         var asked: [(title: String, request: HTTPRequest)] = []
         for plan in planned where asked.count < 20 && !plan.hasBegun && !asked.contains(where: { $0.title == plan.title }) {

@@ -140,7 +140,7 @@ extension MembersCommand {
     }
 }
 
-/// - Throws: `ValidationError` for what is not `host:port`.
+/// - Throws: `ValidationError` if the address is not `host:port`.
 func checkAddress(_ address: String) throws {
     if let problem = HostAndPort.problem(dialling: address) { throw ValidationError("\"\(address)\" is not host:port: it \(problem)") }
 }

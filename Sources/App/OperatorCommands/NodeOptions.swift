@@ -19,10 +19,10 @@ struct NodeOptions: ParsableArguments {
 
     init() {}
 
-    /// Whether one of the flags is given.
+    /// Whether `--admin.socket` or `--storage.path` is given.
     var isGiven: Bool { adminSocket != nil || storagePath != nil }
 
-    /// Where the socket is.
+    /// The path of the node's admin socket.
     /// - Parameter environment: all variables.
     func socketPath(_ environment: [String: String] = ProcessInfo.processInfo.environment) -> String {
         NodeOptions.socketPath(adminSocket: adminSocket, storagePath: storagePath, environment)
@@ -54,8 +54,8 @@ struct NodeOptions: ParsableArguments {
         return NodeConfiguration.adminSocketPath(inStorage: isService ? serviceStorage : "data/")
     }
 
-    /// Empty unless a `data/` in the current directory hides the installed service. A command never turns to the service by itself,
-    /// because it may be meant for a stopped test node.
+    /// A hint on how to reach the installed service if a `data/` in the current directory hides it, or else empty. A command never falls
+    /// back to the service by itself, because the command may be meant for a stopped test node.
     private var serviceHint: String {
         let withoutData: String = Self.socketPath(adminSocket: adminSocket, storagePath: storagePath, ProcessInfo.processInfo.environment) {
             unsafe $0 == Self.serviceStorage && access($0, F_OK) == 0
@@ -74,12 +74,12 @@ struct NodeOptions: ParsableArguments {
     }
 }
 
-/// A node as a command reaches it.
+/// The node that a command sends its requests to.
 struct AskedNode: Sendable {
-    /// For messages: the socket or the URL.
+    /// The node's name in messages: its socket path or URL.
     let name: String
     let endpoint: HTTPEndpoint
-    /// What stands before every path; empty, or begins with `/`.
+    /// The prefix of every request path. It is empty, or begins with `/`.
     let path: String
     let isSocket: Bool
     /// Which other node the user may have meant, or empty.
@@ -89,12 +89,12 @@ struct AskedNode: Sendable {
         HTTPRequest(endpoint: endpoint, path: self.path + path, method: method, body: body)
     }
 
-    /// Whether the request has never left: nobody was there to take it.
+    /// Whether this failure means that no connection was made, so that the node cannot have got the request.
     static func isUnreached(_ reason: String) -> Bool {
         [ENOENT, ECONNREFUSED, EACCES, ENOTSOCK, ENOTDIR, EAGAIN].contains { SystemCalls.reason($0) == reason }
     }
 
-    /// Why the node did not answer, with what to look for.
+    /// Explains why the node did not respond, and what the user should check.
     func explanation(of reason: String) -> String {
         guard isSocket else {
             let isRefused = reason == SystemCalls.reason(ECONNREFUSED)
@@ -111,7 +111,7 @@ struct AskedNode: Sendable {
     }
 }
 
-/// A command that did not do what it was told; one line.
+/// The failure of a command, with a one-line message.
 package struct CommandFailure: Error, CustomStringConvertible {
     package let description: String
 

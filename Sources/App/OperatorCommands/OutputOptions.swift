@@ -2,7 +2,7 @@ import CommandParsing
 import FoundationEssentials
 import StatusDocuments
 
-/// How a command that reads prints its result.
+/// The output format of a read-only command.
 package struct OutputOptions: ParsableArguments {
     @Flag(name: "json", help: "Prints JSON instead of text.") var isJSON = false
 
@@ -12,7 +12,7 @@ package struct OutputOptions: ParsableArguments {
         for line in isJSON ? [try OutputOptions.json(document)] : lines() { print(line) }
     }
 
-    /// JSON allows some characters that a terminal acts on. They are escaped too.
+    /// Encodes a document for printing. Also escapes the characters that JSON allows but a terminal would act on.
     package static func json(_ document: some Encodable) throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]

@@ -7,7 +7,7 @@ package import Glibc
 package enum PrivateFiles {
     /// The text of a file.
     ///
-    /// - Parameter missing: what to say when there is none.
+    /// - Parameter missing: a hint for the error message if the file does not exist.
     static func read(_ path: String, missing: String?) throws(CommandFailure) -> String {
         do throws(FileProblem) {
             return String(decoding: try ConfigurationFiles.system.read(path), as: UTF8.self)
@@ -17,9 +17,9 @@ package enum PrivateFiles {
         }
     }
 
-    /// Writes files, each in one step, so that a reader never sees half of one. Makes their folder when there is none.
+    /// Writes each file atomically, so that a reader never sees half of one. Creates missing directories.
     ///
-    /// - Parameter replacing: whether files that exist are replaced; nothing is written otherwise when one of them does.
+    /// - Parameter replacing: whether existing files are replaced. If false and one of the files exists, nothing is written.
     package static func write(_ files: [(path: String, text: String, mode: mode_t)], replacing: Bool) throws(CommandFailure) {
         for file in files where !replacing && FileManager.default.fileExists(atPath: file.path) {
             throw CommandFailure(description: "\(file.path) exists already; --force replaces it")
@@ -27,12 +27,12 @@ package enum PrivateFiles {
         for file in files { try write(Array(file.text.utf8), to: file.path, mode: file.mode) }
     }
 
-    /// Replaces the content of a file in one step. It keeps its owner and mode, and a link to it stays. A new file is private, or
-    /// for the group to which its directory is limited.
+    /// Replaces the content of a file atomically. The file keeps its owner and mode, and a symbolic link to it stays. A new file is
+    /// private, unless root creates it in a directory that is limited to a group. That group may then read it.
     static func replace(_ path: String, by bytes: [UInt8]) throws(CommandFailure) {
         var former: stat = stat()
         guard unsafe stat(path, &former) == 0 else {
-            // As in /etc/quorum-exporter, which only root and the node's group may enter.
+            // An example of such a directory is /etc/quorum-exporter, which only root and the node's group may enter.
             let folder: String = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
             let exists: Bool = unsafe stat(folder, &former) == 0
             let isForGroup: Bool = exists && geteuid() == 0 && former.st_mode & 0o017 == 0o010

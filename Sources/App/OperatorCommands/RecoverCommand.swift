@@ -82,12 +82,12 @@ public struct RecoverCommand: ParsableCommand {
         if let problem = recordRecovery(of: name, in: store) { print("The record of events lacks this recovery: \(problem)".printable) }
     }
 
-    /// - Returns: why the event is not in the node's record.
+    /// - Returns: why the event could not be added to the node's record, or nil on success.
     private func recordRecovery(of name: String, in store: StoppedStore) -> String? {
-        // The node's limits are not known here, so these delete nothing.
+        // The node's retention and size limit are not known here, so use limits that delete nothing.
         var record: RecordFile = RecordFile(directory: storagePath, retentionMilliseconds: .max, maximumBytes: .max, node: name)
         defer { record.close() }
-        // The file gets its owner first, because SQLite gives its journals the same one.
+        // Set the file's owner before SQLite opens it, because SQLite gives its journals the same owner.
         let created: Int32 = unsafe open(record.path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if created >= 0 {
             close(created)
@@ -104,7 +104,7 @@ public struct RecoverCommand: ParsableCommand {
     }
 
     private func confirm(_ lines: [String]) throws {
-        // Unbuffered, so that the question is visible behind a pipe too.
+        // Write without buffering, so that the question is visible behind a pipe too.
         _ = SystemCalls.write(lines.joined(separator: "\n") + (isConfirmed ? "\n" : "\n\nRecover? [y/N] "), to: STDOUT_FILENO)
         guard isConfirmed || ["y", "yes"].contains(readLine()?.lowercased()) else {
             throw CommandFailure(description: "not confirmed, so nothing has changed. --yes recovers without asking")

@@ -17,7 +17,7 @@ extension HTTPOutcome {
     }
 }
 
-// The three places from which a command gets the cluster's data.
+// Reads the cluster's data from a backup, a running node, or the store of a stopped node.
 extension SavedState {
     /// - Parameter path: `-` is standard input.
     init(backup path: String) throws { self = try BackupFile.decode(path == "-" ? Self.readStandardInput() : Self.read(path)) }
@@ -28,7 +28,7 @@ extension SavedState {
         try self.init(clusterName: found.cluster, memberName: found.member, stored: found.state)
     }
 
-    /// The copy of a running node, which needs no quorum. Nil when no node listens.
+    /// Fetches the data from a running node, which needs no quorum. Returns nil if no node listens.
     init?(of node: AskedNode, within seconds: Double) throws {
         var request: HTTPRequest = node.request("/api/v1/backup?stored=true")
         request.responseLimit = BackupFile.maximumBytes
@@ -40,9 +40,9 @@ extension SavedState {
         self = try BackupFile.decode(try Administration.body(outcome, of: node))
     }
 
-    /// The store of a node that does not run. Nil when there is none.
+    /// Reads the store of a stopped node. Returns nil if there is no store.
     init?(storagePath: String) throws {
-        // Opening would create the directory.
+        // Check first, because opening the store would create the directory.
         guard unsafe access(storagePath, F_OK) == 0 else { return nil }
         try self.init(in: try StoppedStore(path: storagePath))
     }

@@ -16,7 +16,7 @@ extension SavedState {
         ]
     }
 
-    /// Of the node that had the copy.
+    /// The ID of the node that this copy came from.
     var memberID: NodeID? { view.membership?.members.first { $0.name == memberName }?.id }
 
     var age: String {

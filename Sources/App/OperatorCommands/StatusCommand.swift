@@ -12,14 +12,14 @@ public struct StatusCommand: ParsableCommand {
             leader.
             """)
 
-    /// The web port of a node without options.
+    /// A node's default web port.
     package static let defaultPort = 10_310
 
     @OptionGroup var web: WebOptions
     @OptionGroup var options: NodeOptions
     @OptionGroup var output: OutputOptions
 
-    /// Within this the answer must be there.
+    /// The timeout for the node's response.
     static let budgetSeconds = 5.0
 
     public init() {}
@@ -36,7 +36,7 @@ public struct StatusCommand: ParsableCommand {
             guard !options.isGiven else { throw ValidationError("--url and a socket are two ways to the node; give one") }
             return node
         }
-        // The socket also answers where the web port wants TLS or a password.
+        // Prefer the admin socket, which works even if the web port needs TLS or a password.
         let hasSocket = unsafe access(options.socketPath(), R_OK | W_OK) == 0
         if options.isGiven || hasSocket { return try options.node() }
         return try AskedNode.at(url: "http://127.0.0.1:\(StatusCommand.defaultPort)")
@@ -44,7 +44,7 @@ public struct StatusCommand: ParsableCommand {
 }
 
 extension ClusterText {
-    /// Asks a node.
+    /// Fetches a node's status, its view and its worst targets.
     /// - Throws: `StatusUnavailable`.
     static func asked(of node: AskedNode) throws -> ClusterText {
         let requests = ["/api/v1/status", "/api/v1/view?proven=false", TargetsText.worst].map { node.request($0) }

@@ -8,7 +8,7 @@ struct StopVerdict: Encodable, Equatable {
     let canStop: Bool
     let reason: Reason
     let message: String
-    /// Which verdicts the stop would cost, although the quorum holds.
+    /// A warning about the targets that would have no verdict after the stop, although the quorum holds.
     var warning: String?
 
     enum Reason: String, Encodable {
@@ -20,7 +20,6 @@ struct StopVerdict: Encodable, Equatable {
         case noResponse = "no_response"
     }
 
-    /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case member, reason, message, warning
         case canStop = "can_stop"
@@ -31,7 +30,7 @@ struct StopVerdict: Encodable, Equatable {
     }
 }
 
-/// Puts the question of `members can-stop` to `QuorumReach`, with the members' standing on one node.
+/// Decides `members can-stop`. Gives `QuorumReach` the members' standing as one node sees it.
 struct StopCheck {
     private let status: StatusDocument
     private let view: ViewDocument
@@ -78,7 +77,8 @@ struct StopCheck {
     private var own: String { status.node.member }
     private var voters: [String] { standing.voters.map(\.name) }
 
-    /// A leader before 0.5.0 tells only how many voters may fail. The view then has to say which ones have faults.
+    /// Whether the leader names the lagging voters. A leader before 0.5.0 reports only how many voters may fail, so the faulty ones have to
+    /// be derived from the view.
     private var isToldFaults: Bool { status.tolerance?.lagging != nil }
 
     private func ids(_ names: [String]) -> [NodeID] { names.compactMap(voters.firstIndex).map { NodeID(UInt64($0)) } }
@@ -90,7 +90,7 @@ struct StopCheck {
         return voters.filter { known.contains($0) || slow.contains($0) }
     }
 
-    /// How many more voters a leader before 0.5.0 does not count.
+    /// How many voters besides the `known` ones are faulty, judging by the failure tolerance that a leader before 0.5.0 reports.
     private func unnamed(beside known: [String]) -> Int {
         guard !isToldFaults, let told = status.tolerance?.quorum else { return 0 }
         return max(0, voters.count - known.count - Quorum.majority(of: voters.count) - told)

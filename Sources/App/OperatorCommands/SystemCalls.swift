@@ -1,8 +1,8 @@
 import Glibc
 
-/// What the commands ask of the system, in Swift's words.
+/// Swift wrappers for the system calls that the commands use.
 package enum SystemCalls {
-    /// The words for `errno`.
+    /// The system's message for an `errno` value.
     package static func reason(_ number: Int32 = errno) -> String {
         guard let text = unsafe strerror(number) else { return "error \(number)" }
         return unsafe String(cString: text)
@@ -51,7 +51,7 @@ package enum SystemCalls {
         return unsafe access(target, X_OK) == 0 ? target : link
     }
 
-    /// Waits for a descriptor to have input, or for a signal, at most so long.
+    /// Waits up to `seconds` for input on a descriptor. A signal also ends the wait.
     /// - Returns: whether there is input.
     package static func waitForInput(_ descriptor: CInt, atMost seconds: Double) -> Bool {
         var entry = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)

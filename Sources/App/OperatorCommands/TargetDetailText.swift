@@ -4,7 +4,7 @@ import StatusDocuments
 struct TargetDetailText {
     let detail: TargetDetailDocument
     let colour: TextColour
-    /// Since 1970, for how long the state has lasted.
+    /// The current time since 1970, used to show how long the state has lasted.
     let nowMilliseconds: Int64
 
     var lines: [String] {
@@ -69,7 +69,7 @@ struct TargetDetailText {
         return table(["ADDRESS", "PROBER", "LAST RESULT", "AGE", "CERTIFICATE EXPIRES"], rows.sorted { $0[0] < $1[0] })
     }
 
-    /// Of the probers that have seen one.
+    /// The table of last failures, with a row for each prober that has seen a failure.
     private var failures: [String] {
         let rows: [[String]] = detail.probers.compactMap { prober in
             guard let failure = prober.lastFailure, let recent = prober.recent else { return nil }

@@ -1,24 +1,25 @@
 import StatusDocuments
 
-/// Watched servers as `status` and `watch list` print them.
+/// Targets as `status` and `watch list` print them.
 struct TargetsText {
     let colour: TextColour
-    /// Since 1970, for how long a state has lasted.
+    /// The current time since 1970, used to show how long a state has lasted.
     let nowMilliseconds: Int64
 
-    /// How many lines `status` has for servers.
+    /// The most rows of targets that `status` prints.
     static let shortest = 20
-    /// Asks for the servers that are not simply up. Those that went down together are one group, and so is a rack in maintenance.
+    /// The request path for the targets that are not up, or are flapping or have a warning. Targets that went down together form one group,
+    /// and so does a rack in maintenance.
     static let worst = worstOfFirstVersion + "&state=warning"
-    /// Version 0.1.0 refuses the state `warning`.
+    /// The same request as `worst` for version 0.1.0, which refuses the state `warning`.
     static let worstOfFirstVersion: String = "/api/v1/targets?state=down,unknown,flapping,maintenance&fold=true&limit=\(shortest)"
 
-    /// For `status`: the counts, then the worst ones.
+    /// The targets' part of `status`: the counts, and then the worst targets.
     ///
-    /// - Parameter found: the answer to `worst`; nil when it is not there.
+    /// - Parameter found: the response to `worst`, or nil if there was none.
     func summary(_ summary: TargetsSummaryDocument, _ found: TargetsDocument?) -> [String] {
         let counts = [colour.bold(TargetsText.counts(summary.counts))]
-        // While no state is known, there is no worst one.
+        // While all targets are unknown, none is worse than another, so print only the counts.
         guard let found, summary.counts.unknown < summary.counts.total else { return counts }
         let groups = (found.groups ?? []).prefix(TargetsText.shortest / 2)
         let targets = found.targets.prefix(TargetsText.shortest - groups.count)
@@ -32,10 +33,10 @@ struct TargetsText {
         return counts + [lines[0]] + zip(lines.dropFirst(), rows).map { colour.text($0, level: $1.level) } + more
     }
 
-    /// For `status`, while the node has no present view.
+    /// The counts that `status` prints while the node's view is stale.
     func lastKnown(_ summary: TargetsSummaryDocument) -> String { "Last known states of " + TargetsText.counts(summary.counts) }
 
-    /// Such as `10,000 servers: 23 down, 9,977 up`.
+    /// The counts in one line, such as `10,000 targets: 23 down, 9,977 up`.
     static func counts(_ counts: TargetCountsDocument) -> String {
         let parts = [
             (counts.down, "down"), (counts.unknown, "unknown"), (counts.flapping, "flapping"), (counts.maintenance, "in maintenance"),
@@ -57,7 +58,7 @@ struct TargetsText {
         return ("critical", ["\(group.label) \(group.value)", state, cause + words(group.page)])
     }
 
-    /// Targets that are unknown for one cause are one row, which leaves out a cause that the headline has.
+    /// The rows for targets. Three or more that are unknown for the same cause share a row, which omits the cause if the headline has it.
     private func rows(_ targets: [TargetDocument], obstacle: String?) -> [(level: String, cells: [String])] {
         targets.compactMap { target in
             let alike: [TargetDocument] = targets.filter { $0.state == "unknown" && $0.detail != nil && $0.detail == target.detail }
@@ -95,7 +96,7 @@ struct TargetsText {
         since.map { " for \(Words.span(seconds: Double(nowMilliseconds - $0.milliseconds) / 1_000))" } ?? ""
     }
 
-    /// For `watch list`: a word in each column that programs read.
+    /// The output of `watch list`. The columns that programs read have one word each.
     func list(_ found: TargetsDocument) -> [String] {
         let old = found.isStale ? ["These are the last known states: the node has no present view.", ""] : []
         if let groups = found.groups { return old + list(groups) }

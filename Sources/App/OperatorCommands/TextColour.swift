@@ -7,7 +7,7 @@ package struct TextColour {
 
     package init(isOn: Bool) { self.isOn = isOn }
 
-    /// Coloured when standard output is a terminal, unless `NO_COLOR` is set.
+    /// Turns colours on if standard output is a terminal, unless `NO_COLOR` is set.
     /// - Parameters:
     ///   - environment: all variables.
     ///   - isatty: 1 for a descriptor that is a terminal.

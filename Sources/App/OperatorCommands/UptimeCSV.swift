@@ -22,7 +22,8 @@ enum UptimeCSV {
             + (withNodes ? found.nodes : []).map { line("node", $0) }
     }
 
-    /// A spreadsheet evaluates a cell that starts with one of four signs, also in quotes. An apostrophe before it keeps it text.
+    /// Quotes a text cell.
+    /// A spreadsheet evaluates a cell that starts with `=`, `+`, `-` or `@` even in quotes, so such a cell gets a leading apostrophe.
     private static func text(_ value: String) -> String {
         let scalars: String.UnicodeScalarView = value.printable.unicodeScalars
         let isFormula: Bool = scalars.first { !$0.properties.isWhitespace }.map("=+-@".unicodeScalars.contains) ?? false

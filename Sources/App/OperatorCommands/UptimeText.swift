@@ -19,7 +19,7 @@ enum UptimeText {
         return lines + [""] + table("NODE", found.nodes, periodSeconds: length)
     }
 
-    /// What a reader of the rows alone would miss.
+    /// The caveats that the CSV rows do not show, such as a stale view or a truncated list.
     static func notes(_ found: UptimeDocument) -> [String] {
         let partial: String? = found.coveredSeconds.map { _ in "Uptime \(period(of: found))." }
         return [found.isStale ? staleNote : nil, found.total == 0 ? "no targets found" : partial, found.isCut ? limitNote : nil].compactMap
@@ -38,7 +38,7 @@ enum UptimeText {
         return "from \(from) to \(to) UTC".printable + (part.map { " (the history covers \($0))" } ?? "")
     }
 
-    /// - Parameter periodSeconds: adds a column if a row's history covers less.
+    /// - Parameter periodSeconds: the length of the period. If a row's history covers less, the table gets the column NOT COVERED.
     static func table(_ head: String, _ rows: [UptimeDocument.Row], periodSeconds: Double? = nil) -> [String] {
         let hasGroups = rows.contains { $0.targets != nil }
         let hasGaps: Bool = rows.contains { $0.uncoveredSeconds(of: periodSeconds ?? 0) > 0 }
@@ -71,18 +71,18 @@ enum UptimeText {
         return lines.isEmpty ? [] : ["", "Longest outages", ""] + lines
     }
 
-    /// Only nothing shows 0.
+    /// Formats a number with at most one decimal. A positive value is never rounded to 0.
     private static func tenths(_ value: Double) -> String {
         let tenths: Int = Int((min(max(0, value), 1e12) * 10).rounded())
         return tenths == 0 && value > 0 ? "<0.1" : "\(tenths / 10)" + (tenths % 10 == 0 ? "" : ".\(tenths % 10)")
     }
 
-    /// Only the whole shows 100.
+    /// Formats a ratio as a percentage. A ratio below 1 is never rounded to 100%.
     private static func share(_ ratio: Double) -> String { ratio > 0 ? tenths(ratio < 1 ? min(99.9, 100 * ratio) : 100) + "%" : "-" }
 
     static func span(_ seconds: Double) -> String { seconds <= 0 ? "-" : seconds < 1 ? "<1 s" : Words.span(seconds: seconds) }
 
-    /// Only a period without downtime shows 100.
+    /// Formats an uptime as a percentage with three decimals. Only a period without downtime shows 100.
     static func percent(_ ratio: Double?) -> String {
         guard let ratio else { return "-" }
         let thousandths = ratio >= 1 ? 100_000 : min(99_999, Int((max(0, ratio) * 100_000).rounded()))

@@ -59,7 +59,8 @@ extension WatchCommand {
             if settings?.files?.map(resolved) == [resolved(output)] { try awaitAcceptance(after: state) }
         }
 
-        /// Only a running node says which modules it has.
+        /// Reads the data from the backup, the running node or its store.
+        /// Only a running node also supplies its settings, such as its modules.
         private func source() throws -> (SavedState, ListSettingsDocument?) {
             do {
                 if let backup { return (try SavedState(backup: backup), nil) }
@@ -81,7 +82,8 @@ extension WatchCommand {
             }
         }
 
-        /// An edit that came before the node has read this content would be held, as an edit of the former one.
+        /// Waits until the cluster has accepted the exported file. If the user edited the file before the node has read it, the change
+        /// would count as an edit of the former content, and be held back.
         private func awaitAcceptance(after first: SavedState) throws {
             let deadline: Double = SystemCalls.monotonicSeconds() + limit.timeout
             var state: SavedState? = first

@@ -79,7 +79,7 @@ extension WatchCommand {
         @OptionGroup var output: OutputOptions
 
         private static let secondsBetweenLines: Double = 10
-        /// For a request that takes no work, so that a node which hangs is noticed soon.
+        /// The timeout for the first request, which costs the node no work. It is short, so that a hung node is noticed soon.
         private static let firstResponseSeconds: Double = 30
 
         public init() {}
@@ -88,7 +88,8 @@ extension WatchCommand {
 
         public func run() throws {
             let settings = Result { try listSettings() }
-            // Errors in the files come first, also without a node. With a module file, no module's name is an error.
+            // Report errors in the files first, even if no node responds.
+            // In that case assume a module file, so that any module name is valid.
             let modules: ListModules = if case .success(let known) = settings { known?.listModules ?? .builtIn } else { .allInFile }
             let (list, warnings) = try WatchCommand.read(files, allowsEmpty: allowsEmpty, modules: modules)
             let isPlain = list.targets.allSatisfy { $0.module == nil && $0.intervalMilliseconds == nil && $0.timeoutMilliseconds == nil }
@@ -111,14 +112,14 @@ extension WatchCommand {
                 return try output.write(result, or: result.dryRunLines)
             }
             if !changes.isEmpty, !output.isJSON { print(changes.words) }
-            // This node's copy may be old, so only the leader can say that the list is active already.
+            // Send the list even without changes. The node's copy may be old, so only the leader can say that the list is active already.
             let applied = response(to: node.request("/api/v1/targets", method: "POST", body: body), while: "the cluster stores the list")
             let line = try Administration.line(applied, of: node)
             let result: ApplyResult = ApplyResult(changes, done: try Administration.document(OutcomeDocument.self, applied, of: node))
             try output.write(result, or: [changes.isEmpty && !result.hasChanges ? changes.words : line])
         }
 
-        /// Says on the standard error what it waits for.
+        /// Sends the request, and prints progress lines to standard error while waiting for the response.
         private func response(to request: HTTPRequest, while activity: String) -> HTTPOutcome {
             let start: Double = SystemCalls.monotonicSeconds()
             var next: Double = Self.secondsBetweenLines
@@ -130,7 +131,7 @@ extension WatchCommand {
             }[0]
         }
 
-        /// Nil for a node that knows no modules, and would ignore them.
+        /// Fetches the node's settings for target lists. Returns nil if the node is too old to know modules, and would ignore them.
         private func listSettings() throws -> ListSettingsDocument? {
             let node = try options.node()
             let outcome = HTTPFetch.all([node.request("/api/v1/targets/settings")], within: min(timeout, Self.firstResponseSeconds))[0]
@@ -141,11 +142,11 @@ extension WatchCommand {
 
     /// Reads the whole list.
     ///
-    /// - Throws: `CommandFailure` with a line for each mistake.
+    /// - Throws: `CommandFailure` with a line for each error.
     static func read(_ files: [String], allowsEmpty: Bool, modules: ListModules = .builtIn) throws(CommandFailure) -> (
         list: TargetListDocument, warnings: [String]
     ) {
-        // A file that is missing would otherwise take its servers out of the list.
+        // Refuse a missing file, because its targets would otherwise be removed from the list.
         for file in files where !file.contains(where: "*?[".contains) && WatchFiles(patterns: [file]).paths().isEmpty {
             throw CommandFailure(description: "\(file): there is no such file")
         }
@@ -169,7 +170,7 @@ extension WatchCommand {
         _ = unsafe bytes.withUnsafeBytes { unsafe write(STDERR_FILENO, $0.baseAddress, $0.count) }
     }
 
-    /// `name:value`, as the API has it.
+    /// Converts the `name=value` of `--label` to the API's `name:value`.
     static func label(_ text: String) throws(ValidationError) -> String {
         guard let mark = text.firstIndex(of: "="), mark != text.startIndex else {
             throw ValidationError("--label: \"\(text.printable)\" is not name=value, such as rack=r7")

@@ -17,7 +17,7 @@ struct WebOptions: ParsableArguments {
         if url == nil, clientFile != nil { throw ValidationError("--http.config.file needs --url") }
     }
 
-    /// Nil without `--url`.
+    /// The node at `--url`, or nil without that flag.
     func node() throws -> AskedNode? {
         do {
             return try url.map { try AskedNode.at(url: $0, options: clientFile.map { try HTTPClientOptions(file: $0) }, looksUp: true) }
@@ -28,13 +28,13 @@ struct WebOptions: ParsableArguments {
 }
 
 extension AskedNode {
-    /// - Throws: `ValidationError` for what is no URL of a node.
+    /// - Throws: `ValidationError` if the text is not a valid URL for a node.
     static func at(url text: String, options: HTTPClientOptions? = nil, looksUp: Bool = false) throws -> AskedNode {
         let invalid = "--url: \"\(text)\" is not http://host:port or https://host:port with an optional path"
         guard let url = HTTPURL(text), !text.contains(where: " ?#".contains), !url.host.contains(":") || text.contains("[") else {
             throw ValidationError(invalid)
         }
-        // Every user of the machine can read a command line.
+        // Refuse credentials in the URL, because every user of the machine can read a command line.
         guard url.credentials == nil else { throw ValidationError(invalid + ". A password belongs in --http.config.file") }
         // `origin` lacks the zone of an IPv6 address.
         var endpoint = HTTPEndpoint(
@@ -48,7 +48,7 @@ extension AskedNode {
         return AskedNode(name: text, endpoint: endpoint, path: path, isSocket: false)
     }
 
-    /// What a secured web port means by a status; nil for any other.
+    /// Explains an HTTP status with which the web port demands TLS or a password. Returns nil for any other status.
     func explanation(ofStatus status: Int) -> String? {
         guard !isSocket, status == 401 || status == 400 && endpoint.origin.hasPrefix("http:") else { return nil }
         if status == 401, endpoint.client.options.authorization != nil { return "\(name): refuses the credentials of --http.config.file" }

@@ -6,7 +6,7 @@ import Foundation
 import OperatorCommands
 import Remarks
 
-/// `quorum-exporter check-config`: finds the mistakes that `serve` would end with.
+/// `quorum-exporter check-config`: finds the errors that would make `serve` exit.
 struct CheckConfig: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check-config", abstract: "Checks the configuration without starting a node.",
@@ -101,7 +101,7 @@ struct CheckConfig: ParsableCommand {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         let variables: [String] = InstalledService.options(in: environment)
         guard flags.isEmpty, variables.isEmpty else {
-            // A shell may have such a variable for other commands.
+            // Warn, because the shell may set a `QUORUM_` variable only for other commands.
             if flags.isEmpty, !variables.contains("QUORUM_CONFIG_FILE"), InstalledService.exists {
                 notes.append("warning: the installed service was not checked, because this shell sets \(variables.joined(separator: ", "))")
             }

@@ -2,7 +2,7 @@ import ExporterConfiguration
 import Foundation
 import OperatorCommands
 
-/// The node of a container, as a command sees it that `docker exec` or `kubectl exec` has started there.
+/// Finds a container's node from a command that `docker exec` or `kubectl exec` has started in that container.
 enum ContainerNode {
     /// Gives this process the node's variables and working directory, which an entrypoint script may have set.
     ///

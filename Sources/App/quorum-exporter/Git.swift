@@ -4,17 +4,17 @@ import Foundation
 struct Git: Sendable {
     let directory: String
 
-    /// Git does not respond in a repository of another user, for example under sudo.
+    /// A warning if git does not respond inside a repository. That happens in another user's repository, for example under sudo.
     var refusal: String? {
         guard isRepository, ask([".gitignore"]) == nil else { return nil }
         return "Warning: git does not say what it would take from \(directory), so a secret may go unnoticed. 'git status' there says why."
     }
 
-    /// Nil without git or a repository.
+    /// The paths that git tracks or would add. Nil without git or a repository.
     func taken(_ paths: [String]) -> [String]? {
         if let all = ask(paths) { return all }
         guard ask([".gitignore"]) != nil else { return nil }
-        // Git refuses the whole question for one path behind a link or in a submodule.
+        // Ask for each path separately, because git refuses the whole query if one path is behind a link or in a submodule.
         return paths.filter { path in ask([path]).map { !$0.isEmpty } ?? isTakenBySubmodule(path) }
     }
 
@@ -32,10 +32,10 @@ struct Git: Sendable {
         return !isBehindLink && parent.ask([file.lastPathComponent])?.isEmpty == false
     }
 
-    /// Source: git-check-ignore(1), which takes a tracked file as not ignored.
+    /// The paths that git does not ignore, or nil if git fails. Source: git-check-ignore(1), which takes a tracked file as not ignored.
     private func ask(_ paths: [String]) -> [String]? {
         let command: [String] = ["git", "-C", directory, "-c", "core.fsmonitor=", "-c", "core.quotePath=false", "check-ignore", "--"]
-        // A hook has these variables, and with them git would take the directory for the top of the hook's working tree.
+        // Unset the variables that a git hook inherits. With them, git would take this directory for the top of the hook's working tree.
         let unset: [String] = isRepository ? ["env", "-u", "GIT_DIR", "-u", "GIT_WORK_TREE", "-u", "GIT_INDEX_FILE"] : []
         guard let run = ProgramRun(unset + command + paths), run.exitStatus <= 1 else { return nil }
         let ignored: Set<Substring> = Set(run.output.split(separator: "\n"))

@@ -147,7 +147,7 @@ struct InitCommand: ParsableCommand {
         return ["Warning: files such as \(path)/\(first) have wrong modes, which cannot be changed."]
     }
 
-    /// With the directories that become empty.
+    /// Removes a file, and the directories that become empty as a result.
     private func remove(_ file: String) throws {
         var parts: [Substring] = file.split(separator: "/")
         repeat {
@@ -160,7 +160,7 @@ struct InitCommand: ParsableCommand {
         do {
             return try FileManager.default.contentsOfDirectory(atPath: path).allSatisfy(harmless.contains)
         } catch {
-            // A file, or a directory that may hold anything.
+            // The path is a file, or an unreadable directory that may hold anything.
             return false
         }
     }

@@ -1,9 +1,9 @@
 import Foundation
 import Glibc
 
-/// Ends this process in an orderly way when its standard input ends.
+/// Shuts this process down cleanly when its standard input ends.
 enum InputWatch {
-    /// Starts a thread that waits for the end of the input and then sends this process SIGTERM. What comes before is ignored.
+    /// Starts a thread that discards the input, and sends this process SIGTERM when the input ends.
     static func start() {
         Thread.detachNewThread {
             var byte: UInt8 = 0
@@ -18,11 +18,10 @@ enum InputWatch {
 
 /// The standard error stream.
 enum StandardError {
-    /// How long a reader may take for one part of a text.
+    /// How long each write may wait for a slow reader.
     private static let patienceMilliseconds: CInt = 1_000
 
-    /// Writes a text and a newline. Gives up when the text cannot be written, or when the other end of a pipe does not read: the process is
-    /// about to end, and must end.
+    /// Writes a text and a newline. Gives up if the write fails or a pipe is not read, because nothing may keep the process from exiting.
     static func write(_ text: String) {
         var rest = Array((text + "\n").utf8)[...]
         while !rest.isEmpty {

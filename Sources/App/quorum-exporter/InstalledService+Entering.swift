@@ -2,7 +2,8 @@ import ExporterConfiguration
 import Glibc
 
 extension InstalledService {
-    /// Gives this process the service's variables, directory and, when it is root, user. It then finds and lacks the same files.
+    /// Gives this process the service's variables and working directory. If run by root, also switches to the service's user. The process
+    /// can then read the same files as the service.
     ///
     /// - Returns: the file system as the service sees it, and a warning if this process has another user.
     func enter() throws(ConfigurationMistakes) -> (files: ConfigurationFiles, warning: String?) {

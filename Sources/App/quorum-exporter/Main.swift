@@ -4,11 +4,11 @@ import Glibc
 import OperatorCommands
 import Redaction
 
-/// The program: arguments to commands, errors to exit statuses, nothing else.
+/// The entry point, which only turns arguments into commands, and errors into exit statuses.
 @main
 enum Main {
     static func main() async {
-        // A reader that goes away is an error of that write, not the end of the process.
+        // A write to a closed pipe should fail with an error, instead of terminating the process.
         _ = signal(SIGPIPE, SIG_IGN)
         do {
             try await run(QuorumExporter.parseAsRoot(CommandRouting.withCommand(Array(arguments.dropFirst()))))
@@ -20,7 +20,7 @@ enum Main {
         }
     }
 
-    /// Off the main thread, which then stays free to receive signals.
+    /// Runs the command off the main thread, which then stays free to receive signals.
     @concurrent private static func run(_ command: any ParsableCommand) async throws { try await command.execute() }
 
     /// The program's name and its arguments. Swift's own `CommandLine.arguments` is empty where /proc is not mounted, for example in a

@@ -2,7 +2,7 @@ import CommandParsing
 import ExporterConfiguration
 
 extension OptionTable {
-    /// A node's flags, as shells offer them.
+    /// A node's flags, for shell completion.
     static var summaries: [OptionSummary] {
         all.flatMap { option -> [OptionSummary] in
             let help: String = option.help.filter { $0 != "`" }

@@ -54,7 +54,7 @@ struct Probe: AsyncParsableCommand {
 
     @OptionGroup var output: OutputOptions
 
-    /// Before any thread is started, as in `serve`.
+    /// Runs the system checks of `serve` before any thread is started, and then checks the arguments.
     func validate() throws {
         try Serve().validate()
         guard (target == nil) != (listed.name == nil) else {

@@ -4,15 +4,15 @@ import OperatorCommands
 
 /// One run of a program on the `PATH`, such as git.
 struct ProgramRun {
-    /// 127 if the program is not installed.
+    /// The exit status, which is 127 if the program is not installed.
     let exitStatus: Int32
-    /// With its errors.
+    /// The program's standard output and standard error.
     let output: String
 
     private static let timeoutSeconds: Double = 10
     private static let maximumOutputBytes: Int = 1 << 20
 
-    /// Nil if the program cannot be started, or does not exit in time.
+    /// Runs the program and waits for it. Returns nil if it cannot be started, or does not exit in time.
     init?(_ arguments: [String], input: [UInt8] = []) {
         let (source, sink): (Int32, Int32) = (quorum_memory_file(), quorum_memory_file())
         defer { for descriptor in [source, sink] where descriptor >= 0 { close(descriptor) } }

@@ -3,7 +3,7 @@ import DemoCluster
 import ExporterNode
 import OperatorCommands
 
-/// `quorum-exporter`: its commands.
+/// The root command, which lists the subcommands.
 struct QuorumExporter: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "quorum-exporter",

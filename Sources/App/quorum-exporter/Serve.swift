@@ -22,7 +22,7 @@ struct Serve: AsyncParsableCommand {
     @Argument(passingThrough: OptionTable.summaries)
     var flags: [String]
 
-    /// Before any thread is started: the library that runs them ends the process where /proc is missing.
+    /// Checks the system before any thread is started, because the threading library terminates the process if /proc is missing.
     func validate() throws {
         do throws(ConfigurationMistakes) {
             try Exporter.checkSystem()
@@ -53,7 +53,8 @@ struct Serve: AsyncParsableCommand {
         guard exitStatus == 0 else { throw ExitCode(exitStatus) }
     }
 
-    /// systemd sets `STATE_DIRECTORY`, which tells the installed service from a node that was started beside it.
+    /// The file access for loading the configuration, which allows for the sandbox if this process is the installed service. systemd sets
+    /// `STATE_DIRECTORY`, which distinguishes that service from a node that was started beside it.
     private static func files(_ environment: [String: String]) -> ConfigurationFiles {
         guard let directory = environment["STATE_DIRECTORY"],
             case .success(let service?) = Result(catching: InstalledService.onThisMachine), service.stateDirectory == directory
@@ -62,8 +63,8 @@ struct Serve: AsyncParsableCommand {
     }
 }
 
-/// `quorum-exporter demo-node`: `serve`, but ending with whoever holds the other end of its standard input. The demo starts its nodes
-/// so; they end even when the demo is killed.
+/// `quorum-exporter demo-node`: like `serve`, but exits when its standard input is closed. The demo starts its nodes this way, so that they
+/// exit even if the demo is killed.
 struct DemoNode: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "A node of the demo.", shouldDisplay: false)
 

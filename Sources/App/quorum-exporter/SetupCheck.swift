@@ -45,7 +45,7 @@ struct SetupCheck {
         notes.append("Checked the target list \(list), which has \(count == 1 ? "1 target" : "\(count) targets").")
     }
 
-    /// Machines with different settings can have the same lines.
+    /// Joins the lines without duplicates, because machines with different settings can produce the same line.
     private static func text(_ lines: [String]) -> String {
         var seen: Set<Substring> = []
         return lines.flatMap { $0.split(separator: "\n") }.filter { seen.insert($0).inserted }.map { String($0).printable }
@@ -54,7 +54,7 @@ struct SetupCheck {
 }
 
 extension SetupChange {
-    /// What git and amtool say, where they are installed.
+    /// The warnings from git and amtool, if those are installed.
     func outsideWarnings(in path: String) -> [String] {
         let verdict: String? = amtoolCheck.flatMap { check in
             ProgramRun(["amtool", "check-config", "/dev/stdin"], input: check.configuration).flatMap { check.warning(from: $0.output) }
