@@ -1,8 +1,8 @@
 /// The oldest Alertmanager that can run a configuration.
 struct AlertmanagerRequirement: Comparable, Sendable {
-    /// Of version 0.x.
+    /// The minor version: 25 means Alertmanager 0.25.
     let minor: Int
-    /// What to tell somebody who has an older one. It has no character that a shell expands between quotes.
+    /// The message for a user with an older Alertmanager. It has no character that a shell expands between quotes.
     let reason: String
 
     static let base: AlertmanagerRequirement = AlertmanagerRequirement(minor: 25, reason: "These files need Alertmanager 0.25 or later.")

@@ -6,44 +6,45 @@ import StatusDocuments
 ///     let routes = try AlertmanagerRoutes(pages: [try Receiver("pagerduty:KEY")], heartbeat: url)
 ///     print(routes.whole)
 struct AlertmanagerRoutes: Sendable {
-    /// The highest of all receivers.
+    /// The oldest Alertmanager that supports all receivers.
     let requirement: AlertmanagerRequirement
-    /// For the user: each receiver's format, and what is unlikely to work.
+    /// Notes for the user about each receiver's format, and about what is unlikely to work.
     let notes: [String]
-    /// Those of the notes that are about an owner who will not get the pages that were meant.
+    /// The notes about owners who will not get the pages meant for them.
     let ineffective: [String]
     /// Whether a receiver is written in Alertmanager's own syntax.
     let hasOwnSyntax: Bool
     private var route: [String]
     private let owners: [OwnerRoute]
-    /// Each with the indented lines below its name.
+    /// Each receiver's name, and the YAML lines below that name.
     private let receivers: [(name: String, lines: [String])]
     private let inhibitRules: [String]
     /// The receivers of the user's own Alertmanager, by the names of the generated ones that they replace.
     private let existing: [String: String]
 
-    /// An existing Alertmanager may have an `alertmanager.tmpl` of its own.
+    /// The template's file name for an existing Alertmanager, which may already have an `alertmanager.tmpl`.
     static let mergedTemplateName: String = "quorum.tmpl"
-    /// A peer waits this long for each earlier one, and then sends the alerts as they were before. The last of seven must be done within
-    /// the routes' `group_interval`, or it fires again what the first has resolved.
+    /// The flags for an Alertmanager with peers. A peer waits `peer-timeout` for each earlier peer, and then sends the alerts as they were
+    /// before the wait. The last of seven must finish within the routes' `group_interval`, or it fires again what the first has resolved.
     ///
-    /// After a power cut, gossip over TLS goes into dead connections for minutes. An exchange of the whole state dials anew, so it has to
-    /// happen within that wait.
+    /// After a power cut, gossip over TLS goes into dead connections for minutes. An exchange of the whole state opens a new connection, so
+    /// `pushpull-interval` has to be shorter than that wait.
     static let peerFlags: [String] = ["--cluster.peer-timeout=5s", "--cluster.pushpull-interval=2s"]
-    /// Alertmanager saves which notifications it has sent only this often, and at an orderly stop. Without that, it sends no resolve.
+    /// Alertmanager saves its log of sent notifications only at this interval, and at a clean shutdown. If an alert is missing from that
+    /// log, Alertmanager sends no resolved notification for it.
     static let savingFlag: String = "--data.maintenance-interval=15s"
 
     private static let targetWarnings: String =
         #"alertname=~"QuorumServer(\#(WarningRow.all.map { $0.alert.trimmingPrefix("QuorumServer") }.joined(separator: "|")))""#
     private static let waiting: String = #"alertname="\#(WarningRow.waiting.alert)""#
-    /// It follows the route of targets with a lower severity.
+    /// The comment in the bundled routes that follows the route for targets with a lower severity.
     private static let ownersHeading: String = "# Add a route for each owner"
-    /// It follows the route of such targets that wait for a parent.
+    /// The comment in the bundled routes that follows the route for lower-severity targets that wait for a parent.
     private static let waitingHeading: String = "# Other targets that have waited"
     private static let maximumDestinations: Int = 16
     private static let ownersExample: String = #"# - {matchers: [team="db"], receiver: db-pager}"#
 
-    /// - Parameter warnings: by default the same as `pages`.
+    /// - Parameter warnings: the receivers of warnings, by default the same as `pages`.
     init(
         pages: [Receiver], warnings: [Receiver]? = nil, owners: [OwnerRoute] = [], heartbeat: ReceiverURL? = nil,
         existingSwitch: String? = nil, defaults: ReceiverDefaults = ReceiverDefaults()
@@ -52,7 +53,7 @@ struct AlertmanagerRoutes: Sendable {
         route = try Self.block(under: "route:", in: example)
         inhibitRules = try Self.block(under: "inhibit_rules:", in: example)
         guard route.contains(where: { $0.hasSuffix(Self.ownersExample) }) else { throw SetupError("the bundled routes lack the owners") }
-        // Somebody must get the warning that stands in for a page.
+        // `QuorumServerWaiting` stands in for a page, so it goes to the pager if nobody gets warnings.
         if warnings?.isEmpty == true, let waiting = route.firstIndex(where: { $0.contains(Self.waiting) }) {
             route[waiting + 1].replace("receiver: tickets", with: "receiver: pager")
         }
@@ -128,7 +129,8 @@ struct AlertmanagerRoutes: Sendable {
         """
     }
 
-    /// The same as one route that takes only this program's alerts, with receivers whose names clash with no others.
+    /// The configuration to merge into an existing Alertmanager. One route takes only this program's alerts, and the receivers' names have
+    /// a prefix, so that they clash with no others.
     var toMerge: String {
         """
         # Add each of these four lists to the same list in your Alertmanager's configuration, and copy the template beside it.
@@ -152,7 +154,8 @@ struct AlertmanagerRoutes: Sendable {
     }
 
     private func routeLines(prefix: String) -> [String] {
-        // The first match wins for warnings too, so an earlier owner without the key keeps its targets' warnings from a later one.
+        // The first matching owner wins for warnings too. So an earlier owner without `warnings` also needs a route, which keeps its
+        // targets' warnings from a later owner.
         let warned: ArraySlice<OwnerRoute> = owners.prefix(owners.lastIndex { $0.warnings != nil }.map { $0 + 1 } ?? 0)
         let named: (String) -> String = { existing[$0] ?? prefix + $0 }
         let lines: [String] = route.flatMap { line -> [String] in
@@ -173,13 +176,13 @@ struct AlertmanagerRoutes: Sendable {
 
     private func receiverLines(prefix: String) -> [String] {
         receivers.flatMap { name, lines -> [String] in
-            // YAML would read an owner called `no` or `007` as something else.
+            // Quote an owner's name, because YAML would not read `no` or `007` as a string.
             let isOwner: Bool = owners.contains { $0.name == name }
             return ["  - name: " + (isOwner ? yamlText(prefix + name) : prefix + name)] + lines.map { "    " + $0 }
         }
     }
 
-    /// A list for each integration.
+    /// The receivers as YAML lines, with one `NAME_configs` list for each integration.
     private static func lines(_ receivers: [Receiver], isUrgent: Bool, _ defaults: ReceiverDefaults) throws(SetupError) -> [String] {
         guard receivers.count <= maximumDestinations else {
             throw SetupError("\(receivers.count) receivers get the same notifications; allowed: at most \(maximumDestinations)")
@@ -196,8 +199,9 @@ struct AlertmanagerRoutes: Sendable {
         return lines
     }
 
-    /// Alertmanager counts failures by integration. Only with one of its own can a node tell a dead switch from a dead pager.
-    /// Each of these posts JSON to any URL, and takes any response with a status of 2xx.
+    /// The YAML lines of the heartbeat's receiver, if possible with an integration that no other receiver uses. Alertmanager counts
+    /// failures by integration, so only then can a node tell a failing dead man's switch from a failing pager. Each of the `choices` posts
+    /// JSON to any URL, and accepts any 2xx response.
     private static func lines(heartbeat: ReceiverURL?, apartFrom people: [Receiver], _ defaults: ReceiverDefaults) -> [String] {
         let url: String = yamlText(heartbeat?.text ?? "https://switch.example/quorum")
         let choices: [(integration: String, settings: String)] = [

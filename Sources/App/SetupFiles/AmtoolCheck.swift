@@ -1,8 +1,8 @@
 import Redaction
 
-/// What `amtool check-config` gets to judge, and how its verdict is told.
+/// Prepares the input of `amtool check-config`, and turns its output into a warning.
 public struct AmtoolCheck {
-    /// It has the receivers' secrets.
+    /// The configuration to check, which contains the receivers' secrets.
     public let configuration: [UInt8]
     private let plan: SetupPlan
     private let values: [String]
@@ -13,15 +13,15 @@ public struct AmtoolCheck {
             return nil
         }
         var whole: YAMLValue = try YAMLValue.read(file.bytes, path: path)
-        // They are not at their paths on this machine.
+        // Leave out the templates, because their files are not at those paths on this machine.
         whole["templates"] = nil
-        // Routes to merge can name receivers that only the user's own configuration has.
+        // Replace the routes to merge, because they can name receivers that only the user's own configuration has.
         if !plan.runsAlertmanager { whole["route"] = .map([YAMLValue.Entry(key: "receiver", value: .text("quorum-nobody"))]) }
         values = Self.texts(in: whole)
         (configuration, self.plan) = (Array(whole.lines.joined(separator: "\n").utf8), plan)
     }
 
-    /// Only a warning, because the machines may have a later Alertmanager. Nil unless amtool has refused the configuration.
+    /// Returns a warning if amtool has refused the configuration. It is not an error, because the machines may have a later Alertmanager.
     public func warning(from output: String) -> String? {
         guard let start = output.firstRange(of: "FAILED: ") else { return nil }
         let lines: [Substring] = Redaction.message(String(output[start.upperBound...]), about: values).split(separator: "\n")
@@ -37,7 +37,7 @@ public struct AmtoolCheck {
         value.text.map { [$0] } ?? (value.isMap ? value.entries.map(\.value) : value.items).flatMap(texts)
     }
 
-    /// With a key in place of a line's number, and without the values that amtool quotes.
+    /// Rewrites a line of amtool's output: replaces a line number by the key on that line, and masks the quoted values.
     private func readable(_ line: Substring) -> String {
         let masked: String = String(line.drop { $0 == " " }).replacing(/`.*`/, with: "xxxxx")
             .replacing(/(receiver |interval )?"(?:[^"\\]|\\.)*"/) { $0.output.1 == nil ? "xxxxx" : String($0.output.0) }

@@ -2,20 +2,21 @@ import DocumentFiles
 
 /// The files beside setup.yml that one machine's settings name, and the files that those name in turn.
 ///
-/// A relative path must lie beside setup.yml. A path in `destination` is copied if it does, and is otherwise the machine's own.
+/// A file with a relative path must lie beside setup.yml. A file with a path inside `destination` is copied if it lies there too. Otherwise
+/// the machine must have its own copy.
 struct Attachments {
     private let directory: SetupDirectory
-    /// Such as `/etc/quorum-exporter`.
+    /// The directory on the machine that gets the files, such as `/etc/quorum-exporter`.
     private let destination: String
-    /// The names there that `init` writes itself.
+    /// The names of the files in `destination` that `init` generates.
     private let generated: [String]
-    /// Directories of the set-up, whose keys must not travel.
+    /// The set-up's own directories. Nothing may be copied from them, because they hold private keys.
     private let forbidden: [String]
-    /// Relative to `destination`.
+    /// The files to copy, with paths relative to `destination`.
     private(set) var files: [SetupFile] = []
-    /// Paths that the machine must have by itself.
+    /// The paths of the files that are not copied, so that the machine needs its own.
     private(set) var absent: [String] = []
-    /// The files that a check does without, relative to `destination`.
+    /// The missing files that `--check` skips, relative to `destination`.
     private(set) var skipped: [String] = []
     /// The paths of the `files` that are a secret as a whole, such as a `password_file`.
     private(set) var credentials: [String] = []
@@ -55,9 +56,9 @@ struct Attachments {
         return destination + "/" + name
     }
 
-    /// Adds the values of all keys such as `ca_file` in a file that was added.
+    /// Adds the files that an already added file names with keys such as `ca_file`.
     ///
-    /// - Parameter allowsRelative: whether its reader starts relative paths at the file's directory.
+    /// - Parameter allowsRelative: whether the program that reads the file resolves relative paths against the file's directory.
     mutating func addFiles(namedIn path: String, allowsRelative: Bool) throws(SetupError) {
         guard let file = file(at: path) else { return }
         let base: String = file.path.lastIndex(of: "/").map { String(file.path[...$0]) } ?? ""
@@ -73,7 +74,7 @@ struct Attachments {
         }
     }
 
-    /// By the paths of the `files` with a secret: its lines, or none if the whole file is one.
+    /// The numbers of the lines with secrets, for each of the `files` that has any. An empty list means that the whole file is secret.
     var secrets: [String: [Int]] {
         files.reduce(into: [:]) { found, file in
             found[file.path] = credentials.contains(file.path) ? [] : SecretSearch.lines(in: file.bytes, readsKeys: true)
@@ -96,10 +97,11 @@ struct Attachments {
             && !path.split(separator: "/").contains("..")
     }
 
-    /// A checkout lacks the files that git ignores. A file that git should have, or a typing error, is still an error.
+    /// Lets `--check` skip a missing file, because a checkout lacks the files that git ignores. Still throws if git should have the file,
+    /// or if the name looks like a typing error.
     private mutating func skip(_ name: String, at place: String) throws(SetupError) {
         let ignore: GitIgnore = try GitIgnore(in: directory)
-        // A certificate may be committed, while its key has nearly the same name.
+        // Do not take a `.key` for a typing error, because its certificate may be committed under nearly the same name.
         let meant: String? = ignore.taken.filter { !GitIgnore.jobPaths.contains($0) }.first {
             NearestName.edits(from: name, to: $0) <= 2 && !name.hasSuffix(".key")
         }

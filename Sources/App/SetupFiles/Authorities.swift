@@ -1,20 +1,20 @@
 import Certificates
 import Glibc
 
-/// The CAs of a set-up, and the certificates that they have issued. Each CA admits only to its own port.
+/// The CAs of a set-up, and the certificates that they have issued. Each CA's certificates give access to only one port.
 struct Authorities {
     private let directory: SetupDirectory
     private let now: Int64
     private var all: [Kind: CertificateAuthority] = [:]
-    /// The files of the CAs that the directory lacked.
+    /// The files of the CAs that were created because the directory lacked them.
     private(set) var created: [SetupFile] = []
     /// The paths of the certificates that were issued.
     private(set) var issued: [String] = []
-    /// Nil if the directory has no such file.
+    /// The content of `ca.fingerprints`, or nil if the file is missing or names no CA.
     let recorded: AuthorityFingerprints?
-    /// Of the CAs that are in use.
+    /// The fingerprints of the CAs that are in use.
     private(set) var fingerprints: AuthorityFingerprints = AuthorityFingerprints()
-    /// The directories of the CAs that a check does without.
+    /// The directories of the missing CAs that `--check` skips.
     private(set) var skipped: [String] = []
 
     enum Kind: String, CaseIterable {
@@ -26,11 +26,11 @@ struct Authorities {
 
     enum Purpose { case server, client, both }
 
-    /// Of a CA. All that it signs lasts as long.
+    /// How long a new CA is valid. The certificates that it signs last as long as the CA.
     static let days: Int = 3_650
-    /// Well before the nodes warn, so that any update in that time forestalls the warning.
+    /// An update renews a certificate with fewer days left than this. That is well before the nodes warn, so it prevents the warning.
     static let renewalDays: Int64 = 90
-    /// In every gossip certificate, because peers dial each other by IP address.
+    /// The host name in every gossip certificate. Peers share one name, because they dial each other by IP address.
     static let gossipName: String = "alertmanager-gossip"
     private static let daySeconds: Int64 = 86_400
 
@@ -40,14 +40,15 @@ struct Authorities {
         recorded = try AuthorityFingerprints(in: directory)
         try load(.cluster, name: plan.cluster, trustedAs: "authority.pem")
         guard plan.runsAlertmanager else { return }
-        // Version 0.3 had one CA for both, and a change would part the peers.
+        // Version 0.3 had one CA for Alertmanager's API and its gossip.
+        // Keep that, because a new CA would cut the peers off from each other.
         let hasOwn: Bool = directory.has(Kind.gossip.path + ".pem") || recorded?.byDirectory[Kind.gossip.directory] != nil
         let isShared: Bool = directory.has(Kind.alertmanager.path + ".pem") && !hasOwn
         try load(.alertmanager, name: plan.cluster.prefix(50) + "-alertmanager", trustedAs: "alertmanager-authority.pem")
         if isShared { all[.gossip] = all[.alertmanager] } else { try load(.gossip, name: plan.cluster.prefix(50) + "-gossip") }
     }
 
-    /// A line for each CA that is near its end.
+    /// A warning for each CA that expires soon.
     var warnings: [String] {
         Kind.allCases.filter { directory.has($0.path + ".pem") }.compactMap { kind in
             guard let days = all[kind].map({ ($0.expirySeconds - now) / Authorities.daySeconds }), days < Authorities.renewalDays else {
@@ -58,12 +59,13 @@ struct Authorities {
         }
     }
 
-    /// The whole file, which has a second CA during a rotation.
+    /// A copy of the CA's whole certificate file, which has a second CA during a rotation.
     func trusted(_ kind: Kind, as path: String) throws(SetupError) -> SetupFile {
         SetupFile(path, try authority(kind).issued.certificate, mode: 0o644)
     }
 
-    /// `PATH.pem` and `PATH.key`: those in the directory while they are good, otherwise new ones.
+    /// Returns `PATH.pem` and `PATH.key`.
+    /// Reuses the files in the directory if the certificate is still good, and otherwise issues new ones.
     mutating func pair(_ path: String, by kind: Kind, for purpose: Purpose, name: String, hosts: [String] = []) throws -> [SetupFile] {
         let authority: CertificateAuthority = try authority(kind)
         let uri: String = (purpose == .client ? CertificateNames.client : CertificateNames.node)(name, authority.cluster)
@@ -80,7 +82,7 @@ struct Authorities {
         }
     }
 
-    /// - Parameter file: the nodes' copy of it. A new CA would lock out the machines that have one.
+    /// - Parameter file: the name of the nodes' copy of the CA certificate. A new CA would lock out the machines that have such a copy.
     private mutating func load(_ kind: Kind, name: String, trustedAs file: String? = nil) throws {
         let known: [String]? = recorded?.byDirectory[kind.directory]
         if let stored = try stored(kind.path) {
@@ -90,7 +92,8 @@ struct Authorities {
             } catch {
                 throw SetupError("\(directory.shown(kind.path)).pem: \(error)")
             }
-            // Each step of a rotation keeps the certificate that signed before it, and a copy from before the rotation lacks that.
+            // The file must contain the recorded signer. Each step of a rotation keeps the previous signer's certificate, whereas an
+            // outdated copy from before the rotation lacks it.
             guard let signer = known?.first, !fingerprints.byDirectory[kind.directory, default: []].contains(signer) else { return }
             let file: String = directory.shown(AuthorityFingerprints.fileName)
             throw SetupError(
@@ -141,7 +144,7 @@ struct Authorities {
             && CertificateAcceptance(ofChain: certificate, by: signer) != .foreign && !(isNearItsEnd && couldLastLonger)
     }
 
-    /// An IPv6 address has several spellings.
+    /// Converts a name for comparison, because an IPv6 address has several spellings.
     private static func canonical(_ name: String) -> [UInt8] {
         var bytes: [UInt8] = [UInt8](repeating: 0, count: 16)
         return unsafe inet_pton(AF_INET6, name, &bytes) == 1 ? bytes : Array(name.utf8)

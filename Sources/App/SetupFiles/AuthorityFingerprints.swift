@@ -2,14 +2,14 @@ import Certificates
 
 /// The committed file that says which CAs the machines trust, so that a checkout without the keys makes no new CA.
 struct AuthorityFingerprints {
-    /// By the CA's directory. A CA has two during a rotation, and the first one signs.
+    /// The fingerprints, by the CA's directory. During a rotation a CA has two certificates, and the first one signs.
     var byDirectory: [String: [String]] = [:]
 
     static let fileName: String = "ca.fingerprints"
 
     init() {}
 
-    /// Nil if the directory has no such file, or the file names no CA.
+    /// Reads `ca.fingerprints`. Returns nil if the file is missing or names no CA.
     init?(in directory: SetupDirectory) throws(SetupError) {
         guard let text = try directory.decodedText(Self.fileName) else { return nil }
         for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
@@ -24,7 +24,7 @@ struct AuthorityFingerprints {
         if byDirectory.isEmpty { return nil }
     }
 
-    /// Of each certificate in a PEM text, as `openssl x509 -fingerprint -sha256` prints it.
+    /// The fingerprint of each certificate in a PEM text, as `openssl x509 -fingerprint -sha256` prints it.
     static func all(in pem: String) throws(CertificateError) -> [String] {
         try CertificateDescription.all(in: pem).map { certificate in
             certificate.sha256.map { ($0 < 16 ? "0" : "") + String($0, radix: 16, uppercase: true) }.joined(separator: ":")

@@ -1,6 +1,6 @@
 /// The `.gitignore` of a set-up. It lists what is safe, so that git ignores a file that nobody has thought of.
 struct GitIgnore {
-    /// The files that it names as exceptions.
+    /// The paths that `.gitignore` names as exceptions, with `!`.
     let taken: [String]
 
     static let fileName: String = ".gitignore"
@@ -15,7 +15,7 @@ struct GitIgnore {
         taken = text.split(whereSeparator: \.isNewline).filter { $0.hasPrefix("!") }.map { String($0.dropFirst().trimmingPrefix("/")) }
     }
 
-    /// Whether it names this file, or a directory above it.
+    /// Whether this file, or a directory above it, is among the exceptions.
     func lists(_ path: String) -> Bool { taken.contains { (path + "/").hasPrefix($0.hasSuffix("/") ? $0 : $0 + "/") } }
 
     /// - Parameter hasSecretsInSetup: whether setup.yml itself has a receiver's URL or a password.

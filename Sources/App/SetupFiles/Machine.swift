@@ -3,12 +3,12 @@ import ExporterConfiguration
 
 /// A machine of the cluster.
 struct Machine: Equatable, Sendable {
-    /// Of the member, and of its directory.
+    /// The name of the member, and of its directory.
     let name: String
     /// A lower-case host name or IP address, without brackets or a final dot.
     let host: String
 
-    /// What lies beside the machines' directories, and the name of a CA's own files.
+    /// The names that no machine may have: those of the entries beside the machines' directories, and the base name of a CA's files.
     static let reservedNames: [String] = ["alertmanager", "authority", "ca", "prometheus", SetupDescription.fileName]
 
     /// Reads `HOST` or `NAME=HOST`. A machine is named after the first label of its host, or after all of it where that is ambiguous.
@@ -31,7 +31,7 @@ struct Machine: Equatable, Sendable {
         return machines
     }
 
-    /// `host:port`, an IPv6 address in brackets.
+    /// The machine's `host:port`. An IPv6 address is put in brackets.
     func address(_ port: Port) -> String { address(port: port.rawValue) }
 
     func address(port: Int) -> String { (host.contains(":") ? "[\(host)]" : host) + ":\(port)" }

@@ -4,10 +4,10 @@ import ExporterConfiguration
 
 /// Options of `serve` by their dotted keys, as setup.yml and a node's config.yml have them.
 struct NodeSettings: Equatable, Sendable {
-    /// An empty value takes back a generated one.
+    /// The value of each option. An empty value unsets a generated one.
     var values: [String: YAMLValue] = [:]
 
-    /// The installer or the certificates depend on them.
+    /// The options that setup.yml may not set, because the installer or the certificates depend on them.
     static let generatedKeys: [String] = [
         "admin.socket", "cluster.name", "cluster.member", "cluster.initial-members", "cluster.join", "cluster.tls-certificate",
         "cluster.tls-key", "cluster.tls-authority", "setup.version", "storage.path",
@@ -18,22 +18,23 @@ struct NodeSettings: Equatable, Sendable {
     /// Keys may be nested, dotted or both.
     init(_ document: YAMLValue, path: String) throws(SetupError) { try add(document, prefix: "", path: path) }
 
-    /// In the order of the help.
+    /// The options that are set, in the order of `serve --help`.
     var entries: [YAMLValue.Entry] {
         OptionTable.all.compactMap { option in values[option.key].map { YAMLValue.Entry(key: option.key, value: $0) } }
     }
 
     func texts(_ key: String) -> [String] { values[key]?.items.compactMap(\.text) ?? [] }
 
-    /// Of a repeatable option, which takes a list, or one text with commas.
+    /// The values of a repeatable option, which takes a list, or one text with commas.
     func elements(_ key: String) -> [String] {
         values[key]?.text?.split(separator: ",").map { $0.replacing(/^\s+|\s+$/, with: "") }.map { String($0) } ?? texts(key)
     }
 
-    /// Of an option that has an address.
+    /// The port of an option whose value is an address.
     func port(_ key: String) -> Int? { texts(key).first?.split(separator: ":").last.flatMap { Int($0) } }
 
-    /// How much later than its ports the URLs of a dead rack can go down. It is bounded, because every page waits that long.
+    /// How much later a dead rack's URL targets can go down than its other targets.
+    /// The delay is capped, because every page waits that long.
     var urlDelaySeconds: Int {
         let others: Duration = texts("watch.interval").first.flatMap(DurationText.parse) ?? .seconds(5)
         guard let urls = texts("watch.url-interval").first.flatMap(DurationText.parse), urls > others else { return 0 }

@@ -7,7 +7,7 @@ struct OwnerMatcher: Equatable, Sendable {
     private(set) var name: String
     /// `=`, `!=`, `=~` or `!~`.
     private let comparison: String
-    /// With its quotes and escapes.
+    /// The value, with its quotes and escapes.
     private let quoted: String
 
     /// - Parameter text: such as `team=db`, `team="db"` or `team=~"db|web"`.
@@ -22,18 +22,20 @@ struct OwnerMatcher: Equatable, Sendable {
         quoted = match.3.map(String.init) ?? "\"" + (match.4 ?? "").replacing("\\", with: "\\\\") + "\""
     }
 
-    /// In Alertmanager's syntax.
+    /// The matcher in Alertmanager's syntax.
     var text: String { name + comparison + quoted }
 
-    /// Whether it holds for any target's usual page, as `severity=critical` does. The warning in place of that page would fail it.
+    /// Whether the matcher fits every target's usual page, as `severity=critical` does. Such a matcher would reject `QuorumServerWaiting`,
+    /// the warning that stands in for the page.
     var fitsEveryPage: Bool { name == "severity" && accepts("critical") || name == "alertname" && accepts("QuorumServerDown") }
 
-    /// Whether it tells targets apart by something that only their pages have.
+    /// Whether the matcher selects targets by something that their pages have and their warnings lack.
     var missesWarnings: Bool {
         name == "severity" ? !["critical", "warning", "info", "none"].contains(where: accepts) : ["address", "reason"].contains(name)
     }
 
-    /// With the name that a target's label has in alerts. A matcher that fits a label of all alerts is meant for that label, and stays.
+    /// Returns the matcher with the name that the target's label has in alerts. A matcher that fits one of the `fixed` labels is meant for
+    /// that label, and stays unchanged.
     ///
     /// - Parameter fixed: the labels of all alerts, each as `NAME=VALUE`.
     func exported(beside fixed: [String]) -> OwnerMatcher {
@@ -45,7 +47,7 @@ struct OwnerMatcher: Equatable, Sendable {
         return result
     }
 
-    /// Why it is unlikely to match what the user means.
+    /// Why the matcher is unlikely to match what the user means, or nil if it looks right.
     func doubt(among all: [OwnerMatcher]) -> String? {
         if let first = value.first, "'`‘“„".contains(first) {
             return "its quotes are part of the value. Use straight double quotes, or none"
@@ -71,7 +73,7 @@ struct OwnerMatcher: Equatable, Sendable {
 
     private func accepts(_ label: String) -> Bool { fits(label) == comparison.hasPrefix("=") }
 
-    /// Whether its value describes this one. Nil for an invalid pattern.
+    /// Whether the matcher's value or pattern matches this label value, ignoring negation. Nil for an invalid pattern.
     private func fits(_ label: String) -> Bool? {
         guard isPattern else { return label == value }
         do {

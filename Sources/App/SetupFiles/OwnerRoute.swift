@@ -3,16 +3,17 @@ import DocumentFiles
 
 /// Sends the pages about some targets to their owners instead of the receiver `pager`, and on request their warnings too.
 struct OwnerRoute: Equatable, Sendable {
-    /// Of the receiver in Alertmanager.
+    /// The name of the owner's receiver in Alertmanager.
     let name: String
     let receivers: [Receiver]
-    /// Nil leaves the warnings with the receiver `tickets`. Without any here, `QuorumServerWaiting` goes where the pages go.
+    /// The receivers of the owner's warnings. Nil leaves the warnings with the receiver `tickets`. If this is nil or empty,
+    /// `QuorumServerWaiting` goes where the owner's pages go.
     let warnings: [Receiver]?
-    /// A target must match all of them.
+    /// The matchers with the label names that alerts have. A target must match all of them.
     private let matchers: [OwnerMatcher]
     private let written: [OwnerMatcher]
 
-    /// - Parameter fixedLabels: those of all alerts, each as `NAME=VALUE`.
+    /// - Parameter fixedLabels: the labels that all alerts have, each as `NAME=VALUE`.
     init(name: String, matchers: [String], receivers: [Receiver], warnings: [Receiver]? = nil, fixedLabels: [String] = [])
         throws(SetupError)
     {
@@ -27,12 +28,12 @@ struct OwnerRoute: Equatable, Sendable {
 
     var warningsReceiver: String { warnings == nil ? "tickets" : name + "-warnings" }
 
-    /// The item of a list `routes`, without indentation.
+    /// The owner's route as an item of a `routes` list, without indentation.
     func line(receiver: String, alsoMatching further: [String] = []) -> String {
         Self.line(further + matchers.map(\.text), receiver: receiver)
     }
 
-    /// The items for its pages, and for the warning that stands in for one.
+    /// The routes for the owner's pages, and for the warning that stands in for a page.
     ///
     /// - Parameters:
     ///   - waiting: the matcher of that warning.
@@ -57,7 +58,7 @@ struct OwnerRoute: Equatable, Sendable {
             }
     }
 
-    /// Why this owner will not get the pages that were meant.
+    /// The reasons why this owner will not get the pages meant for it.
     func ineffective(after earlier: ArraySlice<OwnerRoute>) -> [String] {
         var lines: [String] = matchers.compactMap { matcher in
             matcher.doubt(among: matchers).map { "the matcher \(matcher.text) of the owner \(name) will not match as meant: \($0)." }

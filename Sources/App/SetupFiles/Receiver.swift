@@ -3,21 +3,21 @@
 ///     let chat = try Receiver("https://hooks.slack.com/services/T0/B0/secret")
 ///     let own = try Receiver("ntfy+https://ntfy.example/pages")
 struct Receiver: Equatable, Sendable {
-    /// The text from which `init` makes the same receiver again. Nil for one in Alertmanager's own words.
+    /// The text from which `init` makes the same receiver again. Nil for a receiver in Alertmanager's own syntax.
     let text: String?
     private let format: Format?
     private let service: ServiceSettings
-    /// Only of a receiver that the user's own Alertmanager has already.
+    /// The receiver's name if the user's own Alertmanager already has it, or else nil.
     private(set) var existingName: String?
 
-    /// What a receiver understands.
+    /// The message format that a receiver accepts.
     enum Format: String, CaseIterable, Sendable {
         case slack, webhook, mail, discord, telegram, pagerduty, ntfy, teams
     }
 
     /// - Parameters:
-    ///   - format: by default the one that a prefix such as `slack+` names, or else the one that the scheme or the host tells.
-    ///   - flag: what messages call the text.
+    ///   - format: the message format. By default it follows from a prefix such as `slack+`, or else from the scheme or the host.
+    ///   - flag: the name of the text's source in error messages.
     init(_ text: String, format: Format? = nil, flag: String = "--notify") throws(SetupError) {
         let (prefix, rest): (Format?, String) = Format.split(text)
         guard format == nil || prefix == nil || format == prefix else { throw SetupError("\(flag) is given two different formats") }
@@ -30,7 +30,7 @@ struct Receiver: Equatable, Sendable {
         self.format = chosen
     }
 
-    /// A receiver in Alertmanager's own words. `amtool check-config` judges them.
+    /// Makes a receiver from settings in Alertmanager's own syntax. Their validation is left to `amtool check-config`.
     ///
     /// - Parameter settings: a YAML mapping on one line, such as `{api_key: "…"}`.
     init(integration: String, settings: String, flag: String) throws(SetupError) {
@@ -48,9 +48,10 @@ struct Receiver: Equatable, Sendable {
         existingName = name
     }
 
-    /// The values of the repeated `--notify` and `--notify-format`.
+    /// Makes the receivers from the values of the repeated `--notify` and `--notify-format`.
     ///
-    /// With a format for each text, they pair in order. Fewer formats are for the URLs that tell none: one for all, or one for each.
+    /// If there are as many formats as texts, they are paired in order. Otherwise the formats apply only to the URLs that imply no format:
+    /// either one format for all of them, or one for each.
     static func all(_ texts: [String], formats names: [String]) throws(SetupError) -> [Receiver] {
         let formats: [Format] = names.compactMap { Format(rawValue: $0) }
         guard formats.count == names.count else {
@@ -71,11 +72,11 @@ struct Receiver: Equatable, Sendable {
         return receivers
     }
 
-    /// Alertmanager's name, as in `NAME_configs` and in the label of its counters.
+    /// Alertmanager's name for the integration, as in `NAME_configs` and in the label of its counters.
     var integration: String { service.integration }
     var requirement: AlertmanagerRequirement { service.requirement }
 
-    /// Such as `slack at hooks.slack.com`, without secrets.
+    /// A description without secrets, such as `slack at hooks.slack.com`.
     var summary: String {
         if let existingName { return "your receiver " + existingName }
         return (format?.rawValue ?? integration + "_configs") + (url.map { " at " + $0.host } ?? "")
@@ -92,27 +93,28 @@ struct Receiver: Equatable, Sendable {
 
     func posts(to url: ReceiverURL) -> Bool { text.map { Format.split($0).rest == url.text } ?? false }
 
-    /// The items of its list, without indentation.
+    /// The receiver's items in its `NAME_configs` list, without indentation.
     func lines(isUrgent: Bool, _ defaults: ReceiverDefaults) -> [String] {
         func item(_ further: String?...) -> [String] {
             (service.lines + further.compactMap(\.self)).enumerated().map { ($0.offset == 0 ? "- " : "  ") + $0.element }
         }
         guard let format else { return item() }
-        // PagerDuty can derive an incident's urgency from it.
+        // PagerDuty can derive an incident's urgency from the severity.
         let severity: String? = format == .pagerduty ? "severity: \(isUrgent ? "critical" : "warning")" : nil
         guard let domain = service.senderDomain else { return item(defaults.http, severity) }
-        // Alertmanager gives a mail up when the server refuses one of its recipients.
+        // Write one item for each recipient, because Alertmanager abandons a mail if the server refuses any of its recipients.
         return service.recipients.flatMap { item(defaults.hello(senderDomain: domain), "to: " + yamlText($0)) }
     }
 
-    /// These two have no deadline, and Alertmanager counts a resolve that it skips like a notification that hangs.
+    /// Whether the nodes could not see this receiver hang. Mail and Telegram have no timeout, and in Alertmanager's counters a skipped
+    /// resolved notification looks like a notification that hangs.
     private var hidesHangs: Bool {
         let settings: String = service.lines.joined()
         return integration == "email"
             ? !settings.contains("send_resolved: true") : integration == "telegram" && settings.contains("send_resolved: false")
     }
 
-    /// Nil for a key of PagerDuty, and for Alertmanager's own words.
+    /// The receiver's URL. Nil for a PagerDuty key, and for a receiver in Alertmanager's own syntax.
     private var url: ReceiverURL? {
         do throws(SetupError) {
             return try ReceiverURL(Format.split(text ?? "").rest, flag: "", schemes: ["https", "http", "smtp", "smtps"])
@@ -123,7 +125,7 @@ struct Receiver: Equatable, Sendable {
 }
 
 extension Receiver.Format {
-    /// Nil for a URL that may be anybody's.
+    /// Infers the format from the scheme or the host. Returns nil if the URL belongs to no known service.
     fileprivate init?(toldBy text: String) {
         if text.hasPrefix("smtp://") || text.hasPrefix("smtps://") {
             self = .mail
@@ -133,7 +135,7 @@ extension Receiver.Format {
             do throws(SetupError) {
                 self.init(toldBy: try ReceiverURL(text, flag: ""))
             } catch {
-                // The receiver's own check says what is wrong with it.
+                // `Receiver.init` reports what is wrong with the URL.
                 return nil
             }
         }
@@ -157,7 +159,8 @@ extension Receiver.Format {
         }
     }
 
-    /// Advice for a URL that looks like another service's. These signs choose no format, because such a URL can be a real webhook.
+    /// Advice for a URL that seems to belong to another service.
+    /// These hints never choose the format, because the URL may be a real webhook.
     fileprivate func doubt(about url: ReceiverURL) -> String? {
         if url.isIn("hooks.slack.com"), ["triggers", "workflows"].contains(url.path.first) {
             return "That is a workflow of Slack. Use the URL of an incoming webhook."

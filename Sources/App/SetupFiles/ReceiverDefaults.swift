@@ -4,14 +4,15 @@ struct ReceiverDefaults: Sendable {
     var global: YAMLValue?
     var hosts: [String] = []
 
-    /// A client that follows 301 or 302 drops the body, and Alertmanager would count that as sent.
+    /// A receiver's `http_config`, with redirects turned off. A client that follows 301 or 302 drops the body, and Alertmanager would count
+    /// the notification as sent.
     var http: String {
         var settings: YAMLValue = global?["http_config"] ?? .nothing
         settings["follow_redirects"] = .text("false")
         return "http_config: " + settings.flow
     }
 
-    /// Webex needs `authorization`, and Alertmanager allows only one kind of credentials.
+    /// The `http_config` for Webex, which needs `authorization`. Other credentials are removed, because Alertmanager allows only one kind.
     var webexHTTP: String {
         var settings: YAMLValue = global?["http_config"] ?? .nothing
         for key in ["basic_auth", "oauth2", "bearer_token", "bearer_token_file"] { settings[key] = nil }
@@ -19,9 +20,10 @@ struct ReceiverDefaults: Sendable {
         return "http_config: " + settings.flow
     }
 
-    /// Many relays refuse Alertmanager's greeting `localhost`. All machines have the same file, and so greet with the same full name.
+    /// The SMTP `hello` setting. Many relays refuse Alertmanager's greeting `localhost`.
+    /// All machines have the same file, and so greet with the same full name.
     ///
-    /// - Returns: nil where a global one may apply.
+    /// - Returns: nil if a global `smtp_hello` may apply.
     func hello(senderDomain: String) -> String? {
         guard let global, global["smtp_hello"] == nil else { return nil }
         let name: String? = hosts.first { $0.contains(".") && $0.last?.isLetter == true && !$0.contains("localhost") }

@@ -2,7 +2,7 @@ import Addresses
 
 /// Where Alertmanager sends notifications. Whoever knows the URL can post there, so no message repeats it.
 struct ReceiverURL: Equatable, Sendable {
-    /// Visible ASCII that Alertmanager cannot take for a template.
+    /// The URL, in visible ASCII that Alertmanager cannot take for a template.
     let text: String
     let address: Address
 
@@ -29,7 +29,7 @@ struct ReceiverURL: Equatable, Sendable {
 
     func isIn(_ domains: String...) -> Bool { domains.contains { host == $0 || host.hasSuffix("." + $0) } }
 
-    /// Whether it is the link of a channel, an invitation or a service's settings, which takes no notifications.
+    /// Whether the URL is a browser link to a channel, an invitation or a service's settings. Such a link accepts no notifications.
     var isPageForPeople: Bool {
         if isIn("discord.com", "discordapp.com") { return !path.contains("webhooks") }
         if isIn("slack.com") { return !isIn("hooks.slack.com") && path.first != "api" }
@@ -37,13 +37,13 @@ struct ReceiverURL: Equatable, Sendable {
         return isIn("discord.gg", "t.me", "web.telegram.org", "teams.microsoft.com", "teams.live.com")
     }
 
-    /// Without the query and the fragment.
+    /// The URL without the query and the fragment.
     var withoutQuery: String { String(text.prefix { $0 != "?" && $0 != "#" }) }
 
-    /// The parts between its slashes.
+    /// The segments of the URL's path.
     var path: [Substring] { (address.path ?? "").prefix { $0 != "?" }.split(separator: "/") }
 
-    /// As written, without the question mark.
+    /// The query as written, without the question mark.
     var query: Substring { (address.path ?? "").drop { $0 != "?" }.dropFirst() }
 
     /// The decoded values of a parameter of the query. A plus sign stays, because mail addresses have it.

@@ -1,9 +1,9 @@
-/// The least that a team's own Alertmanager needs when its own routes decide who is paged. It is cut from the generated routes.
+/// The smallest addition to a team's own Alertmanager, whose own routes decide who is paged. It is extracted from the generated routes.
 struct RouteAddition {
-    /// Of the alerts that are not for people.
+    /// The routes of the alerts that are not for people.
     private let routes: [YAMLValue]
     private let receivers: [YAMLValue]
-    /// Those that pause the heartbeat.
+    /// The inhibit rules that pause the heartbeat.
     private let inhibitRules: [YAMLValue]
     private let targetWait: String
 
@@ -57,7 +57,7 @@ struct RouteAddition {
         items.map { "\(indent)- \($0.flow)" }.joined(separator: "\n")
     }
 
-    /// A matcher of one word needs no quotes of its own, which would have to be escaped.
+    /// Removes the quotes from `alertname="…"` matchers. A one-word value needs none, and they would have to be escaped in YAML.
     private static func withoutQuotes(_ value: YAMLValue) -> YAMLValue {
         switch value.content {
         case .nothing: value

@@ -1,13 +1,13 @@
 /// What setup.yml adds to the generated configuration of Alertmanager, in Alertmanager's own syntax.
 ///
-/// A receiver is known by its name, and a route by its matchers. The keys of a known one replace the generated ones. A new route goes
-/// behind the one before it in the list, or first. Other lists grow.
+/// A receiver is identified by its name, and a route by its matchers. If it matches a generated one, its keys replace the generated keys. A
+/// new route is inserted after its predecessor in setup.yml, or else first. Other lists are appended to the generated ones.
 struct RouteChanges: Sendable {
     let document: YAMLValue
 
     static let keys: [String] = ["global", "templates", "route", "receivers", "inhibit_rules", "time_intervals", "mute_time_intervals"]
 
-    /// Source: Alertmanager 0.25 to 0.34, config/config.go.
+    /// The keys of a route. Source: Alertmanager 0.25 to 0.34, config/config.go.
     private static let routeKeys: [String] = [
         "receiver", "group_by", "match", "match_re", "matchers", "mute_time_intervals", "active_time_intervals", "continue", "routes",
         "group_wait", "group_interval", "repeat_interval", "labels",
@@ -21,7 +21,7 @@ struct RouteChanges: Sendable {
             "rocketchat", "slack", "sns", "telegram", "victorops", "webex", "webhook", "wechat",
         ].map { $0 + "_configs" }
 
-    /// - Parameter path: of setup.yml, for errors.
+    /// - Parameter path: the path of setup.yml, for error messages.
     func applied(to generated: String, path: String) throws(SetupError) -> String {
         guard !document.isEmpty else { return generated }
         var whole: YAMLValue = try YAMLValue.read(Array(generated.utf8), path: "the generated routes")
@@ -46,9 +46,9 @@ struct RouteChanges: Sendable {
         return (heading + whole.lines).joined(separator: "\n")
     }
 
-    /// The changes that make `edited` of `original`.
+    /// The changes that turn `original` into `edited`.
     ///
-    /// - Parameter lost: gets the values of `edited` below which something was removed or moved. No change can say that.
+    /// - Parameter lost: gets the values of `edited` below which something was removed or moved, which setup.yml cannot express.
     static func difference(ofRoute edited: YAMLValue, from original: YAMLValue, lost: inout [YAMLValue]) -> YAMLValue {
         var changes: YAMLValue = .map(edited.entries.filter { $0.key != "routes" && original[$0.key] != $0.value })
         let (before, after): ([YAMLValue], [YAMLValue]) = (original["routes"]?.items ?? [], edited["routes"]?.items ?? [])
@@ -76,7 +76,7 @@ struct RouteChanges: Sendable {
         var result: YAMLValue = generated
         for entry in changes.entries where entry.key != "routes" { result[entry.key] = entry.value }
         var routes: [YAMLValue] = generated["routes"]?.items ?? []
-        // Those of the user may repeat their matchers, with `continue`.
+        // Only generated routes are identified by their matchers, because the user's routes may repeat matchers, with `continue`.
         var known: [[String]?] = routes.map(identity)
         var next: Int = 0
         for change in changes["routes"]?.items ?? [] {

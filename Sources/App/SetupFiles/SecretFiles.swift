@@ -2,15 +2,15 @@ import Redaction
 
 /// The files that setup.yml names in place of a receiver or the heartbeat's URL, as in `notify: [{file: secrets/pager.url}]`.
 struct SecretFiles: Sendable {
-    /// By path: a URL, or receivers in Alertmanager's syntax.
+    /// The content of each file, by path: a URL, or receivers in Alertmanager's syntax.
     private(set) var contents: [String: YAMLValue] = [:]
-    /// The paths that a check does without.
+    /// The paths of the missing files that `--check` skips.
     private(set) var skipped: [String] = []
     /// The lines of setup.yml that have a secret themselves.
     private(set) var linesWithSecrets: [Int] = []
     private(set) var directory: SetupDirectory = SetupDirectory(path: ".")
 
-    /// The last words of the keys with which Alertmanager takes a secret.
+    /// An Alertmanager key that ends in one of these words holds a secret.
     private static let secretWords: [Substring] = ["url", "key", "token", "password", "secret", "secrets", "credentials"]
 
     init() {}
@@ -37,14 +37,14 @@ struct SecretFiles: Sendable {
         linesWithSecrets = Set(linesWithSecrets + Self.secrets(in: document["alertmanager"] ?? .nothing)).sorted()
     }
 
-    /// What an item of setup.yml stands for, and what errors call it. Nil for an item that names no file.
+    /// The content of the file that an item of setup.yml names, and the file's name in errors. Nil if the item names no file.
     func content(of item: YAMLValue) -> (value: YAMLValue, shown: String)? {
         item["file"]?.text.map { (contents[$0] ?? .nothing, directory.shown($0)) }
     }
 
     private mutating func read(_ value: YAMLValue, of item: YAMLValue) throws(SetupError) {
         let place: String = "\(directory.shown(SetupDescription.fileName)):\(max(1, item.line))"
-        // The value is not repeated, because it may be the URL itself.
+        // The error does not quote the value, because it may be the secret URL itself.
         guard item.entries.count == 1, let name = value.text, !name.hasPrefix("/"), Attachments.isPlain(name) else {
             throw SetupError("\(place): this names no file; allowed: only the key file, with a path below setup.yml's directory")
         }
@@ -55,7 +55,7 @@ struct SecretFiles: Sendable {
             if !skipped.contains(name) { skipped.append(name) }
             return
         }
-        // YAML would refuse or change some URLs.
+        // Take a single word literally, because a YAML parser would refuse or change some URLs.
         let words: [Substring] = text.split(whereSeparator: \.isWhitespace)
         let content: YAMLValue = words.count == 1 ? .text(String(words[0])) : try directory.yaml(name) ?? .nothing
         guard !content.isEmpty else {

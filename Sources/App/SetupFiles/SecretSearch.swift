@@ -3,7 +3,7 @@ import Redaction
 
 /// Finds secrets in the user's own files, such as the module file.
 enum SecretSearch {
-    /// Any other key that names a file names a credential.
+    /// The keys that name a file without secrets. Any other key that names a file names a credential.
     static let publicFileKeys: [String] = ["ca_file", "cert_file", "client_ca_file", "username_file", "body_file", "chat_id_file"]
 
     /// Mappings whose keys the user chooses.
@@ -38,7 +38,8 @@ enum SecretSearch {
         guard let text = (entry.value["values"] ?? entry.value).items.first?.text, !text.isEmpty else { return false }
         if headerKeys.contains(parent) { return Redaction.suggestsSecret(name: entry.key) }
         if ["body", "send"].contains(entry.key) {
-            // As in `{"password": "…"}` and Redis's `AUTH …`. FTP's `AUTH TLS` only starts TLS.
+            // Look for a secret's name followed by a value, as in `{"password": "…"}` and Redis's `AUTH …`.
+            // FTP's `AUTH TLS` only starts TLS.
             let words: [String] = text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map { String($0) }
             return zip(words, words.dropFirst()).contains { Redaction.isSecret(name: $0) && $1 != "TLS" }
         }

@@ -1,19 +1,21 @@
 /// Gives each server of mail or Telegram a receiver and routes of its own, such as `pager-email` beside `pager`.
 ///
-/// Alertmanager sets no deadline for these two, and a group's next notification waits for all integrations of its receiver. So a server
-/// that hangs would stop the pages beside it.
+/// Alertmanager has no timeout for mail and Telegram, and a group's next notification waits for all integrations of its receiver. So a
+/// server that hangs would block the receiver's other pages.
 ///
-/// The copy of a route goes before it, with `continue`. The route thus keeps its group keys, by which a pager knows its open incidents.
+/// A route's copy goes before the original, with `continue`.
+/// The original thus keeps its group keys, by which a pager identifies its open incidents.
 struct SeparateReceivers {
     private var receivers: [YAMLValue] = []
-    /// The names of the new receivers, by that of the receiver which they were part of.
+    /// The names of the new receivers, by the name of the receiver that they were split from.
     private var parts: [String: [String]] = [:]
     private let nobody: String
 
-    /// With the setting that names the server. Source: Alertmanager 0.25 to 0.34, notify/email and notify/telegram.
+    /// The integrations without a timeout, each with the setting that names its server.
+    /// Source: Alertmanager 0.25 to 0.34, notify/email and notify/telegram.
     private static let withoutDeadline: [(integration: String, server: String)] = [("email", "smarthost"), ("telegram", "api_url")]
 
-    /// - Parameter prefix: of the generated receivers. With one, the routes are those to merge, which lie one level deeper.
+    /// - Parameter prefix: the prefix of the generated receivers' names. Only the routes to merge have one, and they lie one level deeper.
     static func applied(to configuration: String, prefix: String = "") throws(SetupError) -> String {
         var whole: YAMLValue = try YAMLValue.read(Array(configuration.utf8), path: "the generated routes")
         let separate: SeparateReceivers = SeparateReceivers(whole["receivers"]?.items ?? [], nobody: prefix + "nobody")
@@ -62,7 +64,8 @@ struct SeparateReceivers {
         }
     }
 
-    /// The top route can have no copy beside it, so a last child takes what it would have kept.
+    /// Adds the copies below the top route.
+    /// That route cannot have a sibling, so a new last child takes the alerts that it would have handled.
     private func top(_ route: YAMLValue) -> YAMLValue {
         let name: String = route["receiver"]?.text ?? ""
         var (result, last): (YAMLValue, YAMLValue) = (route, .nothing)
@@ -90,7 +93,7 @@ struct SeparateReceivers {
 }
 
 extension YAMLValue {
-    /// Of a route.
+    /// The child routes, if this value is a route.
     fileprivate var children: [YAMLValue] {
         get { self["routes"]?.items ?? [] }
         set { self["routes"] = newValue.isEmpty ? nil : .list(newValue) }

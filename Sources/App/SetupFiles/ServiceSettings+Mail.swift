@@ -5,7 +5,7 @@ extension ServiceSettings {
     private static let tlsPort: UInt16 = 465
     private static let submissionPort: UInt16 = 587
 
-    /// `smtp://USER:PASSWORD@HOST:PORT?from=ADDRESS&to=ADDRESS`.
+    /// Parses `smtp://USER:PASSWORD@HOST:PORT?from=ADDRESS&to=ADDRESS`.
     static func mail(_ url: ReceiverURL, flag: String) throws(SetupError) -> ServiceSettings {
         guard url.path.isEmpty, !url.text.contains("#"), url.parameterNames.allSatisfy(["from", "to", "tls"].contains),
             url.values(of: "tls").allSatisfy({ $0 == "off" })
@@ -35,7 +35,7 @@ extension ServiceSettings {
         let host: String = url.address.isIPv6 ? "[\(url.host)]" : url.host
         var lines: [String] = ["smarthost: \(yamlText("\(host):\(port)"))"]
         if let login { lines += ["auth_username: \(yamlText(login.user))", "auth_password: \(yamlText(login.password))"] }
-        // It stands for STARTTLS, which a connection that began with TLS does not offer.
+        // `require_tls` means STARTTLS, which a connection that began with TLS does not offer.
         lines.append("require_tls: \(!isPlain && port != tlsPort)")
         lines += [
             "from: \(yamlText(senders[0]))", "send_resolved: true",
@@ -56,7 +56,7 @@ extension ServiceSettings {
         return (parts[0].text, parts[1].text)
     }
 
-    /// Without braces, because Alertmanager runs an address as a template.
+    /// Whether the text is a mail address. Braces are refused, because Alertmanager runs an address as a template.
     private static func isMailAddress(_ text: String) -> Bool {
         let parts: [Substring] = text.split(separator: "@", omittingEmptySubsequences: false)
         let atoms: [Substring] = parts.flatMap { $0.split(separator: ".", omittingEmptySubsequences: false) }

@@ -1,12 +1,12 @@
 import Addresses
 
-/// How Alertmanager is told to serve each format. The templates are those of `rules/alertmanager.tmpl`.
+/// Alertmanager's settings for each receiver format. The templates are those of `rules/alertmanager.tmpl`.
 struct ServiceSettings: Equatable, Sendable {
     let integration: String
-    /// Of a YAML mapping.
+    /// The settings, as the lines of a YAML mapping.
     let lines: [String]
     var requirement: AlertmanagerRequirement = .base
-    /// Only of mail.
+    /// Only mail has `recipients` and a `senderDomain`.
     var recipients: [String] = []
     var senderDomain: String?
 
@@ -18,9 +18,10 @@ struct ServiceSettings: Equatable, Sendable {
     static let text: String = #"{{ template "quorum.text" . }}"#
     private static let link: String = #"{{ template "quorum.link" . }}"#
     private static let color: String = #"{{ template "quorum.color" . }}"#
-    /// Makes the template after it escape Markdown.
+    /// A prefix that makes the following template escape Markdown.
     private static let markdown: String = #"{{ define "quorum.escape" }}{{ template "quorum.markdown" . }}{{ end }}"#
-    /// An alert has about 1 kB, and many servers take 100 kB. `truncatedAlerts` counts the rest.
+    /// The limit on alerts in one webhook request. An alert has about 1 kB, and many servers take 100 kB.
+    /// `truncatedAlerts` counts the rest.
     private static let maximumWebhookAlerts: Int = 50
 }
 
@@ -41,7 +42,7 @@ extension ServiceSettings {
         }
     }
 
-    /// The URL determines the channel. Phones show `fallback`. Only `pretext`, which is empty, is read as markup.
+    /// The settings for Slack. The URL determines the channel. Phones show `fallback`. Only `pretext`, which is empty, is read as markup.
     private static func slack(_ url: ReceiverURL) -> ServiceSettings {
         ServiceSettings(
             integration: "slack",
@@ -80,7 +81,7 @@ extension ServiceSettings {
         return ServiceSettings(integration: "telegram", lines: lines, requirement: thread == nil ? .base : .telegramTopic)
     }
 
-    /// The "Integration URL" that PagerDuty shows, or the endpoint of its Events API with `routing_key`.
+    /// Parses the "Integration URL" that PagerDuty shows, or the endpoint of its Events API with `routing_key`.
     private static func pagerDuty(_ url: ReceiverURL, flag: String) throws(SetupError) -> ServiceSettings {
         if let match = url.text.wholeMatch(of: /(https?:\/\/.+)\/integration\/([^\/]+)\/enqueue/) {
             return try pagerDuty(key: String(match.2), endpoint: match.1 + "/v2/enqueue", flag: flag)
@@ -97,7 +98,7 @@ extension ServiceSettings {
         }
         var lines: [String] = ["routing_key: \(yamlText(key))"]
         if let endpoint { lines.append("url: \(yamlText(endpoint))") }
-        // Newer Alertmanagers run a detail as a template again if it reads as YAML. No YAML begins with a tab.
+        // Begin the detail with a tab, which no YAML does. Newer Alertmanagers run a detail as a template again if it parses as YAML.
         lines += [
             "description: '\(title)'", "client: quorum-exporter", "client_url: '\(link)'",
             #"details: {firing: '{{ "\t" }}\#(text)', resolved: ""}"#,

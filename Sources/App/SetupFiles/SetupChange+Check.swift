@@ -1,6 +1,6 @@
 public import ExporterConfiguration
 
-/// What `init --update --check` needs. The directory must be one that is only checked.
+/// What `init --update --check` needs. The `SetupDirectory` must have `isOnlyChecked` set.
 extension SetupChange {
     /// A node's settings, with the paths that its target, module and maintenance files have here.
     public struct NodeFiles {
@@ -9,7 +9,7 @@ extension SetupChange {
         public let lacksModuleFile: Bool
     }
 
-    /// What setup.yml asks for, and will not get.
+    /// A message for each entry of setup.yml that will not have its intended effect.
     public var ineffective: [String] {
         (generator.plan.routes.ineffective + [listProblem].compactMap(\.self)).map { "\(generator.plan.path): \($0)" }
     }
@@ -44,7 +44,7 @@ extension SetupChange {
             + others.map { "The files in \(directory.shown($0)) would change." }
     }
 
-    /// One for each set of machines that read their files alike.
+    /// Returns one `NodeFiles` for each group of machines that read their files with the same settings.
     public func nodeFiles() throws(ConfigurationMistakes) -> [NodeFiles] {
         let unread: ConfigurationFiles = ConfigurationFiles(read: { _ in [] }, folderProblem: { _ in nil })
         var seen: Set<[String]> = []
@@ -66,12 +66,12 @@ extension SetupChange {
         own.values = settings.values.filter { $0.key.hasPrefix("watch.") && !$0.key.hasSuffix("file") }
         own.values["watch.file"] = pathHere(SetupPlan.listName).map(YAMLValue.text)
         own.values["maintenance.file"] = settings.texts("maintenance.file").first.flatMap(pathHere).map(YAMLValue.text)
-        // Even an absent module file says that a module's name may be defined.
+        // Keep the option even if the module file is absent, because it means that the target list may use modules defined there.
         own.values["probe.config-file"] = settings.texts("probe.config-file").first { !$0.isEmpty }.map { .text(pathHere($0) ?? $0) }
         return own.entries.flatMap { entry in own.texts(entry.key).map { "--\(entry.key)=\($0)" } }
     }
 
-    /// Nil for a file that the directory lacks.
+    /// The local path of a file that a setting names, or nil if the set-up's directory lacks the file.
     private func pathHere(_ written: String) -> String? {
         let name: String = String(written.trimmingPrefix(SetupPlan.nodeDirectory + "/"))
         return !name.isEmpty && !name.hasPrefix("/") && generator.directory.has(name) ? generator.directory.shown(name) : nil

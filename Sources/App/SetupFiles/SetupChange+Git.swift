@@ -1,4 +1,4 @@
-/// What git would take and must not, and the reverse. Ask after the files are written.
+/// Warns about secrets that git would commit, and about needed files that git ignores. Use this only after the files are written.
 extension SetupChange {
     public var gitWarnings: [String] {
         let secrets: [String: [Int]] = secretLines
@@ -7,7 +7,7 @@ extension SetupChange {
         let answer: [String]? = generator.directory.askGit(secrets.keys.sorted() + wanted + absent)
         let leaks: [String] = secrets.sorted { $0.key < $1.key }.filter { answer?.contains($0.key) ?? ignore.lists($0.key) }
             .map { leak(of: $0.key, lines: $0.value) }
-        // A repository around the directory may have nothing to do with the set-up.
+        // Report only leaks unless git takes setup.yml, because a repository around the directory may have nothing to do with the set-up.
         guard let answer, answer.contains(SetupDescription.fileName) else { return leaks }
         let dropped: [String] = wanted.filter { !answer.contains($0) }.map { path in
             "Warning: git ignores \(generator.directory.shown(path)), so CI does not get it. If it has no secret, "
@@ -19,22 +19,23 @@ extension SetupChange {
         return leaks + dropped + lost
     }
 
-    /// Without git or a repository, the directory's own `.gitignore` decides.
+    /// The paths that git would commit. Without git or a repository, the directory's own `.gitignore` decides.
     func takenByGit(_ paths: [String]) -> [String] { generator.directory.askGit(paths) ?? paths.filter(ignore.lists) }
 
-    /// By the path of each file with a secret: its lines, or none if the user cannot take the secret out.
+    /// The numbers of the lines with secrets, by the path of each file that has any.
+    /// The list is empty if the user cannot take the secret out.
     private var secretLines: [String: [Int]] {
         let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
         var whole: [String] = ["ca/*/*.key*", "prometheus/*.key", "*/etc/*/*.key", "*/etc/*/*/*.key", "*/etc/prometheus/alertmanager.yml"]
         whole += ["alertmanager/routes.yml", RouteAddition.path, "prometheus/" + SetupGenerator.passwordFile]
         whole += generator.attachedSecrets.keys.map { "*/etc/*/" + $0 }
         whole += plan.secrets.contents.keys
-        // A URL that setup.yml no longer names still works.
+        // Include the URL files that setup.yml no longer names, because their URLs still work.
         whole += ["secrets/*.url", "_secrets/*.url"]
         var found: [String: [Int]] = generator.attachedSecrets
         for path in whole.flatMap(directory.matches) { found[path] = [] }
         for path in [SetupPlan.listName, "*" + SetupPlan.targetsPath].flatMap(directory.matches) {
-            // The list's own check says why it cannot be read.
+            // Skip an unreadable target list, because the check of the list reports that error.
             guard case .success(let bytes?) = Result(catching: { try directory.read(path) }) else { continue }
             found[path] = SecretSearch.lines(in: bytes, readsKeys: false)
         }

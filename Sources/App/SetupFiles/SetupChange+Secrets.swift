@@ -1,5 +1,5 @@
 extension SetupChange {
-    /// What a fresh checkout lacks to generate the same bytes, and what the user has to know about git.
+    /// Notes for the user about git, and about the files to keep safe because a fresh checkout needs them to generate the same bytes.
     var secretNotes: [String] {
         let (plan, directory, authorities): (SetupPlan, SetupDirectory, Authorities) = (
             generator.plan, generator.directory, generator.authorities

@@ -1,5 +1,5 @@
 extension SetupChange {
-    /// What to do with the files, for a terminal.
+    /// The instructions that `init` prints after it has written the files.
     public var nextSteps: String {
         let steps: [String] = occasion == .creation ? firstSteps : laterSteps
         let numbered: [String] = steps.enumerated().map { "\($0.offset + 1). \($0.element)" }
@@ -54,7 +54,7 @@ extension SetupChange {
 
     private var packages: String { "apt install ./quorum-exporter_*.deb" + (plan.runsAlertmanager ? " prometheus-alertmanager" : "") }
 
-    /// In an Alertmanager of the user's, that one's routes can decide.
+    /// A note if setup.yml names no receiver of pages. Empty with the user's own Alertmanager, whose routes can decide who is notified.
     var nobodyIsNotified: [String] {
         guard !plan.notifiesSomebody, plan.runsAlertmanager else { return [] }
         return ["Nobody is notified yet. Fill in notify in \(plan.path), and run: " + updateCommand]

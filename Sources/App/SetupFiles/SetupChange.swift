@@ -1,15 +1,15 @@
-/// What `quorum-exporter init` writes and removes. Making it changes nothing.
+/// What `quorum-exporter init` writes and removes. Creating this value changes nothing on disk.
 ///
 ///     let change = try SetupChange(updating: SetupDirectory(path: "setup"), version: "0.4.0", now: now)
 ///     print(change.nextSteps)
 public struct SetupChange {
-    /// Only those that differ from what the directory has, in the order of writing.
+    /// The files to write, in order. Files that the directory already has with the same content are left out.
     public let written: [SetupFile]
     /// Generated files that the set-up no longer has.
     public let removed: [String]
     /// The fingerprint of each generated file, so that the next update notices an edit.
     public let record: SetupFile
-    /// The right modes of the private files that stay, and that have lost theirs, as in a copy from an archive.
+    /// The modes to restore, by path, for unchanged private files that have lost their mode, as in a copy from an archive.
     public let lostModes: [String: UInt32]
     /// The directories that containers have to enter, whatever their user. `scp -r` copies a directory's mode onto a running machine, and
     /// keeps that of a file. The machine's directory above them stays private.
@@ -20,9 +20,9 @@ public struct SetupChange {
     let generator: SetupGenerator
     /// The names of the machines that had a directory.
     let formerMachines: [String]
-    /// The names of those among them whose address changes.
+    /// The names of the `formerMachines` whose address changes.
     let movedMachines: [String]
-    /// The paths of the files that are not what the last update wrote, whether or not the directory has those.
+    /// The paths of the generated files that differ from the last update's, whether or not the directory still has the old files.
     let differing: [String]
     let ignore: GitIgnore
     let environment: EnvironmentFiles
@@ -68,7 +68,8 @@ public struct SetupChange {
         directory.pending += ignoring
         ignore = try GitIgnore(in: directory)
         let recorded: [String: String] = try SetupChange.recorded(in: directory)
-        // A fresh checkout may have got back only the certificates, and one that is only checked has nothing.
+        // Recognise a former machine by its installer or its certificate. A fresh checkout may have only the certificates restored, and a
+        // checkout for `--check` may have neither.
         let signs: [String] = directory.matches("*/install") + directory.matches("*\(SetupPlan.nodeDirectory)/member.pem")
         formerMachines = Set(signs.map { String($0.prefix { $0 != "/" }) }).sorted()
             .filter { recorded.isEmpty || recorded[$0 + "/install"] != nil }
@@ -89,7 +90,7 @@ public struct SetupChange {
             try ComposeFile.refuseOwn(in: directory, recorded: recorded, generated: files)
             if occasion == .update, recorded.isEmpty { try SetupChange.refuseUnrecorded(in: directory, generated: files) }
         }
-        // A list in the directory is the user's, for the first install.
+        // An existing target list in a machine's directory is never overwritten. It belongs to the user, and is for the first install.
         let lists: [SetupFile] = plan.machines.filter(plan.hasTargets)
             .map { SetupFile($0.name + SetupPlan.targetsPath, SetupPlan.targetsTemplate) }
         if plan.usesDocker, occasion == .update, !stored.isOnlyChecked, let list = lists.first(where: { !stored.has($0.path) }) {
@@ -109,7 +110,7 @@ public struct SetupChange {
         let isRecorded: Bool = authorities.recorded?.file == authorities.fingerprints.file
         let rewritten: [SetupFile] = try files.filter { try directory.read($0.path) != $0.bytes }
         let dropped: [String] = Set(recorded.keys).subtracting(files.map(\.path)).sorted()
-        // Git has to ignore the secrets before they are there.
+        // Write `.gitignore` first, so that git ignores the secrets before they exist.
         let inputs: [SetupFile] = ignoring + sources + authorities.created + (isRecorded ? [] : [authorities.fingerprints.file])
         written = inputs + lists.filter { !directory.has($0.path) } + environment.written + rewritten
         removed = (dropped + formerEnvironments).filter(directory.has) + formerLists
@@ -118,7 +119,7 @@ public struct SetupChange {
         var modes: [String: UInt32] = [:]
         for path in directory.matches("ca/*/*.key") + Array(plan.secrets.contents.keys) { modes[path] = 0o600 }
         for file in files where file.mode & 0o077 == 0 && !rewritten.contains(file) { modes[file.path] = file.mode }
-        // A file may be read-only, or shared with a group, on purpose.
+        // Ignore the owner's write bit and the group's bits, because a file may be read-only or shared with a group on purpose.
         lostModes = modes.filter { path, mode in stored.mode(path).map { $0 & 0o507 != mode & 0o507 } ?? false }
         amtoolCheck = try AmtoolCheck(of: files, plan: plan)
         (self.occasion, self.generator) = (occasion, generator)
@@ -136,7 +137,7 @@ public struct SetupChange {
         return !former.isEmpty && !former.contains(plan.clusterAddress(machine))
     }
 
-    /// Fingerprints by path.
+    /// The fingerprints that the last update has recorded in `.generated`, by path.
     private static func recorded(in directory: SetupDirectory) throws(SetupError) -> [String: String] {
         let rows: [[Substring]] = (try directory.text(recordName) ?? "").split(whereSeparator: \.isNewline).map { $0.split(separator: " ") }
         // An update removes these paths, so none may lead out of the directory.
@@ -147,7 +148,7 @@ public struct SetupChange {
         return Dictionary(safe.map { (String($0[1]), String($0[0])) }) { $1 }
     }
 
-    /// Without the record, any file that would change may be an edit.
+    /// Throws if the update would change an existing file. Without the record in `.generated`, any such file may have been edited.
     private static func refuseUnrecorded(in directory: SetupDirectory, generated: [SetupFile]) throws(SetupError) {
         var lines: [String] = []
         for file in generated where !["/install", ".pem", ".key"].contains(where: { file.path.hasSuffix($0) }) {
@@ -162,7 +163,8 @@ public struct SetupChange {
         var lines: [String] = []
         for (path, former) in recorded.sorted(by: { $0.key < $1.key }) {
             guard let bytes = try directory.read(path), fingerprint(bytes) != former else { continue }
-            // A certificate that the user has issued stays, and a bad one is issued again.
+            // A changed certificate or key does not count as an edit.
+            // A good one that the user has issued stays, and a bad one is issued again.
             let isIssued: Bool = recorded[path.dropLast(4) + ".pem"] != nil && recorded[path.dropLast(4) + ".key"] != nil
             if !isIssued, !generated.contains(where: { $0.path == path && $0.bytes == bytes }) { lines.append(directory.shown(path)) }
         }

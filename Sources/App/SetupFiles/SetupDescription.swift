@@ -32,7 +32,7 @@ public struct SetupDescription: Sendable {
         let heartbeatFile: YAMLValue? = heartbeat.map { keep($0, as: "heartbeat.url") }
         (parts["notify"], parts["heartbeat"]) = (.list(urls), heartbeatFile)
         parts["existing-alertmanagers"] = .texts(alertmanagers)
-        // Not among the generated settings, because they would change the verdicts of a set-up that exists.
+        // These defaults go into a new setup.yml. As generated settings, they would change the verdicts of existing set-ups.
         parts["settings"] = .map([
             YAMLValue.Entry(key: "watch.follow-redirects", value: .text("true")),
             YAMLValue.Entry(key: "watch.url-interval", value: .text("15s")),
@@ -59,7 +59,7 @@ public struct SetupDescription: Sendable {
 
     /// - Returns: what setup.yml has in place of the URL.
     private mutating func keep(_ url: String, as name: String) -> YAMLValue {
-        // A machine's directory travels to that machine.
+        // Avoid the directory of a machine named `secrets`, because that directory is copied to the machine.
         let path: String = (machines.contains { $0.name == "secrets" } ? "_secrets/" : "secrets/") + name
         secrets.append(SetupFile(path, url))
         return .map([YAMLValue.Entry(key: "file", value: .text(path))])
@@ -127,7 +127,7 @@ public struct SetupDescription: Sendable {
         "web.public-listen-address: 127.0.0.1:10312", "web.public-name: Example Inc.", "web.public-logo: logo.svg",
     ]
 
-    /// Removing the `#` in front of an example's lines makes it work.
+    /// Renders one key of setup.yml with its value and a commented example. The user only has to remove the `#` to enable the example.
     private func part(_ key: String, example: [String], isAlwaysThere: Bool = false) -> String {
         let value: YAMLValue = parts[key] ?? .nothing
         let heading: String =

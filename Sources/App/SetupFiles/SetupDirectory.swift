@@ -8,7 +8,7 @@ public struct SetupDirectory: Sendable {
     var pending: [SetupFile] = []
     /// Whether nothing will be written, so that secret files may be absent.
     let isOnlyChecked: Bool
-    /// Those of some paths that git has or would take. Nil outside a repository.
+    /// Returns those of the given paths that git tracks or would add. Returns nil outside a repository.
     let askGit: @Sendable ([String]) -> [String]?
 
     private static let maximumBytes: Int = 32 << 20
@@ -18,12 +18,12 @@ public struct SetupDirectory: Sendable {
         (self.path, self.isOnlyChecked, self.askGit) = (path, isOnlyChecked, askGit)
     }
 
-    /// What messages call a file.
+    /// The path of a file as messages show it.
     func shown(_ file: String) -> String { path == "." ? file : path + "/" + file }
 
     func has(_ file: String) -> Bool { pending.contains { $0.path == file } || !matches(file).isEmpty }
 
-    /// Nil for a file that does not exist.
+    /// Reads a file, or returns nil if it does not exist.
     func read(_ file: String) throws(SetupError) -> [UInt8]? {
         if let written = pending.first(where: { $0.path == file }) { return written.bytes }
         guard has(file) else { return nil }
@@ -34,7 +34,7 @@ public struct SetupDirectory: Sendable {
         }
     }
 
-    /// The permission bits. Nil for anything but a regular file, also for one behind a link.
+    /// The permission bits of a regular file. Nil for anything else, and for a path that passes through a symbolic link.
     func mode(_ file: String) -> UInt32? {
         var status: stat = stat()
         let names: [Substring] = file.split(separator: "/")
@@ -47,7 +47,7 @@ public struct SetupDirectory: Sendable {
 
     func text(_ file: String) throws(SetupError) -> String? { try read(file).map { String(decoding: $0, as: UTF8.self) } }
 
-    /// Of a file that people edit, whichever encoding their editor has chosen.
+    /// Reads a file that people edit, in whichever encoding their editor has chosen.
     func decodedText(_ file: String) throws(SetupError) -> String? {
         guard let bytes = try read(file) else { return nil }
         do throws(ListProblem) {
@@ -68,7 +68,7 @@ public struct SetupDirectory: Sendable {
         return FilePattern.matches(literal + "/" + pattern).map { String(decoding: $0.utf8.dropFirst(path.utf8.count + 1), as: UTF8.self) }
     }
 
-    /// Without hidden files.
+    /// The paths of the files in a directory and its subdirectories, without hidden files.
     func files(below directory: String) -> [String] {
         (1...SetupDirectory.maximumDepth).flatMap { depth -> [String] in
             let pattern: String = directory + String(repeating: "/*", count: depth)

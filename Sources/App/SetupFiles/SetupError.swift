@@ -1,4 +1,4 @@
-/// Why no set-up can be generated. It never repeats a receiver's URL.
+/// Why no set-up can be generated. The message never contains a receiver's URL.
 public struct SetupError: Error, Equatable, Sendable, CustomStringConvertible {
     public let description: String
 

@@ -3,7 +3,7 @@ import EmbeddedFiles
 
 /// A generated file.
 public struct SetupFile: Equatable, Sendable {
-    /// Relative to the output directory.
+    /// The path, relative to the output directory.
     public let path: String
     public let bytes: [UInt8]
     /// The permission bits.
@@ -44,7 +44,7 @@ enum Bundled {
 /// A YAML list on one line.
 func yamlList(_ texts: [String]) -> String { "[" + texts.map(yamlText).joined(separator: ", ") + "]" }
 
-/// Tells whether a file has changed. Source: FNV-1a with 64 bits, draft-eastlake-fnv.
+/// A hash that shows whether a file has changed. Source: FNV-1a with 64 bits, draft-eastlake-fnv.
 func fingerprint(_ bytes: [UInt8]) -> String {
     String(bytes.reduce(0xcbf2_9ce4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }, radix: 16)
 }

@@ -1,14 +1,15 @@
 extension SetupGenerator {
     static let tlsDirectory: String = "/etc/prometheus/alertmanager-tls"
 
-    /// For Debian's package prometheus-alertmanager.
+    /// The files of a machine's Alertmanager, at the paths of Debian's package prometheus-alertmanager.
     mutating func alertmanagerFiles(_ machine: Machine) throws -> [SetupFile] {
         let tls: String = machine.name + SetupGenerator.tlsDirectory
         let hosts: [String] = machine.host == "localhost" ? [machine.host] : [machine.host, "localhost"]
         var files: [SetupFile] = [
             try authorities.trusted(.alertmanager, as: "\(tls)/authority.pem"), SetupFile("\(tls)/api.yml", SetupGenerator.api),
         ]
-        // Debian's user prometheus reads this key, and other exporters run as that user too.
+        // This certificate is valid only for a server, because Debian's user prometheus reads its key, and other exporters run as that
+        // user.
         files += try authorities.pair("\(tls)/api", by: .alertmanager, for: .server, name: machine.name, hosts: hosts)
         if plan.machines.count > 1 {
             files += try authorities.pair("\(tls)/gossip", by: .gossip, for: .both, name: machine.name, hosts: [Authorities.gossipName])
@@ -27,7 +28,7 @@ extension SetupGenerator {
         ]
     }
 
-    /// Templates, and files such as a receiver's `ca_file`.
+    /// The user's files that Alertmanager's configuration names: templates, and files such as a receiver's `ca_file`.
     private mutating func attachments(of routes: String, beside own: [SetupFile]) throws(SetupError) -> [SetupFile] {
         var attachments: Attachments = Attachments(
             in: directory, to: "/etc/prometheus", generated: own.map(\.path), machines: plan.machines)
@@ -44,11 +45,11 @@ extension SetupGenerator {
         return attachments.files
     }
 
-    /// The flags that follow from the machines.
+    /// The Alertmanager flags that depend on the list of machines.
     static func flags(_ machine: Machine, among machines: [Machine]) -> [String] {
         let web: [String] = ["--web.config.file=\(tlsDirectory)/api.yml", "--web.external-url=https://\(machine.address(.alertmanager))"]
         guard machines.count > 1 else { return web + ["--cluster.listen-address="] }
-        // Go listens on IPv6 too.
+        // With `0.0.0.0`, a Go program listens on IPv6 too.
         return web + ["--cluster.listen-address=0.0.0.0:\(Port.gossip.rawValue)", "--cluster.tls-config=\(tlsDirectory)/gossip.yml"]
             + machines.filter { $0 != machine }.map { "--cluster.peer=" + $0.address(.gossip) }
     }
@@ -58,7 +59,7 @@ extension SetupGenerator {
             SetupGenerator.flags(machine, among: plan.machines) + (plan.machines.count > 1 ? AlertmanagerRoutes.peerFlags : []) + [
                 AlertmanagerRoutes.savingFlag
             ]
-        // Alertmanager refuses a flag that is given twice, except for its peers.
+        // The user's flags replace generated ones, because Alertmanager refuses a repeated flag, except for `--cluster.peer`.
         let replaced: [Substring] = plan.alertmanagerFlags.map { $0.prefix { $0 != "=" } }.filter { $0 != "--cluster.peer" }
         let flags: [String] = generated.filter { !replaced.contains($0.prefix { $0 != "=" }) } + plan.alertmanagerFlags
         return """

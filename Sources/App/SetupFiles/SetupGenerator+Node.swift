@@ -33,7 +33,7 @@ extension SetupGenerator {
         return files + [SetupFile("\(machine.name)/etc/sysctl.d/60-quorum-exporter.conf", SetupGenerator.pings)]
     }
 
-    /// With the paths that files have on the machine.
+    /// Returns a node's settings with the paths that their files have on the machine, and adds those files to `attachments`.
     private func settings(_ machine: Machine, attaching attachments: inout Attachments) throws(SetupError) -> NodeSettings {
         var settings: NodeSettings = plan.allSettings(machine)
         settings.values["setup.version"] = .text(version)
@@ -95,6 +95,6 @@ extension SetupGenerator {
 }
 
 extension YAMLValue {
-    /// Of a `--web.config.file`.
+    /// Whether this value, the content of a `--web.config.file`, turns on TLS.
     var hasTLS: Bool { ["cert_file", "cert"].contains { self["tls_server_config"]?[$0]?.text?.isEmpty == false } }
 }

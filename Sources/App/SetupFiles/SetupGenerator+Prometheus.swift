@@ -1,7 +1,7 @@
 import ExporterConfiguration
 
 extension SetupGenerator {
-    /// The user puts the password there, because the web file has only its hash.
+    /// The file with Prometheus's password for scrapes. The user has to write it, because `--web.config.file` has only the hash.
     static let passwordFile: String = "quorum.password"
 
     mutating func prometheusFiles() throws -> [SetupFile] {
@@ -16,7 +16,7 @@ extension SetupGenerator {
         return files + [try authorities.trusted(.alertmanager, as: "prometheus/alertmanager-authority.pem")]
     }
 
-    /// The user `prometheus` of the web file, or else its first.
+    /// The user that Prometheus scrapes as: `prometheus` if `--web.config.file` has that user, or else the file's first user.
     var scrapingUser: String? {
         let users: [String] = webFile?["basic_auth_users"]?.entries.map(\.key) ?? []
         return users.first { $0 == "prometheus" } ?? users.first

@@ -2,15 +2,15 @@
 struct SetupGenerator {
     let plan: SetupPlan
     let directory: SetupDirectory
-    /// Of this program.
+    /// The version of this program.
     let version: String
     var authorities: Authorities
     /// Paths that the settings name, and that the directory has no file for.
     var absent: Set<String> = []
-    /// The files beside setup.yml that are copied to the machines, and those that a check does without.
+    /// The files beside setup.yml that are copied to the machines. `skipped` has the missing ones that `--check` skips.
     var attached: Set<String> = []
     var skipped: Set<String> = []
-    /// As `Attachments.secrets`.
+    /// The lines with secrets in the `attached` files, in the form of `Attachments.secrets`.
     var attachedSecrets: [String: [Int]] = [:]
     /// Each machine's `--web.config.file`, for Prometheus.
     var webFiles: [String: YAMLValue] = [:]
@@ -21,7 +21,7 @@ struct SetupGenerator {
         authorities = try Authorities(for: plan, in: directory, now: now)
     }
 
-    /// Without the CAs and the target list, which are written only once.
+    /// Generates all files except the CAs and the target list, which are written only once.
     mutating func files() throws -> [SetupFile] {
         var files: [SetupFile] = []
         for machine in plan.machines {
@@ -38,7 +38,7 @@ struct SetupGenerator {
         return files + (try prometheusFiles())
     }
 
-    /// All that a check does without.
+    /// All missing files and directories that `--check` skips.
     var allSkipped: [String] { authorities.skipped + plan.secrets.skipped + skipped.sorted() }
 
     mutating func note(_ attachments: Attachments) {

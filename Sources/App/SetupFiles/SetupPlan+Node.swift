@@ -3,13 +3,13 @@ extension SetupPlan {
     static let listName: String = "targets.yml"
     static let targetsPath: String = nodeDirectory + "/" + listName
 
-    /// What a node has unless setup.yml says otherwise.
+    /// The settings that a node has unless setup.yml overrides them.
     func generatedSettings(_ machine: Machine) -> NodeSettings {
         let directory: String = SetupPlan.nodeDirectory
         var settings: NodeSettings = NodeSettings()
         settings.values = [
             "storage.path": .text("/var/lib/quorum-exporter"), "cluster.name": .text(cluster), "cluster.member": .text(machine.name),
-            // Without a host, the cluster's port takes only IPv4. The installer adds one where a name has only IPv6 addresses.
+            // Without a host, the cluster port listens only on IPv4. The installer adds a host if a name has only IPv6 addresses.
             "cluster.listen-address": .text((machine.host.contains(":") ? "[::]" : "") + ":\(Port.cluster.rawValue)"),
             "cluster.tls-certificate": .text("\(directory)/member.pem"), "cluster.tls-key": .text("\(directory)/member.key"),
             "cluster.tls-authority": .text("\(directory)/authority.pem"), "watch.protect": .text("true"),
@@ -22,7 +22,7 @@ extension SetupPlan {
             settings.values["cluster.advertise-address"] = .text(clusterAddress(machine))
         }
         if machines.count > 1 { settings.values["cluster.join"] = .texts(machines.map(clusterAddress)) }
-        // The cluster passes the list on. Copies on the other machines would go stale.
+        // Only the first machine has a target file. The cluster replicates the list, and copies on other machines would go stale.
         if machine == machines.first { settings.values["watch.file"] = .text(SetupPlan.targetsPath) }
         if runsAlertmanager {
             settings.values["alert.alertmanager-config-file"] = .text("\(directory)/alertmanager-client.yml")
@@ -34,7 +34,8 @@ extension SetupPlan {
 
     static func alertLabels(cluster: String) -> [String] { ["job=quorum", "cluster=" + cluster] }
 
-    /// Further labels and certificates join the generated ones. Any other value of setup.yml replaces the generated one.
+    /// A node's final settings.
+    /// Labels and certificates in setup.yml are added to the generated ones, and any other value replaces the generated one.
     func allSettings(_ machine: Machine) -> NodeSettings {
         let (generated, own): (NodeSettings, NodeSettings) = (generatedSettings(machine), settings[machine.name] ?? NodeSettings())
         var all: NodeSettings = generated.overridden(by: own)
@@ -46,7 +47,7 @@ extension SetupPlan {
         return all
     }
 
-    /// Where the others dial a node. The host stays, because its certificate names it.
+    /// The address at which the others dial a node. Settings can change only the port, because the node's certificate names the host.
     func clusterAddress(_ machine: Machine) -> String {
         let own: NodeSettings? = settings[machine.name]
         return machine.address(port: own?.port("cluster.advertise-address") ?? own?.port("cluster.listen-address") ?? Port.cluster.rawValue)
@@ -54,10 +55,11 @@ extension SetupPlan {
 
     func hasTargets(_ machine: Machine) -> Bool { allSettings(machine).texts("watch.file").contains(SetupPlan.targetsPath) }
 
-    /// Without any, the list comes from `watch apply`.
+    /// The machines that have a `watch.file`. If there are none, the target list comes from `watch apply`.
     var machinesWithTargetFiles: [Machine] { machines.filter { !allSettings($0).texts("watch.file").isEmpty } }
 
-    /// Only comments, so that nothing is probed unasked. The installer recognises it by its bytes, also on machines of version 0.3.
+    /// The initial target file. It has only comments, so that nothing is probed unasked. The installer recognises the file by its bytes,
+    /// also on machines of version 0.3.
     static let targetsTemplate: String = """
         # The targets to probe, in the format of Prometheus's file_sd_configs. A change reaches the whole cluster, without a restart.
         #

@@ -1,5 +1,5 @@
 extension SetupPlan {
-    /// What is lost where setup.yml replaces a generated value that other files depend on.
+    /// Warnings about the values in setup.yml that replace a generated value on which other files depend.
     var overrideWarnings: [String] {
         var seen: Set<String> = []
         return (machines.flatMap(losses) + lostPorts).filter { seen.insert($0).inserted }.map { "Warning: " + $0 }

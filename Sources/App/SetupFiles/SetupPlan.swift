@@ -1,9 +1,9 @@
 import DocumentFiles
 import ExporterConfiguration
 
-/// What setup.yml asks for, checked.
+/// The validated content of setup.yml.
 struct SetupPlan: Sendable {
-    /// Of setup.yml, for errors.
+    /// The path of setup.yml, for error messages.
     let path: String
     let secrets: SecretFiles
     let cluster: String
@@ -15,18 +15,18 @@ struct SetupPlan: Sendable {
     let routes: AlertmanagerRoutes
     let routeChanges: RouteChanges
     let alertmanagerFlags: [String]
-    /// Those that the user runs already. Without any, each machine gets its own.
+    /// The Alertmanagers that the user already runs. If there are none, each machine gets its own.
     let existingAlertmanagers: [WebURL]
-    /// By the machine's name, with those of all nodes.
+    /// Each machine's settings from setup.yml, by the machine's name. They include the settings for all nodes.
     let settings: [String: NodeSettings]
-    /// As `SetupReader.doubts`.
+    /// Warnings about valid entries that are unlikely to notify anybody, from `SetupReader.doubts`.
     let doubts: [String]
 
     private static let keys: [String] = [
         "cluster", "machines", "initial-members", "notify", "warnings", "owners", "heartbeat", "settings", "machine-settings",
         "alertmanager", "existing-alertmanagers", "docker",
     ]
-    /// As many as a node takes.
+    /// The most Alertmanagers that a node accepts.
     private static let maximumAlertmanagers: Int = 8
 
     init(_ document: YAMLValue, path: String, secrets: SecretFiles = SecretFiles()) throws(SetupError) {
@@ -62,7 +62,8 @@ struct SetupPlan: Sendable {
         let added: [String] = additions["receivers"]?.items.compactMap { $0["name"]?.text } ?? []
         notifiesSomebody = document["notify"]?.isEmpty == false || added.contains("pager")
         hasHeartbeat = document["heartbeat"]?.isEmpty == false || added.contains("heartbeat")
-        // A second integration for the switch could be the pager's, and would keep it fed while pages fail.
+        // Refuse a second definition of the heartbeat's receiver. It could use the pager's integration, and would keep feeding the dead
+        // man's switch while pages fail.
         if document["heartbeat"]?.isEmpty == false,
             let second = additions["receivers"]?.items.first(where: { $0["name"]?.text == "heartbeat" })
         {
@@ -72,11 +73,11 @@ struct SetupPlan: Sendable {
 
     var runsAlertmanager: Bool { existingAlertmanagers.isEmpty }
 
-    /// Only while the machines are the first ones, so that a later machine or an emptied one never starts a second cluster.
-    /// A single machine has nobody to join.
+    /// Whether the nodes may bootstrap a cluster. They may only while the machines are exactly the initial members, so that a later or
+    /// emptied machine never starts a second cluster. A single machine always may, because it has nobody to join.
     var bootstraps: Bool { machines.count == 1 || Set(machines.map(\.name)) == Set(initialMembers) }
 
-    /// The same on all nodes.
+    /// The value of `--alert.alertmanager`, which is the same on all nodes.
     var alertmanagerURLs: [String] {
         guard runsAlertmanager else { return existingAlertmanagers.map { "\($0.scheme)://\($0.authority)\($0.path)" } }
         // A single machine need not resolve its own name.

@@ -1,5 +1,5 @@
 extension SetupReader {
-    /// Warnings about what is valid, and will hardly notify anybody.
+    /// Warnings about entries that are valid, but unlikely to notify anybody.
     func doubts(about document: YAMLValue) -> [String] {
         let owners: [YAMLValue] = document["owners"]?.items ?? []
         let lists: [YAMLValue.Entry] = document.entries.filter { $0.key == "warnings" } + owners.flatMap(\.entries)

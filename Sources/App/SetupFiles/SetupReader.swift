@@ -11,7 +11,7 @@ struct SetupReader {
     func check(_ value: YAMLValue, hasOnly keys: [String]) throws(SetupError) {
         guard value.isMap || value.isEmpty else { throw error(value, "holds a value; allowed: the keys \(keys.joined(separator: ", "))") }
         guard let unknown = value.entries.first(where: { !keys.contains($0.key) }) else { return }
-        // A line that lacks its dash or its space can make a secret a key.
+        // Quote the key only if it is a plain word, because a missing dash or space can turn a secret into a key.
         let isWord: Bool = unknown.key.allSatisfy { $0.isLetter || $0.isNumber || "._-".contains($0) }
         let guess: String = NearestName.suggestion(unknown.key, among: keys)
         throw error(
@@ -20,7 +20,8 @@ struct SetupReader {
                 + (guess.isEmpty ? "; allowed: \(keys.joined(separator: ", "))" : guess))
     }
 
-    /// Refuses only a key that is close to a known one, because a later Alertmanager may have more. The installer checks the rest.
+    /// Refuses an unknown key only if it resembles a known one, because a later Alertmanager may have more keys.
+    /// The installer checks the rest.
     func checkSpelling(_ value: YAMLValue, of keys: [String]) throws(SetupError) {
         let distant: [String] = value.entries.map(\.key).filter { key in !keys.contains { NearestName.edits(from: key, to: $0) <= 2 } }
         try check(.map(value.entries.filter { !distant.contains($0.key) }), hasOnly: keys)
@@ -50,7 +51,7 @@ struct SetupReader {
         return try located(value) { () throws(SetupError) in try Machine.all(arguments) }
     }
 
-    /// - Parameter fixedLabels: those of all alerts, each as `NAME=VALUE`.
+    /// - Parameter fixedLabels: the labels that all alerts have, each as `NAME=VALUE`.
     func routes(_ document: YAMLValue, defaults: ReceiverDefaults, fixedLabels: [String]) throws(SetupError) -> AlertmanagerRoutes {
         let pages: [Receiver] = try receivers(document["notify"], "notify")
         let warnings: [Receiver]? = document["warnings"] == nil ? nil : try receivers(document["warnings"], "warnings")
@@ -130,7 +131,7 @@ struct SetupReader {
         return all
     }
 
-    /// Of `{receiver: NAME}`.
+    /// The name in an item `{receiver: NAME}`, or nil for any other item.
     private func existingName(_ item: YAMLValue) throws(SetupError) -> String? {
         guard let value = item["receiver"] else { return nil }
         try check(item, hasOnly: ["receiver"])

@@ -1,9 +1,9 @@
 import DocumentFiles
 
-/// A YAML tree that can be compared, changed and written again. Neither lines nor the order of keys count in a comparison.
+/// A YAML tree that can be compared, changed and written again. A comparison ignores line numbers and the order of keys.
 struct YAMLValue: Equatable, Sendable {
     var content: Content
-    /// 0 for a value that no file has.
+    /// The value's line number, or 0 if the value does not come from a file.
     var line: Int = 0
 
     enum Content: Sendable {
@@ -26,7 +26,7 @@ struct YAMLValue: Equatable, Sendable {
     static func texts(_ texts: [String]) -> YAMLValue { list(texts.map(text)) }
     static func map(_ entries: [Entry]) -> YAMLValue { YAMLValue(content: .map(entries)) }
 
-    /// - Parameter path: what errors call the file.
+    /// - Parameter path: the file's name in error messages.
     static func read(_ bytes: [UInt8], path: String) throws(SetupError) -> YAMLValue {
         do throws(ListProblem) {
             let document: YAMLList.Document = try YAMLList.read(try ListFile.decoded(bytes), maximumBytes: maximumBytes)
@@ -42,7 +42,7 @@ struct YAMLValue: Equatable, Sendable {
     var isMap: Bool { if case .map = content { true } else { false } }
     var isList: Bool { if case .list = content { true } else { false } }
 
-    /// A single value counts as a list of one.
+    /// The items of a list. A single value counts as a list of one.
     var items: [YAMLValue] {
         switch content {
         case .nothing: []
@@ -53,7 +53,7 @@ struct YAMLValue: Equatable, Sendable {
 
     var isEmpty: Bool { isMap ? entries.isEmpty : items.isEmpty }
 
-    /// Nil removes the key.
+    /// The value of a key in a mapping. Assigning nil removes the key.
     subscript(key: String) -> YAMLValue? {
         get { entries.first { $0.key == key }?.value }
         set {
@@ -64,7 +64,7 @@ struct YAMLValue: Equatable, Sendable {
         }
     }
 
-    /// On one line.
+    /// The value as YAML in flow style, on one line.
     var flow: String {
         switch content {
         case .nothing: "null"
@@ -74,7 +74,7 @@ struct YAMLValue: Equatable, Sendable {
         }
     }
 
-    /// In block style. A list of texts stays on one line while that is short.
+    /// The value as YAML in block style. A list of texts stays on one line while that is short.
     var lines: [String] {
         guard !isEmpty, text == nil else { return [flow] }
         guard isMap else { return items.flatMap { $0.lines.enumerated().map { ($0.offset == 0 ? "- " : "  ") + $0.element } } }
@@ -92,7 +92,8 @@ struct YAMLValue: Equatable, Sendable {
         return left.text == right.text
     }
 
-    /// The parser does not say what was quoted. Go reads a plain number or boolean into a text too, but not the reverse.
+    /// Writes a scalar without quotes where that is safe. The parser does not say which scalars were quoted. Go reads an unquoted number or
+    /// boolean into a string too, but not a quoted one into a number or boolean.
     private static func scalar(_ text: String) -> String {
         let isWord: Bool = text.utf8.allSatisfy { $0 < 0x80 } && text.allSatisfy { $0.isLetter || $0.isNumber || "._/-".contains($0) }
         let isPlain: Bool = isWord && text.contains { $0.isLetter || $0.isNumber } && !text.hasPrefix("--") && text.lowercased() != "null"

@@ -20,9 +20,9 @@ struct LostEdits {
         add("\(directory.shown(path)):\(number): \(LostEdits.masked(all[number - 1]))")
     }
 
-    /// Adds the lines that only one of the two has, apart from comments.
+    /// Compares a file with its original, and adds the differing lines as lost edits. Comments are ignored.
     ///
-    /// - Parameter former: the fingerprints of an earlier original: of all its lines, and of each one.
+    /// - Parameter former: the fingerprints of an earlier version of the original, both as a whole and line by line.
     mutating func compare(_ path: String, with original: String, former: (whole: String, lines: [String])? = nil) throws(SetupError) {
         guard directory.has(path) else { return }
         let (actual, expected): ([String], [String]) = (try lines(of: path), LostEdits.split(original))
@@ -60,14 +60,14 @@ struct LostEdits {
         }
     }
 
-    /// Without their indentation.
+    /// Splits a text into lines, and removes their indentation.
     private static func split(_ text: String) -> [String] {
         text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false).map { line in
             String(decoding: line.drop { $0 == 0x20 }.filter { $0 != 0x0D }, as: UTF8.self)
         }
     }
 
-    /// Without a URL's user and path, and without the value of a key that may be secret.
+    /// Masks a line for a message: hides a URL's user and path, and the value of a key that may be secret.
     private static func masked(_ line: String) -> String {
         let shown: String = String(
             Redaction.text(line).prefix(200).filter { $0.unicodeScalars.allSatisfy { $0.properties.generalCategory != .control } })

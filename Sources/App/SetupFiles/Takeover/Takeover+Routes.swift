@@ -43,7 +43,7 @@ extension Takeover {
     }
 
     private mutating func carryPeople(from receivers: inout [YAMLValue]) {
-        // Beside another webhook, the key `heartbeat` would send another body.
+        // If another receiver is a webhook, the key `heartbeat` would choose a different integration, and so change the request's body.
         let hasWebhook: Bool = receivers.contains { $0["name"]?.text != "heartbeat" && $0["webhook_configs"] != nil }
         let pages: YAMLValue = Takeover.destinations(Takeover.take("pager", from: &receivers))
         let warnings: YAMLValue = Takeover.destinations(Takeover.take("tickets", from: &receivers))
@@ -59,7 +59,8 @@ extension Takeover {
         _ = Takeover.take("heartbeat", from: &receivers)
     }
 
-    /// The routes that follow the generated ones below both routes of targets, if all are as simple as the example.
+    /// Turns the routes that the user has appended below both routes of targets into `owners`. Does nothing unless all of them are as
+    /// simple as the example, with only matchers and a receiver.
     private mutating func carryOwners(from route: inout YAMLValue, _ receivers: inout [YAMLValue], original: YAMLValue) {
         var routes: [YAMLValue] = route["routes"]?.items ?? []
         let parents: [YAMLValue] = original["routes"]?.items.filter { $0["routes"] != nil } ?? []
@@ -85,7 +86,8 @@ extension Takeover {
         description.parts["owners"] = .list(owners)
     }
 
-    /// The flags that all machines have beside the generated ones. The installer finds the advertised address on the machine.
+    /// The Alertmanager flags that the user has added on all machines. `--cluster.advertise-address` is left out, because the installer
+    /// finds that address on the machine.
     private mutating func addedFlags() throws(SetupError) -> [String] {
         var all: [(path: String, flags: [String])] = []
         for machine in present {
@@ -112,8 +114,8 @@ extension Takeover {
         receivers.firstIndex { $0["name"]?.text == name }.map { receivers.remove(at: $0) } ?? .nothing
     }
 
-    /// A URL for Slack itself, so that it gets today's settings. Anything else stays in Alertmanager's syntax, because it may need a
-    /// redirect, or all alerts.
+    /// Converts a receiver into entries for setup.yml. An unedited receiver at Slack itself becomes a URL, so that it gets today's
+    /// settings. Anything else stays in Alertmanager's syntax, because it may need to follow a redirect, or to get all alerts.
     private static func destinations(_ receiver: YAMLValue) -> YAMLValue {
         .list(
             receiver.entries.filter { $0.key != "name" }.flatMap { entry in
@@ -135,7 +137,7 @@ extension Takeover {
         return receiver.text == url ? url : nil
     }
 
-    /// The routes to merge, in the form of a whole configuration.
+    /// Converts the routes to merge, from `alertmanager/routes.yml`, into the form of a whole configuration.
     private static func unmerged(_ merged: YAMLValue) -> YAMLValue {
         func unprefixed(_ value: YAMLValue) -> YAMLValue {
             var result: YAMLValue = value
@@ -159,7 +161,7 @@ extension Takeover {
         return whole
     }
 
-    /// Of the texts below a value.
+    /// The line numbers of all scalars in a value.
     private static func lines(of value: YAMLValue) -> [Int] {
         if value.isMap { return value.entries.flatMap { lines(of: $0.value) } }
         return value.isList ? value.items.flatMap(lines) : [value.line]

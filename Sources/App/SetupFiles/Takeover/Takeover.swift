@@ -1,12 +1,12 @@
 import DocumentFiles
 
-/// Describes a directory of version 0.3, which has no setup.yml. An edit is either carried over, or stops the update.
+/// Derives a setup.yml from a directory of version 0.3, which has none. Each edit by the user is carried over, or stops the update.
 struct Takeover {
     let directory: SetupDirectory
     /// Each machine's config.yml.
     private var configurations: [String: NodeSettings] = [:]
     var description: SetupDescription
-    /// Without any change by the user.
+    /// The plan for these machines without any of the user's edits.
     let plain: SetupPlan
     /// The machines that have a directory.
     let present: [Machine]
@@ -15,7 +15,7 @@ struct Takeover {
     private var added: [String] = []
 
     private static let configuration: String = SetupPlan.nodeDirectory + "/config.yml"
-    /// `quorum.rules.yml` is too large to keep. This is the fingerprint of the whole, and `Bundled` has that of each line.
+    /// The fingerprint of version 0.3's `quorum.rules.yml`, which is too large to embed. `Bundled` has the fingerprint of each line.
     private static let formerRules: String = "5c250ba49b997574"
 
     init(of directory: SetupDirectory) throws(SetupError) {
@@ -105,7 +105,7 @@ struct Takeover {
     private mutating func difference(of machine: Machine) -> NodeSettings {
         let actual: NodeSettings = configurations[machine.name] ?? NodeSettings()
         var expected: NodeSettings = plain.generatedSettings(machine)
-        // What version 0.3 did not write.
+        // Undo the generated settings that version 0.3 did not write.
         expected.values["cluster.listen-address"] = .text(":\(Port.cluster.rawValue)")
         for key in ["watch.protect", "setup.certificate", "cluster.advertise-address"] { expected.values[key] = nil }
         var result: NodeSettings = NodeSettings()
@@ -126,7 +126,7 @@ struct Takeover {
         return result
     }
 
-    /// Whether version 0.3 wrote the file, or its installer. Notes the edits of those that setup.yml has no place for.
+    /// Whether version 0.3 or its installer wrote the file. If setup.yml cannot express edits to that file, they are added to `edits`.
     private mutating func isKnown(_ path: String, of machine: Machine) throws(SetupError) -> Bool {
         let (node, tls): (String, String) = (SetupPlan.nodeDirectory, SetupGenerator.tlsDirectory)
         let file: String = String(path.dropFirst(machine.name.count))
