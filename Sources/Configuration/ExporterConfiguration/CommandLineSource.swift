@@ -41,7 +41,7 @@ struct CommandLineSource {
             mistakes.append(
                 "\(MistakeText.plain(flag)) is not a flag of this command"
                     + (BlackboxEquivalents.flags[flag].map { "; \($0)" } ?? NearestName.suggestion(flag, among: options.map(\.flag))))
-            // Most likely its value: one mistake is enough.
+            // Skip the next argument, which is probably the unknown flag's value, so that it causes no second error.
             if attached == nil, let next = rest.first, !next.hasPrefix("-") { rest.removeFirst() }
         }
     }
@@ -67,7 +67,7 @@ struct CommandLineSource {
     }
 }
 
-/// Lists in one text.
+/// Parses comma-separated lists.
 enum ListText {
     /// The parts between commas without the spaces around them; an empty text is a list of one empty part.
     static func split(_ text: String) -> [String] {

@@ -5,7 +5,7 @@ import Glibc
 public struct ConfigurationFiles: Sendable {
     /// The content of a file of at most `maximumBytes`, or why there is none.
     public let read: @Sendable (_ path: String) throws(FileProblem) -> [UInt8]
-    /// Why a folder can neither be written nor created; nil when it can.
+    /// Returns why a directory can be neither written nor created, or nil if it is usable.
     public let folderProblem: @Sendable (_ path: String) -> String?
     /// Why the node cannot make a file of its own at a path; nil when it can.
     public let fileProblem: @Sendable (_ path: String, _ kind: OwnFile) -> String?
@@ -13,10 +13,9 @@ public struct ConfigurationFiles: Sendable {
     /// A file that the node makes.
     public enum OwnFile: Sendable { case regular, socket }
 
-    /// The largest file read.
+    /// The size limit of a file that `read` accepts.
     public static let maximumBytes = 1 << 20
 
-    /// Creates a file system from its answers.
     public init(
         read: @escaping @Sendable (_ path: String) throws(FileProblem) -> [UInt8],
         folderProblem: @escaping @Sendable (_ path: String) -> String?,
@@ -27,11 +26,12 @@ public struct ConfigurationFiles: Sendable {
         self.fileProblem = fileProblem
     }
 
-    /// This machine's.
+    /// The real file system of this machine.
     public static let system = ConfigurationFiles(
         read: SystemFiles.read, folderProblem: SystemFiles.folderProblem, fileProblem: SystemFiles.fileProblem)
 
-    /// This machine's, for a node that runs. A read-only disk is no configuration error there: like a full one, it fails the first write.
+    /// The real file system, for a running node. A read-only disk is not a configuration error here: like a full disk, it makes the first
+    /// write fail.
     public static let serving: ConfigurationFiles = ConfigurationFiles(
         read: SystemFiles.read,
         folderProblem: { path in SystemFiles.folderProblem(path).flatMap { SystemFiles.isOnReadOnlyDisk(path) ? nil : $0 } },
@@ -49,7 +49,7 @@ public struct FileProblem: Error, Equatable, Sendable {
 public enum HostName {
     /// What the system calls this machine; empty when it does not say.
     public static func current() -> String {
-        // One byte stays zero, so that a name that was cut off ends too.
+        // The last byte stays zero, so that a truncated name is still terminated.
         var name = [CChar](repeating: 0, count: 256)
         guard unsafe gethostname(&name, name.count - 1) == 0 else { return "" }
         return String(decoding: name.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
@@ -58,7 +58,7 @@ public enum HostName {
 
 private enum SystemFiles {
     static func read(_ path: String) throws(FileProblem) -> [UInt8] {
-        // Without waiting for a pipe that nothing writes to.
+        // `O_NONBLOCK` keeps `open` from blocking on a pipe that has no writer.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw FileProblem("cannot be read: \(fileReason(errno))") }
         defer { close(descriptor) }
@@ -84,7 +84,7 @@ private enum SystemFiles {
         return unsafe poll(&request, 1, 5_000) > 0
     }
 
-    /// Looks at the folder, or at the nearest one above it that exists.
+    /// Checks the directory, or its nearest existing ancestor if the directory is missing.
     static func folderProblem(_ path: String) -> String? {
         var candidate = path
         while true {
@@ -101,7 +101,7 @@ private enum SystemFiles {
         }
     }
 
-    /// Makes a folder and removes it again. The permissions do not tell: `/proc` seems to be writable.
+    /// Tests `folder` by creating and removing a directory in it, because permissions can mislead: `/proc` seems to be writable.
     private static func newFolderProblem(in folder: String) -> String? {
         var attempt = Array((folder + "/.quorum-XXXXXX").utf8CString)
         guard unsafe mkdtemp(&attempt) != nil else {
@@ -139,7 +139,7 @@ private enum SystemFiles {
         return options.split(separator: ",").contains { $0 == "ro" || $0 == "emergency_ro" }
     }
 
-    /// Of the line that begins with the word `first`.
+    /// Returns the last word of the line in `file` that begins with the word `first`.
     private static func lastWord(in file: String, after first: Substring) -> Substring? {
         guard case .success(let bytes) = Result(catching: { try read(file) }) else { return nil }
         let lines: [Substring] = String(decoding: bytes, as: UTF8.self).split(separator: "\n")

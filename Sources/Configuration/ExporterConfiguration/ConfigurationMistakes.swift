@@ -1,22 +1,22 @@
 import Redaction
 public import Remarks
 
-/// Everything that is wrong with a start: all mistakes at once, so that nobody mends them one start at a time.
+/// All errors in a configuration. They are reported together, so that the user need not restart once for each error.
 public struct ConfigurationMistakes: Error, Equatable, Sendable, CustomStringConvertible {
-    /// One line a mistake, never empty: `file:line:column: key`, `--flag` or `VARIABLE`, then the value found and what is allowed.
-    /// First what could not be read, then values by section: cluster, web, storage, raft, health, watch, log.
+    /// One remark for each error, and at least one. Each gives `file:line:column: key`, `--flag` or `VARIABLE`, then the value found and
+    /// what is allowed. Unreadable input comes first, then invalid values by section: cluster, web, storage, raft, health, watch, log.
     public let remarks: [Remark]
 
-    /// Mistakes that show only beside what the node has stored.
+    /// Creates errors from plain text, such as those that show only when the configuration is compared with the node's store.
     ///
-    /// - Parameter lines: one a mistake, at least one.
+    /// - Parameter lines: one line for each error, and at least one.
     public init(lines: [String]) { self.init(lines.map { Remark(.finding, $0) }) }
 
     public init(_ remarks: [Remark]) { self.remarks = remarks.map { Remark($0.level, at: $0.place, Redaction.text($0.text)) } }
 
     public var lines: [String] { remarks.map { Redaction.text($0.description) } }
 
-    /// The exit status of a process whose configuration is mistaken.
+    /// The exit status of a process whose configuration is invalid.
     public static let exitStatus: Int32 = 2
 
     /// All lines, without a newline at the end.
@@ -29,9 +29,9 @@ enum SettingPlace: Equatable, Sendable, CustomStringConvertible {
     case flag(String)
     /// The environment variable.
     case variable(String)
-    /// Line and column from 1; the column counts Unicode scalars. The key is in its dotted form.
+    /// A position in a file. Line and column start at 1, and the column counts Unicode scalars. The key is in its dotted form.
     case file(path: String, line: Int, column: Int, key: String)
-    /// Nowhere: the default counts.
+    /// No source gives the option, so its default applies.
     case defaultValue(flag: String)
 
     func remark(_ text: String, as level: Remark.Level = .finding) -> Remark {
@@ -55,17 +55,17 @@ struct Located<Value: Sendable>: Sendable {
     let place: SettingPlace
 }
 
-/// Why a text is no value of an option.
+/// Why a text is not a valid value for an option.
 struct ValueProblem: Error, Equatable, Sendable {
     /// What is wrong, such as `is not a duration`.
     let found: String
-    /// What would be right.
+    /// A description of the valid values.
     let allowed: String
 }
 
-/// Words a mistake's line.
+/// Formats the message of a configuration error.
 enum MistakeText {
-    /// As many characters of a value as are repeated.
+    /// How many characters of a value an error message shows.
     static let maximumShownCharacters = 120
 
     static func line(_ place: SettingPlace, _ value: String, _ problem: ValueProblem) -> Remark {
@@ -75,7 +75,7 @@ enum MistakeText {
     /// The value in double quotes, on one line whatever it contains, and cut when it is long.
     static func quoted(_ value: String) -> String { "\"" + shown(value, escaping: ["\"", "\\"]) + "\"" }
 
-    /// A key or a flag that somebody made up: as `quoted`, without the quotes.
+    /// Escapes and shortens an unknown key or flag like `quoted`, but adds no quotes.
     static func plain(_ value: String) -> String { shown(value, escaping: []) }
 
     private static func shown(_ value: String, escaping special: [Unicode.Scalar]) -> String {
@@ -93,7 +93,8 @@ enum MistakeText {
         return value.unicodeScalars.count > maximumShownCharacters ? text + "…" : text
     }
 
-    /// Whether a terminal may act on it instead of showing it: control characters, ends of lines, and changes of the text's direction.
+    /// Whether a terminal may act on the scalar instead of showing it: control characters, ends of lines, and changes of the text's
+    /// direction.
     private static func isInvisible(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.properties.generalCategory {
         case .control, .format, .lineSeparator, .paragraphSeparator: true

@@ -6,12 +6,11 @@ public struct OptionDescription: Equatable, Sendable {
     public let placeholder: String
     /// The default as written, or in words where it is derived; never empty.
     public let defaultText: String
-    /// One sentence.
+    /// The option's description in the help.
     public let help: String
-    /// How values are given.
     public let shape: Shape
 
-    /// How values are given.
+    /// How the user writes an option's values.
     public enum Shape: Equatable, Sendable {
         /// One value.
         case single
@@ -21,9 +20,9 @@ public struct OptionDescription: Equatable, Sendable {
         case list
         /// As `list`, and the flag may be given more than once.
         case repeatable
-        /// Names of the user's choice with one value each; only in a file. Each becomes a text `name:value`.
+        /// A map from user-chosen names to single values, allowed only in a file. Each entry is read as the text `name:value`.
         case map
-        /// One value, and not in the file.
+        /// A single value that the configuration file may not set.
         case notInFile
     }
 
@@ -47,7 +46,7 @@ struct ConfigurationOption<Value: Sendable>: Sendable {
 
     /// - Parameters:
     ///   - defaultValue: the default as text; nil where there is none or it is derived.
-    ///   - derived: what the default is then, in words.
+    ///   - derived: the description of the default for the help, used if `defaultValue` is nil.
     init(
         _ key: String, _ placeholder: String, _ shape: OptionDescription.Shape = .single, default defaultValue: String? = nil,
         derived: String = "none", help: String, parse: @escaping @Sendable (String) throws(ValueProblem) -> Value

@@ -1,10 +1,10 @@
 import Glibc
 
-/// A place on the network: where this node listens, or where another one is dialled.
+/// A network address: where this node listens, or where another one is dialled.
 public struct HostAndPort: Hashable, Sendable, CustomStringConvertible {
     /// A lower-case host name, IPv4 address, or IPv6 address without brackets; empty for all addresses of this machine.
     public let host: String
-    /// 0 to 65535; 0 only where listening, and there it lets the system choose.
+    /// The port, from 0 to 65535. Only a listen address may have 0, which lets the system choose.
     public let port: Int
 
     /// - Parameters:
@@ -15,13 +15,14 @@ public struct HostAndPort: Hashable, Sendable, CustomStringConvertible {
         self.port = port
     }
 
-    /// Whether only this machine can reach it: `localhost`, 127.0.0.0/8 or ::1.
+    /// Whether only this machine can reach the address: `localhost`, 127.0.0.0/8 or ::1.
     public var isLoopback: Bool { host == "localhost" || host == "::1" || (host.hasPrefix("127.") && Self.isIPv4(host)) }
 
-    /// Whether it stands for all addresses of this machine.
+    /// Whether the host stands for all addresses of this machine.
     public var isWildcard: Bool { host.isEmpty || host == "0.0.0.0" || host == "::" }
 
-    /// Whether a web listener on it surely takes the other's port too. `[::]` includes IPv4, and a name may be of either family.
+    /// Whether a web listener on this address is certain to occupy `other` too. `[::]` includes IPv4. `0.0.0.0` does not cover a host name,
+    /// which may resolve to either family.
     func covers(_ other: HostAndPort) -> Bool {
         port != 0 && port == other.port && (host == other.host || isWildcard && (host != "0.0.0.0" || Self.isIPv4(other.host)))
     }
@@ -31,12 +32,12 @@ public struct HostAndPort: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension HostAndPort {
-    /// Where to listen: `:10310`, `127.0.0.1:0`, `[::1]:10311`.
+    /// Parses a listen address, such as `:10310`, `127.0.0.1:0`, `[::1]:10311`.
     static func listening(_ text: String) throws(ValueProblem) -> HostAndPort {
         try parse(text, allowed: "host:port or :port, the port from 0 to 65535, an IPv6 address in brackets", mayBeAnywhere: true)
     }
 
-    /// Whom to dial: `node-a.example:10311`.
+    /// Parses an address to dial, such as `node-a.example:10311`.
     static func dialled(_ text: String) throws(ValueProblem) -> HostAndPort {
         try parse(text, allowed: "host:port, the port from 1 to 65535, an IPv6 address in brackets", mayBeAnywhere: false)
     }
@@ -71,7 +72,7 @@ extension HostAndPort {
         return address
     }
 
-    /// The host as kept, or nil when it is none.
+    /// Returns the host in lower case and without brackets, or nil if it is invalid.
     private static func host(_ written: String) -> String? {
         if written.hasPrefix("["), written.hasSuffix("]") {
             let inner = String(written.dropFirst().dropLast())

@@ -13,7 +13,7 @@ extension InstalledService {
     private static let homes: [String] = ["/home", "/root", "/run/user"]
     private static let hiddenText: String = "is hidden from the systemd service by ProtectHome=. Put the file into /etc/quorum-exporter"
 
-    /// What `ProtectHome=` makes of `homes`. `ProtectSystem=` leaves them alone.
+    /// The access to `homes` that `ProtectHome=` allows. `ProtectSystem=` does not affect these directories.
     private enum HomeAccess { case open, readOnly, emptied, inaccessible }
 
     /// The file system with the limits of the unit's sandbox.
@@ -52,7 +52,8 @@ extension InstalledService {
         }
     }
 
-    /// False in doubt, such as for a relative path or a unit with specifiers.
+    /// Whether `ProtectHome=` hides the path from the service. Returns false in doubt, such as for a relative path or a unit with
+    /// specifiers.
     private func hides(_ path: String) -> Bool {
         guard path.hasPrefix("/"), Self.isHome(path) else { return false }
         switch homeAccess {
@@ -62,7 +63,7 @@ extension InstalledService {
         }
     }
 
-    /// False in doubt, likewise.
+    /// Whether the sandbox keeps the service from writing to the path. Returns false in doubt, such as for a relative path.
     private func forbidsWriting(_ path: String) -> Bool {
         guard path.hasPrefix("/") else { return false }
         var writable: [String] = ["/dev", "/tmp", "/var/tmp"] + Self.openingKeys.flatMap(entries)
@@ -80,14 +81,14 @@ extension InstalledService {
         all(key).flatMap(SystemdText.words).flatMap { $0.drop(while: "-+".contains).split(separator: ":") }.map(String.init)
     }
 
-    /// A link counts where it stands and where it leads.
+    /// Whether the path is in one of `homes`, either as written or after resolving symbolic links.
     private static func isHome(_ path: String) -> Bool { !isOutside(homes, path) || homes.contains { (path + "/").hasPrefix($0 + "/") } }
 
     private static func isOutside(_ directories: [String], _ path: String) -> Bool {
         !directories.contains { $0.contains("%") || resolved(path).starts(with: resolved($0)) }
     }
 
-    /// The names of an absolute path, without links in the part that exists.
+    /// Splits an absolute path into its components, and resolves symbolic links in the part that exists.
     private static func resolved(_ path: String) -> [Substring] {
         let names: [Substring] = path.split(separator: "/")
         for last in names.indices.reversed() {

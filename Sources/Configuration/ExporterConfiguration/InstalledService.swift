@@ -5,22 +5,22 @@ import WatchList
 /// Source: systemd.exec(5), and "Command lines" in systemd.service(5).
 public struct InstalledService: Sendable {
     public private(set) var environment: [String: String] = [:]
-    /// The files that were read for this.
+    /// The unit, drop-in and environment files that were read.
     public private(set) var paths: [String] = []
     private var settings: [String: [String]] = [:]
 
     private static let name: String = "quorum-exporter"
-    /// The first that has a file wins.
+    /// The directories of systemd units. If several have a file of the same name, the first one wins.
     private static let directories: [String] = ["/etc", "/run", "/usr/lib", "/lib"].map { $0 + "/systemd/system" }
     private static let packagedFile: String = "/etc/quorum-exporter/config.yml"
-    /// For a machine that has the packaged configuration and another service manager.
+    /// The unit to assume on a machine that has the packaged configuration but uses another service manager.
     private static let packagedUnit: String = """
         Environment=QUORUM_CONFIG_FILE=\(packagedFile)
         EnvironmentFile=-/etc/default/\(name)
         ExecStart=\(name) serve $ARGS
         """
 
-    /// Nil when nothing is installed.
+    /// Reads the service's files. Returns nil if no service is installed.
     ///
     /// - Parameter matching: the existing files that fit a pattern.
     public init?(files: ConfigurationFiles, matching: (String) -> [String]) throws(ConfigurationMistakes) {
@@ -52,7 +52,7 @@ public struct InstalledService: Sendable {
         try InstalledService(files: .system) { WatchFiles(patterns: [$0]).paths() }
     }
 
-    /// Whether this machine has one, readable or not.
+    /// Whether the service is installed on this machine, even if its files cannot be read.
     public static var exists: Bool {
         if case .success(nil) = Result(catching: onThisMachine) { false } else { true }
     }
@@ -62,7 +62,7 @@ public struct InstalledService: Sendable {
         OptionTable.all.map(\.variable).filter { environment[$0]?.isEmpty == false }
     }
 
-    /// Those of `serve`. Nil when the unit starts another program, such as a script.
+    /// The arguments that the unit passes to `serve`. Nil when the unit starts another program, such as a script.
     public var arguments: [String]? {
         let words: [String] = SystemdText.words(all("ExecStart").last ?? "").flatMap { (word: String) -> [String] in
             if let match = word.wholeMatch(of: /\$(\w+)/) { return SystemdText.words(environment[String(match.1)] ?? "") }
@@ -81,7 +81,7 @@ public struct InstalledService: Sendable {
     func all(_ key: String) -> [String] { settings[key] ?? [] }
 
     private mutating func add(unit text: String) {
-        // An empty value takes back the earlier ones.
+        // An empty assignment resets the key's earlier values.
         for (key, value) in SystemdText.settings(text) { settings[key] = value.isEmpty ? [] : all(key) + [value] }
     }
 

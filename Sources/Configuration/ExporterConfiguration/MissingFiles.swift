@@ -1,10 +1,10 @@
 import Glibc
 import Remarks
 
-/// Explains the relative paths in a configuration file that lead nowhere. They begin at the working directory, but people expect them to
-/// begin at the configuration's directory, as in Prometheus.
+/// Explains relative paths in a configuration file that name no existing file. Such paths are relative to the working directory, but people
+/// expect them to be relative to the configuration's directory, as in Prometheus.
 enum MissingFiles {
-    /// The node makes these files itself.
+    /// The keys of the options that name files which the node creates itself.
     private static let outputs: [String] = [OptionTable.adminSocket.description.key, OptionTable.debugRecord.description.key]
 
     /// The options that name files for the node to read.
@@ -16,7 +16,7 @@ enum MissingFiles {
         inputs.flatMap { settings[$0.key] ?? [] }.compactMap(remark)
     }
 
-    /// A value of `watch.file` may begin with `MODULE=`, which is the prefix.
+    /// Splits a value into its path and the optional `MODULE=` prefix that `watch.file` allows.
     static func parts(of value: String) -> (prefix: String, path: String) {
         let module: Substring = value.prefix { $0 != "=" && $0 != "/" }
         let length: Int = value.dropFirst(module.count).hasPrefix("=") ? module.count + 1 : 0
@@ -46,7 +46,7 @@ enum MissingFiles {
         return unsafe !isAbsent || glob(pattern, GLOB_NOSORT, nil, &found) == 0
     }
 
-    /// With a slash at the end.
+    /// Returns the directory's resolved absolute path, with a trailing slash.
     private static func absolute(_ directory: String) -> String? {
         guard let resolved = unsafe realpath(directory, nil) else { return nil }
         defer { unsafe free(resolved) }

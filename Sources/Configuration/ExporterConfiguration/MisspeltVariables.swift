@@ -1,9 +1,9 @@
 import DocumentFiles
 import Remarks
 
-/// Finds the variables of an environment that were meant as options, and are none.
+/// Finds environment variables that look like misspelt options.
 ///
-/// They are no error, because other programs set variables that begin with `QUORUM_` too.
+/// Such a variable is not an error, because other programs set variables that begin with `QUORUM_` too.
 enum MisspeltVariables {
     private static let prefix: String = "QUORUM_"
 
@@ -21,13 +21,14 @@ enum MisspeltVariables {
         }
     }
 
-    /// `watch-file` for `QUORUM_WATCH_FILE`. With the prefix, all names would seem alike.
+    /// Returns `watch-file` for `QUORUM_WATCH_FILE`. The prefix is dropped because it would make all names look similar.
     private static func stem(of variable: String) -> String {
         String(variable.dropFirst(prefix.count).map { $0 == "_" || $0 == "." ? "-" : $0 }).lowercased()
     }
 
-    /// For a Service named `quorum-web`, Kubernetes sets `QUORUM_WEB_SERVICE_HOST`, `QUORUM_WEB_SERVICE_PORT`, `QUORUM_WEB_PORT` with a
-    /// value such as `tcp://10.0.0.1:80`, and several like `QUORUM_WEB_PORT_80_TCP`.
+    /// Whether the variable looks like one that Kubernetes sets. For a Service named `quorum-web`, Kubernetes sets
+    /// `QUORUM_WEB_SERVICE_HOST`, `QUORUM_WEB_SERVICE_PORT`, `QUORUM_WEB_PORT` with a value such as `tcp://10.0.0.1:80`, and several like
+    /// `QUORUM_WEB_PORT_80_TCP`.
     private static func isOfService(_ name: String, _ value: String) -> Bool {
         let words: [Substring] = name.split(separator: "_")
         let hasServiceWords: Bool = zip(words, words.dropFirst()).contains { word, next in

@@ -10,18 +10,18 @@ extension NodeConfiguration {
 
     /// The Alertmanagers to which the cluster posts, and what it posts.
     public struct Alerts: Equatable, Sendable {
-        /// URLs without credentials or a final slash, all different. Empty when this node sends nothing.
+        /// The Alertmanagers' URLs, without credentials or a final slash, all different. Empty when this node sends nothing.
         public let alertmanagers: [String]
         public let reloadsOnReturn: Bool
         /// The path of a file in Prometheus's HTTP client format.
         public let clientFile: String?
         public let hold: Duration
         let stoppedHold: Duration
-        /// No name twice.
+        /// The labels that `--alert.label` adds to all alerts. Their names are unique.
         public let labels: [Target.Label]
         public let sendsWarnings: Bool
 
-        /// For `check-config` and the log; nil when this node sends nothing.
+        /// A description of these settings for `check-config` and the log; nil when this node sends nothing.
         public var summary: String? {
             let fixed: String = labels.isEmpty ? "no fixed labels" : labels.map { "\($0.name)=\"\($0.value)\"" }.joined(separator: " ")
             let what: String = sendsWarnings ? "alerts and warnings" : "alerts"

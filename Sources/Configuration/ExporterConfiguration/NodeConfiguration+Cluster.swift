@@ -1,5 +1,5 @@
 extension NodeConfiguration.Cluster {
-    /// The most voters of a first start.
+    /// The maximum number of voters that can bootstrap a cluster.
     static let maximumInitialMembers = 7
 
     static func read(
@@ -19,7 +19,7 @@ extension NodeConfiguration.Cluster {
         let own = listed?.first { $0.value.name == member.value }
         if let own { checkReachable(own, listen, &reader) }
         let address = advertised?.value ?? own?.value.address ?? derived(listen.value, hostName)
-        // One list can serve all machines: each leaves itself out.
+        // Drop this node's own address, so that all machines can share one `--cluster.join` list.
         let others = join?.filter { $0.value != address && $0.value != own?.value.address }
         if let join, let others { checkJoin(join, others, listen, address, isListed: own != nil, &reader) }
         let founders: [NodeConfiguration.InitialMember] =
@@ -61,7 +61,8 @@ extension NodeConfiguration.Cluster {
             reader.note(first.place, "\(names.count) members", "are too many", allowed: "1 to \(maximumInitialMembers)")
         }
         guard let member, !names.contains(member.value) else { return }
-        // The host name may be the full one. Otherwise the node would wait for a cluster that no member founds.
+        // The member's name may be a fully qualified host name while the list has the short one. Report that mismatch, because the node
+        // would otherwise wait for a cluster that no member bootstraps.
         if let short = member.value.lowercased().split(separator: ".").first.map(String.init), names.contains(short) {
             reader.note(
                 member.place, member.value, "is not among the initial members, but \(short) is",
@@ -75,12 +76,12 @@ extension NodeConfiguration.Cluster {
                 + "\(OptionTable.clusterJoin.description.flag) to add this node to their cluster")
     }
 
-    /// The most addresses to join by.
+    /// The maximum number of addresses in `--cluster.join`.
     static let maximumJoinAddresses = 16
 
     /// - Parameters:
     ///   - others: `join` without this node's own address.
-    ///   - isListed: whether this node may found the cluster itself.
+    ///   - isListed: whether this node may bootstrap the cluster itself.
     private static func checkJoin(
         _ join: [Located<HostAndPort>], _ others: [Located<HostAndPort>], _ listen: Located<HostAndPort>, _ own: HostAndPort,
         isListed: Bool, _ reader: inout SettingsReader
@@ -112,7 +113,8 @@ extension NodeConfiguration.Cluster {
                 + OptionTable.clusterAllowPlaintext.description.flag)
     }
 
-    /// Who lists this member elsewhere and lets it listen on the default, which is loopback, would wait for ever.
+    /// Reports an error if this member listens on the default loopback address but has another address among the initial members. The
+    /// bootstrap would otherwise wait forever.
     private static func checkReachable(
         _ own: Located<NodeConfiguration.InitialMember>, _ listen: Located<HostAndPort>, _ reader: inout SettingsReader
     ) {
@@ -122,7 +124,7 @@ extension NodeConfiguration.Cluster {
             allowed: "the address to listen on, such as :\(own.value.address.port)")
     }
 
-    /// The files when all three are given, and whether any is.
+    /// Reads the TLS options. `files` is set only if all three are given, and `isGiven` is true if any of them is.
     private static func readTLS(
         _ reader: inout SettingsReader, _ files: ConfigurationFiles
     ) -> (files: NodeConfiguration.TLSFiles?, isGiven: Bool) {

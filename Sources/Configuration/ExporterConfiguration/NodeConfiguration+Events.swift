@@ -1,7 +1,7 @@
 extension NodeConfiguration {
     /// The node's record of events.
     public struct Events: Equatable, Sendable {
-        /// Zero for no record.
+        /// How long events are kept. Zero turns the record off.
         public var retention: Duration = .zero
         public var maximumMebibytes: Int = 0
         public var keepsResponses: Bool = false

@@ -5,21 +5,21 @@ import Glibc
 import Remarks
 
 extension NodeConfiguration {
-    /// The options that protect a node, and what follows without each.
+    /// The security options, each with the consequence of leaving it unset.
     private static let protections = [
         (OptionTable.webConfigFile.description, "the web port has neither TLS nor a password"),
         (OptionTable.webListenAddress.description, "the web port listens on its default address"),
         (OptionTable.clusterTLSCertificate.description, "connections between members have no TLS"),
     ]
 
-    /// Reads the configuration of `serve`: a flag wins over the environment, that over the file, that over the default.
+    /// Reads the configuration of `serve`. Flags override the environment, which overrides the file, which overrides the defaults.
     ///
     /// - Parameters:
-    ///   - arguments: of the command, without the program's name and without `serve`.
-    ///   - environment: all variables; those that are no option's have no effect, and neither have empty ones.
+    ///   - arguments: the command's arguments, without the program's name and without `serve`.
+    ///   - environment: all environment variables. Unknown and empty ones have no effect.
     ///   - files: the file system.
     ///   - hostName: the default of `--cluster.member`.
-    /// - Throws: all mistakes at once; the process should print their lines and exit with `ConfigurationMistakes.exitStatus`.
+    /// - Throws: all errors at once; the process should print their lines and exit with `ConfigurationMistakes.exitStatus`.
     public static func load(
         arguments: [String], environment: [String: String], files: ConfigurationFiles = .system, hostName: String = HostName.current()
     ) throws(ConfigurationMistakes) -> NodeConfiguration {
@@ -42,7 +42,7 @@ extension NodeConfiguration {
         return try NodeConfiguration(&portable, files: files, hostName: hostName)
     }
 
-    /// The values of `--watch.file`, also when other settings have mistakes. Takes the same parameters as `load`.
+    /// The values of `--watch.file`, also when other settings have errors. Takes the same parameters as `load`.
     public static func watchFiles(
         arguments: [String], environment: [String: String], files: ConfigurationFiles = .system
     ) -> [String] {
@@ -50,13 +50,13 @@ extension NodeConfiguration {
         return Watch.readFiles(&reader)
     }
 
-    /// The value of `--probe.config-file`, also when other settings have mistakes.
+    /// The value of `--probe.config-file`, also when other settings have errors.
     public static func moduleFile(arguments: [String], environment: [String: String], files: ConfigurationFiles = .system) -> String? {
         var reader = gather(arguments, environment, files)
         return reader.value(of: OptionTable.probeConfigFile)?.value
     }
 
-    /// `--watch.follow-redirects`, likewise.
+    /// The value of `--watch.follow-redirects`, also when other settings have errors.
     public static func followsRedirects(arguments: [String], environment: [String: String]) -> Bool {
         var reader: SettingsReader = gather(arguments, environment, .system)
         return reader.value(of: OptionTable.watchFollowRedirects)?.value ?? false
@@ -67,7 +67,8 @@ extension NodeConfiguration {
         OptionTable.all.map(\.key).filter { given[$0] != other.given[$0] }
     }
 
-    /// False for a file that this process merely cannot look at, such as one in the directory of the service's user.
+    /// Whether the file is known not to exist. Returns false for a file that this process merely cannot look at, such as one in the
+    /// directory of the service's user.
     private static func isAbsent(_ path: String) -> Bool {
         guard unsafe access(path, F_OK) != 0 else { return false }
         let error: Int32 = errno
@@ -96,7 +97,7 @@ extension NodeConfiguration {
         }
     }
 
-    /// Checks each value by itself, then beside the others.
+    /// Validates each value, first by itself and then against the other options.
     private init(
         _ reader: inout SettingsReader, files: ConfigurationFiles, hostName: String
     ) throws(ConfigurationMistakes) {
@@ -159,7 +160,7 @@ extension NodeConfiguration {
 
     private static func readRecordingPath(_ reader: inout SettingsReader, _ files: ConfigurationFiles, storagePath: String) -> String? {
         guard let path = reader.value(of: OptionTable.debugRecord) else { return nil }
-        // The former recording is moved to the second path.
+        // Check the `.previous` path too, because the previous recording is moved there.
         let problem = [path.value, path.value + ".previous"].lazy.compactMap { files.fileProblem($0, .regular) }.first
         if !isInside(storagePath, path.value), let problem {
             reader.note(path.place, path.value, problem, allowed: "a file in a directory that can be written")
@@ -167,7 +168,7 @@ extension NodeConfiguration {
         return path.value
     }
 
-    /// Whether a file is directly in the storage path, which the start creates if it is missing.
+    /// Whether a file is directly in the storage path, which the node creates at startup if it is missing.
     private static func isInside(_ storagePath: String, _ file: String) -> Bool {
         func names(_ path: String) -> [Substring] { path.split(separator: "/").filter { $0 != "." } }
         return file.hasPrefix("/") == storagePath.hasPrefix("/") && names(file).dropLast() == names(storagePath)[...]
@@ -175,7 +176,7 @@ extension NodeConfiguration {
 }
 
 extension NodeConfiguration.Raft {
-    /// At least this many heartbeats in an election timeout: two may be lost without an election.
+    /// The minimum number of heartbeats per election timeout, so that two can be lost without causing an election.
     static let minimumHeartbeatsPerTimeout = 3
 
     static func read(_ reader: inout SettingsReader) -> NodeConfiguration.Raft? {
@@ -208,8 +209,8 @@ extension NodeConfiguration.Health {
             limits: limits)
     }
 
-    /// An election waits up to two timeouts, and the next leader's first round may wait an interval: a view must not be called stale,
-    /// nor a leader's successor silent, sooner than that.
+    /// Checks that `--health.down-after` outlasts a leader change. An election takes up to two timeouts, and the new leader's first round
+    /// may wait one interval. Until then, the view must not count as stale, nor the new leader as timed out.
     private static func check(
         _ downAfter: Located<Duration>, _ interval: Duration, _ raft: NodeConfiguration.Raft, _ reader: inout SettingsReader
     ) {

@@ -1,13 +1,13 @@
 extension NodeConfiguration {
     /// The Prometheus servers from which targets are imported.
     public struct Prometheus: Equatable, Sendable {
-        /// URLs without credentials or a final slash, all different. Empty when this node imports nothing.
+        /// The servers' URLs, without credentials or a final slash, all different. Empty when this node imports nothing.
         public let servers: [String]
-        /// A regular expression, which its user checks.
+        /// A regular expression for the jobs to import. It is validated where it is used, not here.
         public let jobs: String?
         /// The path of a file in Prometheus's HTTP client format.
         public let clientFile: String?
-        /// Between two polls of a server.
+        /// The time between two polls of a server.
         public let interval: Duration
         /// The scrape pools to fetch, all different. Empty for all.
         public var pools: [String] = []

@@ -4,7 +4,7 @@ extension NodeConfiguration {
     /// How the public status page looks.
     public struct PublicLook: Equatable, Sendable {
         public let name: String?
-        /// An HTTP or HTTPS URL.
+        /// The HTTP or HTTPS URL that the page's name and logo link to.
         public let link: String?
         public let logo: Logo?
         public let showsDegraded: Bool
@@ -26,7 +26,7 @@ extension NodeConfiguration {
         public let contentType: String
         public let bytes: [UInt8]
 
-        /// Strangers can ask for it as often as they like.
+        /// The logo's size is limited because anyone can request it, as often as they like.
         private static let maximumBytes: Int = 256 << 10
 
         fileprivate static func read(_ reader: inout SettingsReader, files: ConfigurationFiles) -> Logo? {
@@ -56,7 +56,8 @@ extension NodeConfiguration {
             return rootElement(of: bytes)?.starts(with: "svg".utf8) == true ? "svg+xml" : nil
         }
 
-        /// An SVG element inside a page needs none, so one that was copied from there has none.
+        /// Whether the `<svg>` element declares its XML namespace. Inline SVG in HTML needs no namespace, so an element copied from a web
+        /// page lacks it.
         private static func declaresNamespace(_ element: ArraySlice<UInt8>) -> Bool {
             let attributes: [UInt8] = element.filter { $0 > 0x20 }
             return ["xmlns=", "xmlns:svg="].contains { attributes.firstRange(of: $0.utf8) != nil }

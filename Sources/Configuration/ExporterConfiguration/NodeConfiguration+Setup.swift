@@ -1,14 +1,14 @@
 extension NodeConfiguration {
     /// What `init` says about the files that it has generated.
     public struct Setup: Equatable, Sendable {
-        /// The release that wrote them. Nil when they are the user's own.
+        /// The release of `init` that wrote the files. Nil if the user wrote them.
         public let version: String?
         /// The paths of further certificates whose expiry the node watches.
         public let certificates: [String]
         /// The name of each node's Docker container, in which `{member}` stands for the member's name.
         public let container: String?
 
-        /// How a generated configuration file begins. Those of version 0.3 have no other mark.
+        /// How a generated configuration file begins. Files from version 0.3 have no other mark.
         static let heading: String = "# Written by `quorum-exporter init`"
 
         static func read(_ reader: inout SettingsReader) -> Setup {

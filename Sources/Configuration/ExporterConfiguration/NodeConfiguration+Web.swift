@@ -49,7 +49,8 @@ extension NodeConfiguration.Web {
         }
     }
 
-    /// The host that others know: the one listened on, else the one advertised to the members, else the host's own name.
+    /// Derives the node's external URL. Its host is the listen host. If that is a wildcard, the host is the advertised one, or else the
+    /// machine's host name.
     private static func derivedURL(_ scheme: String, _ listen: HostAndPort, advertised: HostAndPort?, hostName: String) -> String {
         var host = listen.host
         if listen.isWildcard {

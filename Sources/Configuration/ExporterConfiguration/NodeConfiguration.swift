@@ -4,13 +4,13 @@ public import Remarks
 
 /// How one node runs: complete, checked, and never changed.
 ///
-/// Made by `load` alone, so that whoever holds one need not check anything again.
+/// Only the loading functions create a configuration, so its users need not validate it again.
 public struct NodeConfiguration: Equatable, Sendable {
     public let web: Web
     public let cluster: Cluster
-    /// The folder of the log; it, or a folder above it, exists and can be written.
+    /// The directory of the store. The directory or one of its ancestors exists and is writable.
     public let storagePath: String
-    /// Where the commands that operate the cluster are listened to, at most 107 bytes.
+    /// The path of the socket that accepts operator commands, at most 107 bytes.
     public let adminSocketPath: String
     public let raft: Raft
     public let health: Health
@@ -24,11 +24,11 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let maintenanceFile: String?
     public let events: Events
     public let log: Log
-    /// Where to record what the replica takes in; nil for nowhere.
+    /// The file in which `--debug.record` records the replica's inputs; nil if recording is off.
     public let recordingPath: String?
-    /// About empty values that leave a protection off, misspelt variables, and `missingFiles`.
+    /// Warnings, such as those about empty values that leave a protection off, misspelt variables, and `missingFiles`.
     public let remarks: [Remark]
-    /// Where the configuration file's relative paths have led, if nothing is there. These lines go with the errors about those files.
+    /// Hints about relative paths in the configuration file that name no existing file. They are shown with the errors about those files.
     public let missingFiles: [String]
     public var warnings: [String] { remarks.map(\.description) }
     /// The files that the options and the web configuration name, apart from the target lists and the configuration file.
@@ -36,37 +36,38 @@ public struct NodeConfiguration: Equatable, Sendable {
     /// The values given for each option, as text by its key; defaults are not among them.
     let given: [String: [String]]
 
-    /// The socket of a node that is told only where its store is.
+    /// The default path of the admin socket for a storage path.
     public static func adminSocketPath(inStorage path: String) -> String {
         path.hasSuffix("/") ? path + "admin.sock" : path + "/admin.sock"
     }
 
-    /// What is served to Prometheus and people.
+    /// The settings of the web port and the public status page.
     public struct Web: Equatable, Sendable {
-        /// At least one, all different.
+        /// The addresses of the web port. There is at least one, and all are different.
         public let listenAddresses: [HostAndPort]
-        /// TLS, passwords and headers; nil for neither.
+        /// The TLS settings, passwords and headers from `--web.config.file`; nil without that option.
         public let file: WebFile?
-        /// Where others reach the pages, without a slash at the end: given, or derived with the port of the first listen address.
+        /// The URL at which others reach this node's pages, without a trailing slash. If no option gives it, it is derived with the port of
+        /// the first listen address.
         public let externalURL: String
         /// Whether `externalURL` was derived.
         public let isExternalURLDerived: Bool
-        /// Whether `externalURL` only fell back to the host name, so that the host of the member's stored address is better. Never with
-        /// TLS, because the certificate may lack that host.
+        /// Whether the host of the member's stored address should replace the host in `externalURL`, which only fell back to the host name.
+        /// Always false with TLS, because the certificate may lack the stored host.
         public let prefersStoredHost: Bool
-        /// Begins with `/`, and no other page has it.
+        /// The path of the metrics. It begins with `/` and differs from the paths of all other pages.
         public let telemetryPath: String
-        /// Requests answered at once, 1 to 10,000.
+        /// The maximum number of requests in flight, 1 to 10,000.
         public let maximumRequests: Int
         /// Whether the configuration may be reloaded by a request.
         public let allowsReload: Bool
         /// Whether `/probe` is served.
         public let allowsProbe: Bool
-        /// Of the public status page; nil when it is off.
+        /// The listen address of the public status page; nil when it is off.
         public let publicAddress: HostAndPort?
         public let publicLook: PublicLook
 
-        /// `externalURL` once it is known where the first listen address is bound, for port 0.
+        /// Returns `externalURL`, with the bound port filled in if the URL was derived from a listen address with port 0.
         /// - Parameter boundPort: the port the system gave.
         public func externalURL(boundPort: Int) -> String {
             guard isExternalURLDerived, listenAddresses.first?.port == 0, externalURL.hasSuffix(":0") else { return externalURL }
@@ -74,38 +75,39 @@ public struct NodeConfiguration: Equatable, Sendable {
         }
     }
 
-    /// Who belongs together and how they talk.
+    /// The settings for the cluster's membership and the connections between members.
     public struct Cluster: Equatable, Sendable {
-        /// 1 to 63 of `A-Z a-z 0-9 . _ -`.
+        /// The cluster's name: 1 to 63 of the characters `A-Z a-z 0-9 . _ -`.
         public let name: String
-        /// This member's name, in the same form.
+        /// This member's name, with the same syntax as the cluster's name.
         public let member: String
         public let listenAddress: HostAndPort
         /// Where the other members dial this one. Its port is 0 only when it is derived from a listen address with port 0.
         public let advertiseAddress: HostAndPort
-        /// Whether it is derived from the listen address or the host name, because no option gives it.
+        /// Whether `advertiseAddress` is derived from the listen address or the host name, because no option gives it.
         public let isAddressGuessed: Bool
-        /// Whether other members may connect. They need not when this node is a cluster of its own, and no address for them was given.
+        /// Whether the node accepts connections from other members. False for a single node without `--cluster.listen-address`,
+        /// `--cluster.initial-members` or `--cluster.join`.
         public let listensForMembers: Bool
-        /// The voters of a first start in the order given, this member among them; 1 to 7, names and addresses all different. Empty where
-        /// the first start joins a running cluster.
+        /// The 1 to 7 voters that bootstrap the cluster, including this member, in the order given. Names and addresses are unique. Empty
+        /// if the node joins a running cluster instead.
         public let initialMembers: [InitialMember]
-        /// The members that a first start asks to be added, without this node itself. At most 16, all different. When there are initial
-        /// members too, they are asked only if the cluster was founded before.
+        /// The members that this node asks to add it on its first start: at most 16 unique addresses, without its own. If `initialMembers`
+        /// is set too, the node asks only if the cluster has already been bootstrapped.
         public let joinAddresses: [HostAndPort]
-        /// Nil for plaintext.
+        /// The TLS files for connections between members; nil for plaintext.
         public let tls: TLSFiles?
         /// Whether plaintext is allowed beyond loopback.
         public let allowsPlaintext: Bool
     }
 
-    /// A voter of a first start.
+    /// A voter that takes part in the bootstrap.
     public struct InitialMember: Equatable, Sendable {
         public let name: String
         public let address: HostAndPort
     }
 
-    /// The files of mutual TLS; they could be read at the start, what is in them is checked by whoever uses them.
+    /// The files for mutual TLS. They were readable at startup, but their content is validated only where it is used.
     public struct TLSFiles: Equatable, Sendable {
         public let certificatePath: String
         public let keyPath: String
@@ -114,49 +116,48 @@ public struct NodeConfiguration: Equatable, Sendable {
 
     /// Consensus timing.
     public struct Raft: Equatable, Sendable {
-        /// 10 ms to 10 s.
+        /// The time between the leader's heartbeats, 10 ms to 10 s.
         public let heartbeatInterval: Duration
-        /// At least three heartbeat intervals, at most 10 min.
+        /// The time without a heartbeat before an election: at least three heartbeat intervals, at most 10 min.
         public let electionTimeout: Duration
-        /// 100 to 1,000,000.
+        /// The number of log entries between snapshots, 100 to 1,000,000.
         public let snapshotEntries: Int
     }
 
     /// Health timing.
     public struct Health: Equatable, Sendable {
-        /// 100 ms to 1 min.
+        /// The time between updates of the view, 100 ms to 1 min.
         public let interval: Duration
-        /// At least two election timeouts and one interval, at most an hour.
+        /// The time without a response after which a member is down: at least two election timeouts and one interval, at most an hour.
         public let downAfter: Duration
-        /// Zero to an hour.
+        /// How long a member that was down must respond before it is up again, from zero to an hour.
         public let upAfter: Duration
-        /// Whether the machine's processors, memory and filesystem are reported.
+        /// Whether the machine's CPU, memory and filesystem are reported.
         public let reportsResources: Bool
         public var limits: ResourceLimits = ResourceLimits()
     }
 
-    /// The servers that are watched and need nothing installed.
+    /// The settings for probing targets, which need nothing installed.
     public struct Watch: Equatable, Sendable {
-        /// Paths and patterns of the files that list them, all different. Empty when this node has no list.
+        /// Paths and patterns of the files that list the targets, all different. Empty when this node has no list.
         public let files: [String]
-        /// Between two probes of a server, 200 ms to an hour.
+        /// The time between two probes of a target, 200 ms to an hour.
         public let interval: Duration
         /// How long a built-in probe waits for a response; nil for the default.
         public var timeout: Duration?
         /// Whether `/metrics` has a series for each target's latency.
         public var exportsLatency = true
         public var thresholds: WarningThresholds = WarningThresholds()
-        /// Whether a changed file is held back while it is no edit of the active list.
+        /// Whether an edit of a target file takes effect only if the file matched the active list before (`--watch.protect`).
         public var protectsList: Bool = false
-        /// For the built-in HTTP probe.
+        /// Whether the built-in HTTP probe follows redirects.
         public var followsRedirects: Bool = false
-        /// Between two probes of a URL; nil when it is `interval`.
+        /// The time between two probes of a target that is a URL; nil to use `interval`.
         public var urlInterval: Duration?
         /// Whether a successful probe may end its connection with a reset. If nil, the size of the connection table decides.
         public var resetsConnections: Bool?
     }
 
-    /// Logging.
     public struct Log: Equatable, Sendable {
         public let level: Level
         public let format: Format

@@ -3,7 +3,7 @@ import Findings
 extension OptionTable {
     typealias Limit = (option: ConfigurationOption<Int>, set: @Sendable (inout ResourceLimits, Int) -> Void)
 
-    /// Below these, a member's machine is about to fail.
+    /// The options for the thresholds of free disk space and memory, below which a member's machine is about to fail.
     static let resourceLimits: [Limit] = [
         (
             ConfigurationOption(

@@ -2,7 +2,7 @@ import ClusterHealth
 import WatchList
 
 extension OptionTable {
-    /// The thresholds of the warnings. Each label overrides its flag.
+    /// The options for the thresholds of the targets' warnings. A target can override each one with a label.
     static let warnings: [(setting: WarningSetting, option: ConfigurationOption<String>)] = [
         warning(.unreliableFailures, "watch.unreliable-failures", "NUMBER", "6", "Failures among 60 probes that make a target unreliable"),
         warning(.slowAbove, "watch.slow-above", "DURATION", "2s", "Median latency above which a target is slow"),

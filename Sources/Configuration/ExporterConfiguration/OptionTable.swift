@@ -1,6 +1,6 @@
-/// The one table of options: key (and with it flag and variable), form, default, parser, help.
+/// The table of all options. Each has a key, a shape, a default, a parser and a help text. Its flag and variable follow from the key.
 ///
-/// What a value must satisfy by itself stands here; what it must satisfy beside others stands in `NodeConfiguration`.
+/// The parsers here validate single values. `NodeConfiguration` checks the rules that involve several options.
 public enum OptionTable {
     /// All options, in the order of the help.
     public static let all: [OptionDescription] = Array(groups.joined())

@@ -1,6 +1,6 @@
 import Remarks
 
-/// The settings of all sources, the strongest source's for each option, and the mistakes found so far.
+/// Parses the merged settings and collects errors. Each option has the values from the source with the highest precedence.
 struct SettingsReader {
     private(set) var mistakes: [Remark]
     var warnings: [Remark] = []
@@ -13,14 +13,14 @@ struct SettingsReader {
     private let settings: [String: [Located<String>]]
 
     /// - Parameters:
-    ///   - settings: by key, from one source each.
-    ///   - mistakes: found while gathering them.
+    ///   - settings: each option's values by its key. All values of one option come from the same source.
+    ///   - mistakes: the errors found while gathering the settings.
     init(settings: [String: [Located<String>]], mistakes: [Remark]) {
         self.settings = settings
         self.mistakes = mistakes
     }
 
-    /// Without the options whose keys begin like this.
+    /// Returns a reader without the options whose keys begin with one of the prefixes.
     func without(_ prefixes: [String]) -> SettingsReader {
         let kept: [String: [Located<String>]] = settings.filter { !prefixes.contains(where: $0.key.hasPrefix) }
         var reader: SettingsReader = SettingsReader(settings: kept, mistakes: mistakes)
@@ -31,12 +31,12 @@ struct SettingsReader {
     /// Whether any source gives the option.
     func isGiven<Value>(_ option: ConfigurationOption<Value>) -> Bool { settings[option.description.key] != nil }
 
-    /// The value given or the default. Nil without either, and when it is mistaken, which is then noted.
+    /// Returns the given value or the default, or nil if there is neither. For an invalid value, it records an error and returns nil.
     mutating func value<Value: Sendable>(of option: ConfigurationOption<Value>) -> Located<Value>? {
         values(of: option)?.first
     }
 
-    /// All values given, or the default. Nil without either, and when one of them is mistaken, which is then noted.
+    /// Returns all given values or the default, or nil if there is neither. If any value is invalid, it records an error and returns nil.
     mutating func values<Value: Sendable>(of option: ConfigurationOption<Value>) -> [Located<Value>]? {
         let place = SettingPlace.defaultValue(flag: option.description.flag)
         guard let texts = settings[option.description.key] ?? option.defaultValue.map({ [Located(value: $0, place: place)] }) else {
@@ -52,17 +52,17 @@ struct SettingsReader {
         return parse(Located(value: derived, place: .defaultValue(flag: option.description.flag)), option)
     }
 
-    /// The values given for each option. The name of the file that some came from is not one of them.
+    /// The values given for each option except `--config.file`.
     var texts: [String: [String]] {
         settings.filter { $0.key != OptionTable.configFile.description.key }.mapValues { $0.map(\.value) }
     }
 
-    /// Notes a mistake in words.
+    /// Records an error with this message.
     mutating func note(_ line: String) { note(Remark(.finding, line)) }
 
     mutating func note(_ mistake: Remark) { mistakes.append(mistake) }
 
-    /// Notes a mistake of a value.
+    /// Records an error about a value.
     mutating func note<Value>(_ place: SettingPlace, _ value: Value, _ found: String, allowed: String) {
         mistakes.append(MistakeText.line(place, "\(value)", ValueProblem(found: found, allowed: allowed)))
     }

@@ -56,7 +56,7 @@ enum SystemdText {
         return value + trimmed(part(&rest, until: \.isNewline, escapes: { _ in true })[...])
     }
 
-    /// Takes the text up to and including its end.
+    /// Consumes `rest` through the first terminator, and returns the unescaped text before the terminator.
     private static func part(_ rest: inout Substring, until isEnd: (Character) -> Bool, escapes: (Character) -> Bool) -> String {
         var text: String = ""
         while let next = rest.popFirst(), !isEnd(next) {

@@ -63,7 +63,7 @@ enum ValueParsers {
         return text
     }
 
-    /// One `name=host:port`.
+    /// Parses one initial member, written as `name=host:port`.
     static func initialMember(_ text: String) throws(ValueProblem) -> NodeConfiguration.InitialMember {
         let allowed = "name=host:port, and a comma without spaces before the next one"
         guard !text.isEmpty else { throw ValueProblem(found: "is no member", allowed: allowed) }
@@ -90,7 +90,7 @@ enum ValueParsers {
         return text
     }
 
-    /// `http://host:port/path` or `https://…`, without a slash at the end.
+    /// Parses a URL such as `http://host:port/path` or `https://…`, and removes trailing slashes.
     static func url(_ text: String) throws(ValueProblem) -> String {
         let problem = ValueProblem(
             found: "is not a usable URL", allowed: "http://host:port or https://host:port with an optional path, no user, query or fragment"
@@ -107,7 +107,7 @@ enum ValueParsers {
         return scheme + rest
     }
 
-    /// As `url`, for a server whose credentials belong into the file of another flag.
+    /// Returns a parser like `url` whose error for a URL with credentials tells the user to put them in the file of `flag`.
     static func serverURL(credentialsIn flag: String) -> @Sendable (String) throws(ValueProblem) -> String {
         { text throws(ValueProblem) in
             guard !text.contains("@") else {
@@ -119,7 +119,7 @@ enum ValueParsers {
         }
     }
 
-    /// A path that none of the other pages has.
+    /// Parses the path of the metrics, and rejects a path that another page uses.
     static func telemetryPath(_ text: String) throws(ValueProblem) -> String {
         let allowed = "a path that begins with / and has the characters A-Z a-z 0-9 . _ - / only"
         let segments = text.split(separator: "/", omittingEmptySubsequences: false).dropFirst()

@@ -4,20 +4,20 @@ public import Remarks
 ///
 /// Holds the certificates as well as their names, so that two values differ when anything has changed on the disk.
 public struct WebFile: Equatable, Sendable {
-    /// As the user wrote it.
+    /// The file's path, as the user wrote it.
     public let path: String
-    /// Nil for plain HTTP.
+    /// The TLS settings; nil for plain HTTP.
     public let tls: TLS?
     /// The bcrypt hashes of the users' passwords, by the users' names. Empty when no password is needed.
     public let users: [String: String]
-    /// Further headers of every answer.
+    /// Additional headers for every response.
     public let headers: [Header]
-    /// About empty values that leave TLS or passwords off.
+    /// Warnings about empty values that leave TLS or passwords off.
     var warnings: [Remark] = []
-    /// About an empty value that leaves a check of client certificates off.
+    /// A warning about an empty value that leaves a check of client certificates off.
     public internal(set) var clientWarning: Remark?
 
-    /// A header of every answer.
+    /// A header that is added to every response.
     public struct Header: Equatable, Sendable {
         public let name: String
         public let value: String
@@ -27,24 +27,24 @@ public struct WebFile: Equatable, Sendable {
     public struct TLS: Equatable, Sendable {
         public let certificate: PEM
         public let key: PEM
-        /// Signs the clients' certificates. There whenever those are verified.
+        /// The CA of the clients' certificates. It is always set if they are verified.
         public let clientAuthority: PEM?
         public let clientCertificates: ClientCertificates
         /// A client's certificate must have one of these names; empty when any will do.
         public let allowedClientNames: [String]
         public let minimumVersion: Version
         public let maximumVersion: Version
-        /// For TLS 1.2 and older. Empty for the library's choice.
+        /// The cipher suites for TLS 1.2 and older. Empty for the library's choice.
         public let cipherSuites: [String]
-        /// In order of preference. Empty for the library's choice.
+        /// The curves of the key exchange, in order of preference. Empty for the library's choice.
         public let curves: [Curve]
     }
 
     /// Certificates or a key as text.
     public struct PEM: Equatable, Sendable {
-        /// Where the file speaks of it, for a mistake: `web.yml:2:14: tls_server_config.cert_file`.
+        /// The setting's position in the web file, for error messages: `web.yml:2:14: tls_server_config.cert_file`.
         public let place: String
-        /// Its own file as a message names it; nil when the text stands in the web file.
+        /// The PEM file's name, for messages; nil if the PEM text is inline in the web file.
         public let file: String?
         public let bytes: [UInt8]
     }
@@ -77,8 +77,8 @@ public struct WebFile: Equatable, Sendable {
         case x25519 = "X25519"
     }
 
-    /// Reads the file and the certificates that it names. Relative paths begin at the file's folder.
-    /// - Throws: all mistakes at once, each with its line.
+    /// Reads the file and the certificates that it names. Relative paths begin at the file's directory.
+    /// - Throws: all errors at once, each with its line.
     public static func load(_ path: String, files: ConfigurationFiles = .system) throws(ConfigurationMistakes) -> WebFile {
         let bytes: [UInt8]
         do throws(FileProblem) {

@@ -1,4 +1,4 @@
-/// The keys of a web file, those that are refused among them.
+/// The keys of `--web.config.file`, including the unsupported ones that cause an error.
 enum WebFileOptions {
     static let all: [OptionDescription] =
         [
@@ -24,10 +24,10 @@ enum WebFileOptions {
         "tls_server_config.max_version", "VERSION", default: WebFile.Version.tls13.rawValue,
         parse: ValueParsers.choice(WebFile.Version.self))
     static let cipherSuites = option("tls_server_config.cipher_suites", "SUITE", .list, parse: parseCipherSuite)
-    /// Allowed and without effect, as in Prometheus's own exporters.
+    /// This key is accepted but has no effect, as in Prometheus's own exporters.
     static let prefersServerSuites = option("tls_server_config.prefer_server_cipher_suites", "", .boolean, parse: ValueParsers.boolean)
     static let curves = option("tls_server_config.curve_preferences", "CURVE", .list, parse: ValueParsers.choice(WebFile.Curve.self))
-    /// Without effect: clients fall back to HTTP/1.1.
+    /// This key is accepted but has no effect: clients fall back to HTTP/1.1.
     static let http2 = option("http_server_config.http2", "", .boolean, parse: ValueParsers.boolean)
     static let users = option("basic_auth_users", "HASH", .map, parse: parseText)
 
@@ -59,13 +59,13 @@ enum WebFileOptions {
     private static func parseText(_ text: String) throws(ValueProblem) -> String { text }
 
     private static func refuse(_ text: String) throws(ValueProblem) -> String {
-        // Zero turns the limit off.
+        // Accept zero, because it turns the unsupported rate limit off.
         if text == "0" || text == "0s" { return text }
         throw ValueProblem(found: "is not supported", allowed: "the file without this key")
     }
 
     private static func parseClients(_ text: String) throws(ValueProblem) -> WebFile.ClientCertificates {
-        // An older name, which Prometheus's exporters still know.
+        // `RequireClientCert` is an older name that Prometheus's exporters still accept.
         text == "RequireClientCert" ? .required : try ValueParsers.choice(WebFile.ClientCertificates.self)(text)
     }
 
@@ -76,7 +76,8 @@ enum WebFileOptions {
         return text
     }
 
-    /// Those of TLS 1.3 cannot be chosen. They are known because files for Go's servers may list them.
+    /// The accepted names of cipher suites. The TLS 1.3 suites cannot be chosen, but are accepted because files for Go servers may list
+    /// them.
     private static let knownCipherSuites = [
         "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
         "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",

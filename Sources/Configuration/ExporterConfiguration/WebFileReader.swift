@@ -1,6 +1,6 @@
 import Remarks
 
-/// Makes a web file of its settings, and collects all mistakes.
+/// Builds a `WebFile` from the parsed YAML settings, and collects all errors.
 struct WebFileReader {
     private typealias Options = WebFileOptions
 
@@ -31,7 +31,7 @@ struct WebFileReader {
                 WebFile.Header(name: String(option.description.key.dropFirst(Options.headerPrefix.count)), value: $0.value)
             }
         }
-        // Asked for their mistakes only.
+        // These options are read only to report invalid values.
         _ = settings.value(of: Options.http2)
         for option in Options.unsupported { _ = settings.value(of: option) }
         guard settings.mistakes.isEmpty else { throw ConfigurationMistakes(settings.mistakes) }
@@ -80,7 +80,7 @@ struct WebFileReader {
             curves: curves)
     }
 
-    /// Settings that would have no effect, or a dangerous one, without each other.
+    /// Reports combinations of client certificate settings that would be ineffective or dangerous.
     private mutating func check(_ clients: WebFile.ClientCertificates, _ names: [Located<String>]) {
         let hasAuthority = settings.isGiven(Options.clientAuthority) || settings.isGiven(Options.clientAuthorityFile)
         if hasAuthority, !clients.isVerified {
@@ -91,7 +91,7 @@ struct WebFileReader {
         if !hasAuthority, clients.isVerified {
             settings.note("\(path): tls_server_config.client_ca_file is missing; client_auth_type \(clients.rawValue) needs it")
         }
-        // Read as no list, it would admit every client.
+        // Reject an empty `client_allowed_sans`, because treating it as unset would admit every client.
         if let place = source.emptyLists[Options.allowedClientNames.description.key], clients != .none {
             settings.note("\(place): is empty, so no client could connect; allowed: at least one name, or the file without this key")
         }
@@ -126,7 +126,7 @@ struct WebFileReader {
         }
     }
 
-    /// Relative paths begin at the file's folder, wherever the process runs.
+    /// Resolves a relative path against the web file's directory instead of the working directory.
     private func resolved(_ name: String) -> String {
         guard !name.hasPrefix("/"), let slash = path.lastIndex(of: "/") else { return name }
         return path[...slash] + name
@@ -137,12 +137,12 @@ struct WebFileReader {
     private mutating func readUsers() -> [String: String] {
         var users: [String: String] = [:]
         for entry in settings.values(of: Options.users) ?? [] {
-            // As in a file of htpasswd; a hash holds no colon.
+            // The entry is `name:hash`, as in an htpasswd file. Split at the last colon, because a hash contains none.
             let colon = entry.value.lastIndex(of: ":") ?? entry.value.startIndex
             let name = String(entry.value[..<colon])
             let hash = String(entry.value[colon...].dropFirst())
             if let end = name.firstIndex(of: ":"), let problem = BcryptHash.problem(of: hash) {
-                // A plain password may have colons, so the rest of this name may be a part of it.
+                // Show the name only up to its first colon, because the rest may be part of a plaintext password that contains colons.
                 settings.note("\(entry.place): the password of \(MistakeText.quoted(String(name[..<end]))) \(problem)")
             } else if name.isEmpty || name.contains(":") {
                 settings.note("\(entry.place): \(MistakeText.quoted(name)) is not a user's name; allowed: a text without a colon")
@@ -159,10 +159,10 @@ struct WebFileReader {
 
 /// The text form of bcrypt: `$2y$10$`, 22 characters of salt and 31 of hash.
 enum BcryptHash {
-    /// Each step doubles the time of a check, which takes about 60 ms at 10 and 4 s at 16.
+    /// The accepted bcrypt costs. Each step doubles the time of a check, which takes about 60 ms at 10 and 4 s at 16.
     static let allowedCosts = 4...16
 
-    /// Why a text is no hash that can be used; nil when it is one.
+    /// Returns why the text is not a usable bcrypt hash, or nil if it is usable.
     static func problem(of hash: String) -> String? {
         let parts = hash.split(separator: "$", omittingEmptySubsequences: false)
         guard parts.count == 4, parts[0].isEmpty, ["2a", "2b", "2y"].contains(parts[1]), parts[2].utf8.count == 2,

@@ -1,10 +1,10 @@
-/// Where a node's pages are, taken apart. Another node may have chosen the text, so it is checked before others are sent there.
+/// The parsed URL of a node's web pages. The text may come from another node, so it is validated before clients are sent there.
 public struct WebURL: Equatable, Sendable {
     /// `http` or `https`.
     public let scheme: String
     /// `host` or `host:port`, an IPv6 address in brackets.
     public let authority: String
-    /// Empty, or begins with `/` and does not end with one. Percent-encoded as it was written.
+    /// The path, percent-encoded as it was written. It is either empty, or begins with `/` and has no trailing slash.
     public let path: String
 
     /// Nil for anything but `http://host:port` and `https://host:port`, each with an optional path.

@@ -1,9 +1,9 @@
 import DocumentFiles
 import Remarks
 
-/// Reads settings from a YAML file: dotted keys as nested maps, as they are, or mixed.
+/// Reads settings from a YAML file. A dotted key can be written as nested maps, as one key with dots, or as a mix of both.
 ///
-/// An empty value, text or list is as good as none, because templates write those for what is not set.
+/// An empty value, string or list counts as unset, because templates write these for unset options.
 struct YAMLSource {
     private(set) var settings: [String: [Located<String>]] = [:]
     private(set) var mistakes: [Remark] = []
@@ -18,7 +18,7 @@ struct YAMLSource {
     private static let maximumListElements = 4_096
 
     /// - Parameters:
-    ///   - path: as the user wrote it, for the mistakes.
+    ///   - path: the file's path as the user wrote it, for error messages.
     ///   - bytes: the file's content.
     init(path: String, bytes: [UInt8], options: [OptionDescription]) {
         self.path = path
@@ -36,7 +36,8 @@ struct YAMLSource {
         }
     }
 
-    /// For a protection that is off: a warning if one of its keys is empty, because a template may have lacked a variable.
+    /// Returns a warning if one of the keys of a disabled security feature is present but empty, because a template may have lacked a
+    /// variable.
     func warning(ifEmpty keys: [String], so consequence: String) -> [Remark] {
         keys.compactMap { emptyKeys[$0] }.prefix(1).map { $0.remark("is empty, so \(consequence)", as: .advice) }
     }
@@ -104,7 +105,7 @@ struct YAMLSource {
         if !values.isEmpty || mistakes.count > formerMistakes { settings[option.key] = values }
     }
 
-    /// An element of a list, or with a name that of a map.
+    /// Returns the text of a list element, or `name:value` for a map entry. Records an error if the element is not a single value.
     private mutating func text(of element: ListNode, _ option: OptionDescription, name: String? = nil) -> Located<String>? {
         guard !isFull else { return nil }
         let place = place(element.place, option.key)

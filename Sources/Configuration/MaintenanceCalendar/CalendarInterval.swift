@@ -3,13 +3,13 @@ import StatusDocuments
 
 /// One entry of Alertmanager's `time_intervals`: the instants at which the local clock and calendar fit all of its fields.
 ///
-/// So an hour that daylight saving skips is not in it, and one that it repeats is in it twice.
+/// An hour that daylight saving skips is therefore not in the interval, and a repeated hour is in it twice.
 struct CalendarInterval: Sendable {
     let zone: ZoneRules
-    /// Seconds of the day.
+    /// The time ranges, in seconds since local midnight.
     private let times: [Range<Int64>]
     private let weekdays: [Bounds]
-    /// Negative ones count from the month's end.
+    /// The days of the month. Negative days count from the month's end.
     private let days: [Bounds]
     private let months: [Bounds]
     private let years: [Bounds]
@@ -20,7 +20,7 @@ struct CalendarInterval: Sendable {
     private static let monthNames: [String] = [
         "january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december",
     ]
-    /// In each field.
+    /// The maximum number of items in each field, such as `weekdays`.
     private static let maximumItems: Int = 50
 
     init(_ section: OptionSection, zone: ZoneRules) throws(OptionError) {
@@ -48,7 +48,7 @@ struct CalendarInterval: Sendable {
         }
     }
 
-    /// Its parts within a UTC day, in seconds since 1970 and in no order.
+    /// The parts of the interval within a UTC day, in seconds since 1970 and in no order.
     func spans(onDay day: Int64) -> [Range<Int64>] {
         let (start, end): (Int64, Int64) = (day * 86_400, day * 86_400 + 86_400)
         let (early, late): (Int64, Int64) = (zone.offset(at: start).seconds, zone.offset(at: end - 1).seconds)
@@ -106,7 +106,7 @@ struct CalendarInterval: Sendable {
             guard ends.count <= 2, let first = ends[0], let last = ends[ends.count - 1] else {
                 throw section.error(key, "has an invalid value; allowed: \(allowed)")
             }
-            // As Alertmanager checks it: a day from the end is taken in the shortest month.
+            // Like Alertmanager, check the order of negative days against the shortest month.
             guard (first < 0 ? 28 + first : first) <= (last < 0 ? 28 + last : last), first >= 0 || last < 0 else {
                 throw section.error(key, "has a range that ends before it starts; allowed: \(allowed)")
             }

@@ -3,14 +3,14 @@ public import ClusterHealth
 /// Recurring maintenance of the targets with some labels.
 public struct MaintenanceWindow: Sendable {
     public let reason: String
-    /// Ascending by name. Without any, it covers all targets.
+    /// The labels that select the targets, sorted by name. A window without labels covers all targets.
     public let labels: [Target.Label]
-    /// At least one.
+    /// When the window applies. There is at least one interval.
     let intervals: [CalendarInterval]
 
-    /// An occurrence that began earlier is cut.
+    /// How far back the search for occurrences goes. An occurrence that began earlier is truncated.
     static let daysBack: Int64 = 32
-    /// Reaches the next 29 February.
+    /// How far ahead the search for occurrences goes: far enough to reach the next 29 February.
     static let daysAhead: Int64 = 4 * 366
 
     /// The running occurrence and the next ones, in seconds since 1970. Intervals that touch or overlap make one occurrence.
@@ -30,7 +30,7 @@ public struct MaintenanceWindow: Sendable {
         return Array(found.filter { $0.upperBound > now }.prefix(count))
     }
 
-    /// What the cluster replicates of it.
+    /// The window's running and next occurrences, as the plans that the cluster replicates.
     public func plans(at wall: WallTime) -> [MaintenancePlan] {
         occurrences(MaintenanceSchedule.occurrencesAhead, at: wall.milliseconds / 1_000).map {
             MaintenancePlan(

@@ -2,17 +2,18 @@ import StatusDocuments
 
 /// Reads the value of `maintenance on --at`, and the times of `events`. Times are seconds since 1970.
 public enum StartTime {
-    /// Why a text is no start. It follows the text in a message.
+    /// Why the input is not a valid time. An error message shows this reason after the input.
     public struct Refusal: Error, Equatable {
         public let text: String
     }
 
-    /// A start that is further ahead has a mistyped year.
+    /// How many days ahead a start may be. A later start probably has a mistyped year.
     public static let maximumDays: Int64 = 366
 
-    /// A time without a date is the next one. A local time that occurs twice is the first that is still to come.
+    /// Parses a future time. A time without a date means its next occurrence. If a local time occurs twice, the first occurrence in the
+    /// future is used.
     ///
-    /// - Parameter zone: for a text without an offset; nil when it is unknown.
+    /// - Parameter zone: the time zone for a text without an offset; nil if the zone is unknown.
     public static func parse(_ text: String, zone: ZoneRules?, now: Int64) throws(Refusal) -> Int64 {
         guard seconds("\(text)T00:00:00Z") == nil else {
             throw Refusal(text: "has no time of day; write \"\(text) HH:MM\" with the quotes, or \(text)THH:MM")
@@ -27,9 +28,10 @@ public enum StartTime {
         return try first(of: zone.instants(showing: isToday ? today : today + 86_400), after: now)
     }
 
-    /// A time without a date is the last one, and a date alone is its midnight. A local time that occurs twice is the first.
+    /// Parses a past time. A time without a date means its latest occurrence, and a date alone means its midnight. If a local time occurs
+    /// twice, the first occurrence is used.
     ///
-    /// - Parameter start: of the period that this time ends. A time without a date is then the first one after it.
+    /// - Parameter start: the start of the period that this time ends. A time without a date then means its first occurrence after `start`.
     public static func parsePast(_ text: String, zone: ZoneRules?, now: Int64, ending start: Int64? = nil) throws(Refusal) -> Int64 {
         var text: String = text
         for (daysAgo, word) in ["today", "yesterday"].enumerated() where text.lowercased().hasPrefix(word) {

@@ -17,19 +17,19 @@ import StatusDocuments
 public struct WindowFile: Sendable {
     public let windows: [MaintenanceWindow]
     public let remarks: [Remark]
-    /// The same for files that differ only in comments, layout and the order of keys.
+    /// A hash of the settings. It is the same for files that differ only in comments, layout and the order of keys.
     public let digest: UInt64
 
-    /// In all windows together.
+    /// The maximum number of intervals in all windows together.
     static let maximumIntervals: Int = 300
 
-    /// Reads the file and the zones that it names. Waits for the disk.
+    /// Reads the file and the zones that it names. Blocks on disk I/O.
     ///
-    /// - Parameter wall: for the warnings about windows that never come or hardly end.
+    /// - Parameter wall: the current time, for the warnings about windows that never occur or last very long.
     public init(_ file: OptionFile, text: String? = nil, environment: [String: String] = [:], at wall: WallTime) throws(OptionError) {
         let root: OptionSection = try file.root(text: text)
         let sections: [OptionSection] = try root.sections("windows")
-        // An empty file may be half written.
+        // Require the key, because an empty file may be only half written.
         guard root.has("windows") else {
             throw root.error("windows", "is missing: a list, each with reason, labels and time_intervals. For none, write windows: []")
         }
@@ -50,7 +50,7 @@ public struct WindowFile: Sendable {
         windows = try sections.map { section throws(OptionError) in try Self.window(section, zone: zone) }
         try root.rejectUnknownKeys()
         var checksum: WordChecksum = WordChecksum(purpose: 0x7769_6e64_6f77)
-        // The settings leave out labels whose names look like those of secrets.
+        // Hash the label values separately, because `root.settings` omits labels whose names suggest a secret.
         for line in root.settings + windows.flatMap(\.labels).map(\.value) { checksum.add(Array(line.utf8)) }
         digest = checksum.value
         for (section, window) in zip(sections, windows) {
@@ -66,7 +66,7 @@ public struct WindowFile: Sendable {
     private static func window(
         _ section: OptionSection, zone: (OptionSection) throws(OptionError) -> ZoneRules
     ) throws(OptionError) -> MaintenanceWindow {
-        // A YAML block ends with a line break, and may have more.
+        // Join the reason into one line, because a YAML block scalar ends with a line break and may contain more.
         let lines: [Substring] = (try section.string("reason") ?? "").split(whereSeparator: \.isNewline)
         let reason: String = Redaction.text(lines.joined(separator: " ")).printable
         let labels: OptionSection = try section.section("labels")
@@ -88,7 +88,7 @@ public struct WindowFile: Sendable {
                 "is in an interval of its own, so it does not limit the \(Words.list(former.keys)) above, and each applies alone. "
                     + "To combine them, remove the dash before it. To keep both, give each a location")
         }
-        // A misspelt key explains a missing one.
+        // Report unknown keys first, because a misspelt key is the likely cause of a missing one.
         try section.rejectUnknownKeys()
         guard reason.contains(where: { $0 != " " }), reason.utf8.count <= Membership.Maintenance.maximumReasonBytes else {
             throw section.error("reason", "needs a text of 1 to \(Membership.Maintenance.maximumReasonBytes) bytes")

@@ -1,16 +1,16 @@
 import StatusDocuments
 
-/// A zone's rule for all years, as POSIX writes `TZ` and as zone files end: `CET-1CEST,M3.5.0,M10.5.0/3`.
+/// A zone's rule for all years, in the syntax of POSIX's `TZ` and of a zone file's footer: `CET-1CEST,M3.5.0,M10.5.0/3`.
 struct YearlyRule: Sendable {
     private let standard: ZoneRules.Offset
     private let summer: (offset: ZoneRules.Offset, start: Change, end: Change)?
 
-    /// A day of each year, and the local time on it.
+    /// The day and the local time at which the clocks change each year.
     private struct Change: Sendable {
         enum Day: Sendable {
-            /// Week 5 is the last.
+            /// A weekday in one week of a month. Week 5 means the last such weekday.
             case weekday(Int64, week: Int64, month: Int64)
-            /// From 0.
+            /// A day of the year, counted from 0.
             case ofYear(Int64, countsLeapDay: Bool)
         }
 
@@ -64,11 +64,11 @@ struct YearlyRule: Sendable {
         let year: Int64 = CivilDate(daysSince1970: (time + standard.seconds) / 86_400).year
         let start: Int64 = summer.start.localTime(in: year) - standard.seconds
         let end: Int64 = summer.end.localTime(in: year) - summer.offset.seconds
-        // In the south, the summer spans the new year.
+        // In the southern hemisphere, the summer spans the new year.
         return (start < end ? start <= time && time < end : start <= time || time < end) ? summer.offset : standard
     }
 
-    /// A name and its offset, which the text counts to the west.
+    /// Consumes a zone abbreviation and its offset from `text`. In this syntax, positive offsets are west of Greenwich.
     private static func take(from text: inout Substring, default fallback: Int64?) -> ZoneRules.Offset? {
         let isQuoted: Bool = text.first == "<"
         let name: Substring = isQuoted ? text.dropFirst().prefix { $0 != ">" } : text.prefix(while: \.isLetter)
@@ -79,7 +79,7 @@ struct YearlyRule: Sendable {
         return ZoneRules.Offset(seconds: east, abbreviation: String(name).printable)
     }
 
-    /// `[+-]h[:mm[:ss]]`.
+    /// Parses `[+-]h[:mm[:ss]]` into seconds.
     private static func seconds(_ text: Substring) -> Int64? {
         let parts: [Substring] = text.drop { "+-".contains($0) }.split(separator: ":", omittingEmptySubsequences: false)
         let numbers: [Int64] = parts.compactMap { UInt8($0).map(Int64.init) }

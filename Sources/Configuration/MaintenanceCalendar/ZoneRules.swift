@@ -7,21 +7,21 @@ import StatusDocuments
 /// Source: RFC 9636, the Time Zone Information Format.
 public struct ZoneRules: Sendable {
     public struct Offset: Equatable, Sendable {
-        /// East of Greenwich.
+        /// The offset from UTC, positive east of Greenwich.
         public let seconds: Int64
         public let abbreviation: String
     }
 
-    /// Ascending. The first is at the beginning of time.
+    /// The changes of the offset, sorted by time. The first one is at `Int64.min`.
     private let changes: [(time: Int64, offset: Offset)]
-    /// For the time after the last change.
+    /// The rule for the time after the last change.
     private let yearly: YearlyRule?
 
     public static let utc: ZoneRules = ZoneRules(changes: [(.min, Offset(seconds: 0, abbreviation: "UTC"))], yearly: nil)
 
     private init(changes: [(time: Int64, offset: Offset)], yearly: YearlyRule?) { (self.changes, self.yearly) = (changes, yearly) }
 
-    /// Where the zone with a name such as `Europe/Berlin` is; nil for a text that is no such name.
+    /// The path of the zone file for a name such as `Europe/Berlin`; nil if the name is malformed.
     static func path(of name: String, environment: [String: String]) -> String? {
         let isName: Bool =
             name.first?.isLetter == true && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "/_+-".contains($0)) }
@@ -37,13 +37,13 @@ public struct ZoneRules: Sendable {
         return file.flatMap { ZoneRules(path: $0) } ?? YearlyRule(name[...]).map { ZoneRules(changes: utc.changes, yearly: $0) }
     }
 
-    /// Nil when the file is missing or no zone file. Waits for the disk.
+    /// Reads a zone file, blocking on disk I/O. Returns nil if the file is missing or invalid.
     init?(path: String) {
         guard case .success(let bytes) = Result(catching: { try ListFile.bytes(path, maximumBytes: 1 << 20) }) else { return nil }
         self.init(bytes: bytes)
     }
 
-    /// Nil also for a zone that counts leap seconds, because the system's clock does not.
+    /// Parses a zone file. Returns nil if it is invalid, or if it counts leap seconds, which the system's clock does not.
     init?(bytes: [UInt8]) {
         func number(at start: Int, width: Int) -> Int64 {
             bytes[start + 1..<start + width].reduce(Int64(Int8(truncatingIfNeeded: bytes[start]))) { $0 << 8 | Int64($1) }
@@ -82,13 +82,13 @@ public struct ZoneRules: Sendable {
         return high == changes.count ? yearly?.offset(at: time) ?? changes[low].offset : changes[low].offset
     }
 
-    /// When the clocks show a local time, ascending: never in an hour that is skipped, and twice in one that is repeated.
+    /// The instants at which the clocks show a local time, in ascending order. A skipped hour has none, and a repeated hour has two.
     func instants(showing local: Int64) -> [Int64] {
         let around: Set<Int64> = [offset(at: local - 86_400).seconds, offset(at: local + 86_400).seconds]
         return around.filter { offset(at: local - $0).seconds == $0 }.map { local - $0 }.sorted()
     }
 
-    /// Such as `Sun 2027-03-28 03:00 CEST (+02:00)`.
+    /// Formats a time in this zone, such as `Sun 2027-03-28 03:00 CEST (+02:00)`.
     public func text(of time: Int64) -> String {
         let offset: Offset = offset(at: time)
         let local: String = Timestamp(milliseconds: (time + offset.seconds) * 1_000).description
