@@ -1,4 +1,4 @@
-/// Choosing a form of the answer from what the client says it takes. Nothing here fails: a client is never refused for a header.
+/// Content negotiation chooses the response's format from the request's headers. It never fails, so no header gets a client refused.
 extension TextFormat {
     /// The format for a request with this `Accept` header.
     ///
@@ -52,15 +52,15 @@ extension TextFormat {
 
 /// How the bytes of a body are coded.
 public enum ContentCoding: String, Sendable, Equatable, CaseIterable {
-    /// As they are; there is no `Content-Encoding` header then.
+    /// No compression. The response has no `Content-Encoding` header.
     case identity
     /// One gzip member.
     case gzip
 
     /// The coding for a request with this `Accept-Encoding` header.
     ///
-    /// gzip when the client lists it (or `*`) with a weight above 0 that is not below identity's; identity otherwise, also when the
-    /// client rules everything out, and when there is no header: Prometheus always sends one. Unknown codings are ignored.
+    /// The result is gzip if the client lists gzip or `*` with a weight above 0 and not below that of identity. Otherwise it is identity,
+    /// even if the client rules out everything or sends no header (Prometheus always sends one). Unknown codings are ignored.
     /// - Parameter acceptEncoding: the header, several joined by commas; `nil` when there is none.
     public init(acceptEncoding: String?) {
         let elements = HeaderElement.parse(acceptEncoding ?? "")

@@ -15,8 +15,8 @@ struct HeaderElement: Equatable {
     /// The most elements that are read; what follows is ignored.
     static let maximumCount = 64
 
-    /// Reads a header. Never fails: elements that are malformed (an empty token, a weight that is none) are left out, because a client
-    /// with an odd header is better served with the default than refused.
+    /// Reads a header. Never fails: elements that are malformed (an empty token, an invalid weight) are left out, because a client with an
+    /// odd header is better served with the default than refused.
     static func parse(_ header: String) -> [HeaderElement] {
         split(header[...], at: ",").prefix(maximumCount).compactMap(HeaderElement.init(parsing:))
     }
@@ -45,7 +45,7 @@ struct HeaderElement: Equatable {
         }
     }
 
-    /// `1`, `0`, `0.5`, `0.125`: up to three decimals, 0 to 1 (RFC 9110, §12.4.2).
+    /// Parses a weight such as `1`, `0.5` or `0.125` into thousandths. It is from 0 to 1, with up to three decimals (RFC 9110, §12.4.2).
     private static func weight(_ text: String) -> Int? {
         let bytes = Array(text.utf8)
         guard let first = bytes.first, first == 0x30 || first == 0x31, bytes.count <= 5 else { return nil }

@@ -14,7 +14,7 @@ public struct HistogramBounds: Sendable, Equatable {
 
     /// Creates bounds.
     /// - Parameter nanoseconds: upper bounds, inclusive; strictly ascending, 1 to 64 of them.
-    /// - Throws: `ExpositionError.invalidBounds` when they are not.
+    /// - Throws: `ExpositionError.invalidBounds` if the bounds do not ascend, or there are none or too many.
     public init(nanoseconds: [UInt64]) throws(ExpositionError) {
         let ascending = zip(nanoseconds, nanoseconds.dropFirst()).allSatisfy { $0 < $1 }
         guard ascending, !nanoseconds.isEmpty, nanoseconds.count <= Self.maximumCount else { throw .invalidBounds(nanoseconds) }
@@ -47,11 +47,10 @@ public struct HistogramBounds: Sendable, Equatable {
     }
 }
 
-/// Counts durations into buckets. A value: whoever owns it observes, a scrape reads a copy.
+/// Counts durations into buckets. It is a value type: its owner records observations, and a scrape reads a copy.
 public struct Histogram: Sendable, Equatable {
-    /// The buckets.
     public let bounds: HistogramBounds
-    /// Observations of each bucket alone, not cumulated; one more than there are bounds, the last for what is above all of them.
+    /// The number of observations in each bucket, not cumulative. One extra last element counts the observations above all bounds.
     public private(set) var counts: [UInt64]
     /// The sum of all observations, in nanoseconds; wraps around after 584 years of observed time.
     public private(set) var sumNanoseconds: UInt64 = 0
@@ -62,7 +61,7 @@ public struct Histogram: Sendable, Equatable {
         counts = Array(repeating: 0, count: bounds.count + 1)
     }
 
-    /// A histogram counted elsewhere; nil when the counts are not one more than the bounds.
+    /// Creates a histogram from existing counts. Returns nil unless `counts` has exactly one more element than `bounds`.
     public init?(_ bounds: HistogramBounds = .latency, counts: [UInt64], sumNanoseconds: UInt64) {
         guard counts.count == bounds.count + 1 else { return nil }
         self.bounds = bounds
@@ -85,13 +84,11 @@ public struct Histogram: Sendable, Equatable {
 public struct HistogramSeries: Sendable, Equatable {
     /// The labels, without `le`; unique within the family.
     public var labels: Labels
-    /// What was counted.
     public var histogram: Histogram
 
     /// Creates a series without labels.
     public init(_ histogram: Histogram) { self.init(.none, histogram) }
 
-    /// Creates a series.
     public init(_ labels: Labels, _ histogram: Histogram) {
         self.labels = labels
         self.histogram = histogram

@@ -6,7 +6,7 @@
 public struct Labels: Sendable {
     /// The text of the first labels, escaped. All series of a member share it.
     private(set) var first: [UInt8]
-    /// The text of the others, escaped; empty when there are none.
+    /// The text of the remaining labels, escaped; empty when there are none.
     private(set) var others: [UInt8] = []
 
     /// No labels.
@@ -23,7 +23,7 @@ public struct Labels: Sendable {
     /// Labels in the given order. Values may hold anything; they are escaped.
     public init(_ pairs: [(name: String, value: String)]) {
         first = []
-        // Room for all of it at once. Only text that must be escaped needs more.
+        // Reserve space for all labels at once. Only text that must be escaped needs more.
         first.reserveCapacity(pairs.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count + 4 })
         for pair in pairs { first.append(pair.name, pair.value) }
     }
@@ -34,7 +34,8 @@ public struct Labels: Sendable {
     /// These labels and one more at the end.
     public func adding(_ name: String, _ value: String) -> Labels { adding(Labels((name, value))) }
 
-    /// These labels and others behind them, rendered already: the fast way for a label whose few values are constants.
+    /// Returns these labels followed by `more`. This is the fast way to add a label with a few constant values, because `more` is already
+    /// rendered.
     public func adding(_ more: Labels) -> Labels {
         if more.isEmpty { return self }
         if isEmpty { return more }
@@ -55,11 +56,11 @@ public struct Labels: Sendable {
 }
 
 extension Labels: Equatable {
-    /// It makes no difference how the text is divided.
+    /// Compares the rendered labels, regardless of how they are split between `first` and `others`.
     public static func == (one: Labels, other: Labels) -> Bool { one.rendered == other.rendered }
 }
 
-/// Reads rendered labels back. What it reads was written by `Labels`; on anything else it stops early and never traps.
+/// Parses the text that `Labels` has rendered. On any other input, the scanner stops early and never traps.
 private struct LabelScanner {
     private let bytes: [UInt8]
     private var position = 0

@@ -17,7 +17,6 @@ public struct MetricFamily: Sendable, Equatable {
         self.points = points
     }
 
-    /// The metric's type.
     public var type: MetricType { points.type }
 }
 
@@ -50,7 +49,6 @@ public enum MetricPoints: Sendable, Equatable {
     case info([Sample])
     case histogram([HistogramSeries])
 
-    /// The metric's type.
     public var type: MetricType {
         switch self {
         case .counter: .counter
@@ -90,7 +88,6 @@ public struct Sample: Sendable, Equatable {
     /// Creates the sample of a series without labels.
     public init(_ value: MetricValue) { self.init(.none, value) }
 
-    /// Creates a sample.
     public init(_ labels: Labels, _ value: MetricValue) {
         self.labels = labels
         self.value = value

@@ -26,7 +26,7 @@ extension MetricValue {
     /// Seconds, from a number of nanoseconds.
     public static func seconds(nanoseconds: Int64) -> MetricValue { .decimal(nanoseconds, places: 9) }
 
-    /// Seconds, from a number of nanoseconds; beyond 292 years the largest value that is kept exactly.
+    /// Seconds, from a number of nanoseconds. The value is clamped to about 292 years, the most that is kept exactly.
     public static func seconds(nanoseconds: UInt64) -> MetricValue { .decimal(Int64(clamping: nanoseconds), places: 9) }
 
     /// Whether the value is below zero.

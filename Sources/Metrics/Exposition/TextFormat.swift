@@ -13,7 +13,7 @@ public enum TextFormat: String, Sendable, Equatable, CaseIterable {
         }
     }
 
-    /// What ends a scrape, after its last family: nothing, or OpenMetrics' line by which a reader sees that the text is whole.
+    /// The bytes after a scrape's last family. OpenMetrics has `# EOF`, which shows that the text is complete. Text 0.0.4 has none.
     public var terminator: [UInt8] {
         switch self {
         case .text: []
@@ -28,9 +28,9 @@ public enum TextFormat: String, Sendable, Equatable, CaseIterable {
         return ExpositionBlock(format: self, bytes: writer.bytes)
     }
 
-    /// Renders a family of which more series follow, as `MetricFamily.lines` of another one with the same name.
+    /// Renders the start of a family. The caller appends more series, from `MetricFamily.lines` of a family with the same name.
     ///
-    /// It has a header even when it has no series itself.
+    /// The header is written even if `family` has no series itself.
     public func beginning(of family: MetricFamily) -> ExpositionBlock {
         var writer = ExpositionWriter(format: self, families: [family])
         writer.write(family, continues: true)
@@ -59,7 +59,7 @@ public enum TextFormat: String, Sendable, Equatable, CaseIterable {
 }
 
 extension MetricFamily {
-    /// The series without the header. Both formats write them alike, except for a histogram, which has none here.
+    /// The rendered series without the header, valid in both formats. Empty for a histogram, whose lines differ between the formats.
     public var lines: [UInt8] {
         if case .histogram = points { return [] }
         var writer = ExpositionWriter(format: .text, families: [self])
@@ -70,7 +70,6 @@ extension MetricFamily {
 
 /// Some families of a scrape, rendered, to be kept and joined with others later.
 public struct ExpositionBlock: Sendable, Equatable {
-    /// The form of the text.
     public let format: TextFormat
     /// The text; whole lines, never the terminator.
     public let bytes: [UInt8]

@@ -64,7 +64,8 @@ extension MetricFamily {
         if wrong { throw .invalidValue(metric: name, labels: labels) }
     }
 
-    /// Lower-case letters, digits and underscores, not starting with a digit: narrower than the formats allow, as the naming rules ask.
+    /// Whether the name has only lower-case letters, digits and underscores, and no digit first. Prometheus's naming rules ask for this,
+    /// although the formats allow more.
     private static func isPlainName(_ name: String) -> Bool {
         guard let first = name.utf8.first, !isDigit(first) else { return false }
         return name.utf8.allSatisfy { $0 == 0x5F || isDigit($0) || (0x61...0x7A).contains($0) }
@@ -82,19 +83,19 @@ extension [MetricFamily] {
     }
 }
 
-/// Looks at finished text, whoever wrote it.
+/// Checks the rendered text of a scrape from any source.
 public enum ScrapeText {
-    /// The series that stand in a scrape more than once, as `name{labels}`, sorted; promtool does not notice them. Takes labels as they
-    /// stand: two orders of the same labels are not seen as one series.
+    /// The series that occur more than once in a scrape, as sorted `name{labels}`. promtool does not notice such duplicates. Labels are
+    /// compared as written, so the same labels in another order count as another series.
     public static func repeatedSeries(in scrape: some Sequence<UInt8>) -> [String] {
         let lines = Array(scrape).split(separator: 0x0A).filter { $0.first != 0x23 }
-        // A label value may hold spaces and braces, but after the last of either only the number follows.
+        // Cut each line at its last space. A label value may contain spaces and braces, but only the number follows the last space.
         let series = lines.map { line in String(decoding: line[..<(line.lastIndex(of: 0x20) ?? line.endIndex)], as: UTF8.self) }
         return repeated(series)
     }
 }
 
-/// What is there more than once, sorted, each named once.
+/// Returns the texts that occur more than once, sorted and without duplicates.
 private func repeated(_ texts: [String]) -> [String] {
     let sorted = texts.sorted()
     var found: [String] = []

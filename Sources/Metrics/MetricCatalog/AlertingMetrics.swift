@@ -13,7 +13,7 @@ public struct AlertingFacts: Equatable, Sendable {
         public var errors: UInt64 = 0
         public var sent: UInt64 = 0
         public var queued: UInt64 = 0
-        /// Those that its receivers use, and those of them that fail.
+        /// The integrations that this Alertmanager's receivers use. `failingIntegrations` lists the ones that fail.
         public var integrations: [String] = []
         public var failingIntegrations: [String] = []
 
@@ -29,7 +29,7 @@ public struct AlertingFacts: Equatable, Sendable {
 }
 
 extension Catalog {
-    /// No series without `--alert.alertmanager`.
+    /// The metrics about alert delivery. They have no series without `--alert.alertmanager`.
     static let alerting: [Metric<NodeFacts>] = [
         .gauge(
             "quorum_alerts_delivering", help: "Whether this node can post to any Alertmanager; if so, the bundled rules do not page",

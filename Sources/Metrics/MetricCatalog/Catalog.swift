@@ -6,18 +6,18 @@ public import Exposition
 /// `nodeFamilies` and `viewFamilies` turn a node's state into families. What is not known is left out: never NaN, never 0 for "don't
 /// know". There is no registry: a family is built from the state at hand, so a removed member's series end at once.
 public enum Catalog {
-    /// All definitions, in the order of a scrape: first the view, which the proven leader adds, then what every node exports of itself.
-    /// Both begin with the families that people look for.
+    /// All definitions, in the order of a scrape: first the view's metrics, which only the leader exports, then each node's own. Both parts
+    /// begin with the families that people look for.
     public static let all: [MetricDefinition] = (committed + tracked).map(\.definition) + node.map(\.definition)
 
     private static let committed = states + view + targets + reports + decisions
     private static let node = [cluster, raft, storage, transport, host, prober, proberHealth, alerting, findings, program].flatMap { $0 }
 
-    /// The families that every node exports, in the order of `all`. Families without series are among them and leave no trace.
+    /// The families that every node exports, in the order of `all`. Families without series are included, but render as nothing.
     public static func nodeFamilies(_ facts: NodeFacts) -> [MetricFamily] { node.map { $0.family(facts) } }
 
-    /// All families that the proven leader adds, in the order of `all`: `committedFamilies`, with the series of `targetFamilies` behind
-    /// theirs, then `trackedFamilies`.
+    /// All families that the leader adds after its leadership check, in the order of `all`. `committedFamilies` come first, each extended
+    /// by its series from `targetFamilies`, and `trackedFamilies` follow.
     ///
     /// A scrape of thousands of targets is faster when the parts are rendered on their own.
     public static func viewFamilies(_ facts: ViewFacts) -> [MetricFamily] {
@@ -29,18 +29,18 @@ public enum Catalog {
         return families + trackedFamilies(facts)
     }
 
-    /// The families that change only when an entry is applied or a place reports on targets. The series of single targets are missing.
+    /// The families that change only when an entry is applied or a prober reports on targets. They exclude the per-target series.
     ///
     /// Linear in the number of members and targets, except for the sorting of members and the link matrix.
-    /// - Parameter targets: those of `TargetsState.targets(in:)`.
+    /// - Parameter targets: the result of `TargetsState.targets(in:)`.
     public static func committedFamilies(_ facts: ViewFacts, _ targets: [TargetFacts]) -> [MetricFamily] {
         let view = ScrapedView(facts, targets: targets)
         return committed.map { $0.family(view) }
     }
 
-    /// The series of single targets: for any targets the same families in the same order, some without series.
+    /// The per-target series. The result always has the same families in the same order, even if some have no series.
     ///
-    /// In a scrape they stand behind the members' series of the same families. Linear in the number of targets.
+    /// In a scrape, these series follow the members' series of the same families. Linear in the number of targets.
     public static func targetFamilies(_ targets: ArraySlice<TargetFacts>) -> [MetricFamily] {
         let metrics = committed.filter { $0.targets != nil }
         let appends = metrics.compactMap { $0.targets?.append }
@@ -77,7 +77,7 @@ public enum Catalog {
         return table
     }
 
-    /// A vertical bar would end the cell.
+    /// Escapes vertical bars, which would end the Markdown table's cell.
     private static func escaped(_ help: String) -> String {
         help.split(separator: "|", omittingEmptySubsequences: false).joined(separator: "\\|")
     }

@@ -8,17 +8,18 @@ public struct DecisionFacts: Equatable, Sendable {
     public var holds: PageHolds = PageHolds()
     /// Whether the cluster's own alerts reach an Alertmanager.
     public var delivers: Bool = false
-    /// Whether those include the warnings.
+    /// Whether the cluster's own alerts include the warnings.
     public var sendsWarnings: Bool = false
     public var dueFindings: [Finding] = []
-    /// Of the leader's status page.
+    /// The URL of the leader's status page.
     public var url: String = ""
 
     public init() {}
 }
 
 extension Catalog {
-    /// What the leader has decided about alerts. The clock comes last, so that remote write usually delivers it after the decisions.
+    /// The metrics of the leader's decisions about alerts. The cluster time comes last, so that remote write usually delivers it after the
+    /// decisions.
     static let decisions: [Metric<ScrapedView>] = [
         .gauge(
             "quorum_page_waiting", help: "1 for an outage whose alert does not fire yet, labelled by why; absent otherwise",
@@ -60,12 +61,13 @@ extension ScrapedView {
         return due.alerts(in: view) + facts.decisions.dueFindings.compactMap(DueAlert.init)
     }
 
-    /// Whole seconds, because some stores round values with many digits.
+    /// The cluster time in whole seconds, because some stores round values with many digits.
     fileprivate var clusterSeconds: UInt64? { facts.view.clusterTime.map { $0.milliseconds / 1_000 } }
 }
 
 extension DueAlert {
-    /// The rules drop those that begin with `quorum_`, so these may change while the alert fires.
+    /// The fixed labels of `quorum_alert_due`. The Prometheus rules drop the `quorum_` labels, so their values may change while the alert
+    /// fires.
     fileprivate static let seriesLabels: [String] = [
         "alertname", "severity", "member", "quorum_posted", "quorum_summary", "quorum_display_name", "quorum_url",
     ]

@@ -2,9 +2,9 @@ import ClusterHealth
 import Exposition
 import RaftCore
 
-/// The links from places to the targets that they have lost. A place that can judge no targets has none.
+/// The samples of `quorum_cluster_link_up` from each prober to the targets that fail for it. A prober that is not ready has no samples.
 struct LostTargets {
-    /// How many series there are at most. Beyond that, the targets that most places have lost come first.
+    /// The maximum number of series. If there are more, the targets that fail for the most probers are kept.
     static let maximumLinks = 1_000
 
     let samples: [Sample]
@@ -13,7 +13,7 @@ struct LostTargets {
     init(_ reports: [TargetReport], _ members: [NamedMember], _ targets: [TargetFacts]) {
         var places: [Labels] = []
         var observers: [NodeID] = []
-        // The places that have lost each target, each as the bit of its position.
+        // For each target, a bit mask of the probers that have lost it. A prober's bit is its position in `observers`.
         var lost: [UInt64] = []
         for report in reports where report.isReady && !observers.contains(report.observer) && places.count < UInt64.bitWidth {
             guard let place = members.first(where: { $0.id == report.observer }) else { continue }

@@ -46,7 +46,8 @@ extension Catalog {
             .perMember { $0.report?.raft?.appliedIndex }),
     ]
 
-    /// What the leader alone knows; not replicated. A renderer caches the others, so only these may read `tracking` and `replication`.
+    /// The metrics that only the leader knows, and that are not replicated. The renderer caches the view's other metrics, so only these may
+    /// read `tracking` and `replication`.
     static let tracked: [Metric<ScrapedView>] = [
         .gauge(
             "quorum_member_last_contact_timestamp_seconds", help: "When the leader last heard from the member",
@@ -79,19 +80,20 @@ extension Catalog {
 }
 
 extension NamedMember {
-    /// How many of a member's filesystems are exported: what a member reports is bounded, whatever it says.
+    /// The maximum number of filesystems exported for a member, however many it reports.
     private static let maximumFilesystems = 16
 
     fileprivate var filesystems: [HealthSample.Filesystem] {
         report?.resources.filesystems.prefix(NamedMember.maximumFilesystems).unique(by: \.mountpoint) ?? []
     }
 
-    /// Nil for the leader, and for a member that is down, because an old value would pass for the present.
+    /// The leader's latest measurement of this member. Nil for the leader, and for a member that is down, because an old value would pass
+    /// for the present.
     fileprivate func current<Value>(_ values: (ViewFacts.LeaderTracking) -> NodeMap<Value>) -> Value? {
         id == tracking.leader || row.isUp == false ? nil : values(tracking)[id]
     }
 
-    /// A leader sends itself no heartbeats. The counters of every other member start at 0.
+    /// The leader's heartbeat counter for this member, starting at 0. Nil for the leader, which sends itself no heartbeats.
     fileprivate func count(_ counts: (ViewFacts.LeaderTracking) -> NodeMap<UInt64>) -> UInt64? {
         id == tracking.leader ? nil : counts(tracking)[id] ?? 0
     }

@@ -38,7 +38,7 @@ struct Metric<Facts: MetricFacts>: Sendable {
         Metric(.histogram, name, help, [], nil) { .histogram(read($0).map { [HistogramSeries($0)] } ?? []) }
     }
 
-    /// A family without series leaves no trace in a scrape.
+    /// Builds the metric's family from the facts. A family without series does not appear in a scrape.
     func family(_ facts: Facts) -> MetricFamily { family(points: points(facts)) }
 
     /// The family of the samples that `targets` gave.

@@ -9,18 +9,17 @@ public struct MetricDefinition: Equatable, Sendable {
     public let unit: String?
     /// The labels' names, in the order they are written.
     public let labels: [String]
-    /// Labels that only the series of targets have. The labels that the list gives to a target come on top.
+    /// Labels that only the series of targets have, not counting a target's own labels from the target list.
     public let targetLabels: [String]
-    /// Who exports it.
     public let scope: Scope
-    /// One sentence, without a full stop.
+    /// The help text: one sentence, without a full stop.
     public let help: String
 
     /// Who exports a metric.
     public enum Scope: Equatable, Sendable, CaseIterable {
         /// Every node, always.
         case everyNode
-        /// The leader alone, and only after a proof that it still leads.
+        /// Only the leader, after a successful leadership check (ReadIndex).
         case provenLeader
     }
 }

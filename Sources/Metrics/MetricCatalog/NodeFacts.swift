@@ -3,59 +3,59 @@ public import Exposition
 public import Findings
 public import RaftCore
 
-/// What a node knows of itself, as the metrics that every node exports need it. What is nil or empty is left out of the scrape.
+/// A node's own state, from which the metrics of every node are read. Nil and empty values are left out of the scrape.
 public struct NodeFacts: Sendable {
-    /// The program's version, with its commit after a `+` if that is known, and the compiler's.
+    /// The program's version, followed by `+` and its commit if that is known.
     public var version: String
     public var swiftVersion: String
     public var process: ProcessFacts
     /// This node's own name.
     public var member: String
-    /// Whether it has caught up with the cluster and is not stopping.
+    /// Whether the node has caught up with the cluster and is not stopping.
     public var isReady: Bool
     /// Where others open this node's pages.
     public var webURL: String?
     public var clusterName: String
     public var status: RaftStatus
     public var appliedIndex: LogIndex
-    /// As applied: the view's; nil before the first. The cluster's identity and the members' names come from it.
+    /// The last applied membership, or nil if none has been applied. The cluster's ID and the members' names come from it.
     public var membership: Membership?
     /// The wall time of the last round applied; nil before the first.
     ///
-    /// Deviation: the wall time, not the cluster time, which stays behind after an outage of all nodes and would then pass for a
-    /// stale view for ever.
+    /// This is deliberately not cluster time, which stays behind after an outage of all nodes and would make the view look stale forever.
     public var roundTime: WallTime?
     /// Whether the same scrape carries the view.
     public var servesView: Bool
     /// When this node's replica last stopped because it differed from the cluster; nil when it never did.
     public var divergedTime: WallTime?
-    /// With every known reason, also those that never happened.
+    /// The failed leadership checks by reason. Every known reason is listed, even with a count of 0.
     public var proofFailures: [LabelledCount]
     public var proofDuration: Histogram?
     public var commitDuration: Histogram?
     public var syncDuration: Histogram?
     public var storage: StorageFacts
-    /// Of each peer; one that is not in the membership is left out.
+    /// The link to each peer. A peer outside the membership is not exported.
     public var links: NodeMap<LinkFacts>
-    /// With every known reason, also those that never happened.
+    /// The rejected connections by reason. Every known reason is listed, even with a count of 0.
     public var rejectedConnections: [LabelledCount]
     public var probes: [ProbeFacts]
-    /// 1000 for an observer that keeps its own deadlines, at most 2000; nil for one that observes nobody.
+    /// The factor by which this observer extends its timeouts: 1000 while it meets its own deadlines, and at most 2000. Nil if it observes
+    /// no member.
     public var observerPatienceThousandths: UInt32?
     public var httpRequests: [HTTPRequestCount]
     /// Log lines that were lost since the process started.
     public var droppedLogLines: UInt64?
     public var configReload: ConfigReload?
-    /// When the certificate shown to other members ends; nil without TLS.
+    /// When the certificate shown to other members expires; nil without TLS.
     public var certificateExpiry: WallTime?
-    /// When the certificate of the web port ends; nil without TLS there.
+    /// When the certificate of the web port expires; nil without TLS there.
     public var webCertificateExpiry: WallTime?
-    /// When the node begins to warn of these two.
+    /// When the node begins to warn that its cluster certificate expires. The next property is for the web certificate.
     public var certificateWarningTime: WallTime?
     public var webCertificateWarningTime: WallTime?
-    /// Whether this node's own list of targets differs from the list in force; nil for a node without a list of its own.
+    /// Whether this node's own list of targets differs from the active list; nil for a node without a list of its own.
     public var targetListDiffers: Bool?
-    /// Nil without `--watch.protect`.
+    /// Whether `--watch.protect` holds back this node's target list; nil without that option.
     public var targetListHeld: Bool?
     public var targetSources: [SourceFacts] = []
     /// Whether this node's own list of targets is refused because of an error; nil for a node without a list of its own.
@@ -65,15 +65,15 @@ public struct NodeFacts: Sendable {
     /// Whether `--alert.warnings` is in effect; nil without an Alertmanager.
     public var postsWarnings: Bool?
     public var postsFindings: Bool?
-    /// Those of the whole cluster that are shown, and those that alert.
+    /// The findings of the whole cluster that are shown. `dueFindings` has the ones whose alert is due.
     public var findings: [Finding] = []
     public var dueFindings: [Finding] = []
     /// This node's probes of targets; nil while it probes none.
     public var targetProbes: TargetProbeFacts?
-    /// No target twice.
+    /// The latency of this node's latest probe of each target. No target occurs twice.
     public var targetLatencies: [TargetLatency] = []
 
-    /// Facts of a node of which nothing is known but its consensus.
+    /// Creates facts with only the node's identity and Raft state. All other values start as unknown or empty.
     public init(
         version: String, swiftVersion: String, member: String, isReady: Bool, clusterName: String, status: RaftStatus,
         appliedIndex: LogIndex, membership: Membership?, roundTime: WallTime?, servesView: Bool
@@ -99,7 +99,7 @@ public struct NodeFacts: Sendable {
 }
 
 extension NodeFacts {
-    /// The standard numbers of a process.
+    /// The values of the standard `process_*` metrics.
     public struct ProcessFacts: Equatable, Sendable {
         public var cpuTime: Duration?
         public var residentBytes: UInt64?
@@ -109,7 +109,6 @@ extension NodeFacts {
         public var startTime: WallTime?
         public var threads: UInt64?
 
-        /// Nothing known.
         public init() {}
     }
 
@@ -118,9 +117,9 @@ extension NodeFacts {
         public var logEntries: UInt64?
         public var logSizeBytes: UInt64?
 
-        /// Of the stored snapshot's state.
+        /// The size of the state in the stored snapshot.
         public var snapshotSizeBytes: UInt64?
-        /// When it was taken or received.
+        /// When the stored snapshot was taken or received.
         public var snapshotTime: WallTime?
 
         public init(
@@ -161,7 +160,7 @@ extension NodeFacts {
         }
     }
 
-    /// How one probe last went. Of several with the same name the first counts.
+    /// The latest result of one local collector. If several results have the same name, only the first is exported.
     public struct ProbeFacts: Equatable, Sendable {
         public var name: String
         public var success: Bool
@@ -176,12 +175,12 @@ extension NodeFacts {
 
     /// How this node probes targets.
     public struct TargetProbeFacts: Equatable, Sendable {
-        /// With every known result, also those that never happened.
+        /// The number of probes by result. Every known result is listed, even with a count of 0.
         public var results: [LabelledCount]
         /// Probes that began too late.
         public var late: UInt64
         public var duration: Histogram?
-        /// Whether this node can judge targets; nil while it does not know yet.
+        /// Whether this prober is ready; nil while that is not known yet.
         public var isFit: Bool?
 
         public init(results: [LabelledCount], late: UInt64, duration: Histogram? = nil, isFit: Bool? = nil) {
@@ -210,7 +209,7 @@ extension NodeFacts {
     /// The latest reading of the configuration.
     public struct ConfigReload: Equatable, Sendable {
         public var successful: Bool
-        /// When one last succeeded.
+        /// When the configuration was last loaded successfully.
         public var lastSuccess: WallTime
 
         public init(successful: Bool, lastSuccess: WallTime) {

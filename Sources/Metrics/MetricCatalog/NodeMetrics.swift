@@ -51,7 +51,7 @@ extension Catalog {
             .sums(by: "reason") { $0.rejectedConnections }),
     ]
 
-    /// The measuring of this machine.
+    /// The metrics about the local collectors and this node's observer.
     static let host: [Metric<NodeFacts>] = [
         .gauge(
             "quorum_probe_success", help: "Whether the last run of a local collector succeeded; describes this machine, not a target",

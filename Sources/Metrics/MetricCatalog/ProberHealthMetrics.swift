@@ -4,15 +4,15 @@ import Exposition
 public struct ProberHealthFacts: Equatable, Sendable {
     public var isModuleFileRefused: Bool?
     public var modulesDiffer: Bool?
-    /// Nil without a maintenance file.
+    /// Whether the maintenance file is refused because of an error; nil without such a file.
     public var isMaintenanceFileRefused: Bool?
     public var maintenanceFilesDiffer: Bool?
-    /// Nil while nothing is probed.
+    /// Whether DNS lookups of targets fail; nil while nothing is probed.
     public var isResolverFailing: Bool?
     public var overloaded: UInt64?
-    /// By direction. Empty while nothing is probed.
+    /// The bytes of this node's probes, by direction. Empty while nothing is probed.
     public var probeBytes: [NodeFacts.LabelledCount] = []
-    /// Whether the node stands in for blackbox_exporter.
+    /// Whether the node serves `/probe`, as a replacement for blackbox_exporter.
     public var servesProbeRoute: Bool = false
 
     public init(isModuleFileRefused: Bool? = nil, modulesDiffer: Bool? = nil, isResolverFailing: Bool? = nil, overloaded: UInt64? = nil) {

@@ -3,7 +3,7 @@ import Exposition
 import RaftCore
 
 extension Catalog {
-    /// This node's consensus.
+    /// The metrics of this node's Raft state.
     static let raft: [Metric<NodeFacts>] = [
         .gauge("quorum_raft_term", help: "Current term", .value { $0.status.term.rawValue }),
         .gauge("quorum_raft_commit_index", help: "Highest log index known to be committed", .value { $0.status.commitIndex.rawValue }),
@@ -21,7 +21,7 @@ extension Catalog {
         .info(
             "quorum_raft_leader_info", help: "A constant 1 labelled by the leader that this node follows or is",
             .constant("member") { node in
-                // The configuration applied may lag behind the governing one, or the other way round: a name from either will do.
+                // The applied membership and Raft's current one can each lag behind the other, so take the name from either.
                 guard let id = node.status.leader else { return nil }
                 return (node.membership?.member(id) ?? node.status.membership?.member(id)).map { [$0.name] }
             }),

@@ -3,10 +3,10 @@ package import RaftCore
 
 /// How far a follower's log is behind the leader's. The metrics, the API, `status` and the status page all show these figures.
 ///
-/// A new leader knows nothing of a member that has not responded to it, and would take its log for empty. The view then gives an
-/// estimate. It is only for people, because commits must rest on what the member itself has acknowledged.
+/// A new leader knows nothing about a member that has not responded to it, and would assume that the member's log is empty. The figures are
+/// then estimated from the view. The estimate is only for display, because commits must rest on the member's own acknowledgements.
 package struct Replication: Sendable {
-    /// These two are nil while the view does not say how much the member has stored.
+    /// `matchIndex` and `lagEntries` are nil if neither the member nor the view has said how much the member has stored.
     let matchIndex: UInt64?
     package let lagEntries: UInt64?
     package let lag: Duration
@@ -19,14 +19,15 @@ package struct Replication: Sendable {
             lag = progress.lag
             return
         }
-        // Rounds record only the floors of voters, so that of a learner has stopped at its demotion.
+        // Rounds record the floor (how much a member has stored) only for voters, so a learner's floor dates from its demotion.
         let floor: UInt64 = view.rows[id]?.role == .voter ? view.floors[id]?.index.rawValue ?? 0 : 0
         matchIndex = floor == 0 ? nil : floor
         lagEntries = matchIndex.map { progress.lagEntries - min($0, progress.lagEntries) }
         lag = max(progress.lag, Self.timeDown(id, in: view))
     }
 
-    /// Cluster time stops while all nodes are down, and a wall clock can be set back. So the longer of the two counts.
+    /// How long the member has been down, by cluster time or wall time, whichever is longer. Either can be too short: cluster time stops
+    /// while all nodes are down, and a wall clock can be set back.
     private static func timeDown(_ id: NodeID, in view: ClusterHealthView) -> Duration {
         guard let row = view.rows[id], row.isUp == false, let time = view.clusterTime, let wall = view.wallTime else { return .zero }
         let outage: Outage.Details? = view.outage(ofMember: id)

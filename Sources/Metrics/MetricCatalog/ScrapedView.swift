@@ -7,7 +7,7 @@ struct ScrapedView: MetricFacts {
     static let scope = MetricDefinition.Scope.provenLeader
 
     let facts: ViewFacts
-    /// Sorted by name. Of rows with the same name only the first counts, because one repeated series would fail the scrape.
+    /// The members, sorted by name. Of rows with the same name only the first counts, because one repeated series would fail the scrape.
     let members: [NamedMember]
     let targets: [TargetFacts]
 
@@ -41,12 +41,12 @@ final class NamedMember: Sendable {
 
     var name: String { row.name }
 
-    /// Nil while the member is down, because its last report would pass for the present.
+    /// The member's latest health sample. Nil while the member is down, because its last report would pass for the present.
     var report: HealthSample? { row.isUp == false ? nil : row.sample }
 }
 
 extension Series<ScrapedView> {
-    /// For a metric that only targets have.
+    /// No series for members, for a metric that only targets have.
     static let noMembers = Series(labels: ["member"]) { _ in [] }
 
     static func perMember(_ read: @escaping @Sendable (NamedMember) -> (some SampleValue)?) -> Series {

@@ -10,6 +10,6 @@ public struct SourceFacts: Equatable, Sendable {
         (self.name, self.isStale, self.listed, self.missing, self.skipped) = (name, isStale, listed, missing, skipped)
     }
 
-    /// By the labels `source` and `state`.
+    /// The numbers of targets, each with its values of the labels `source` and `state`.
     var counts: [([String], Int?)] { [([name, "listed"], listed), ([name, "missing"], missing), ([name, "skipped"], skipped)] }
 }

@@ -1,28 +1,28 @@
 import ClusterHealth
 import RaftCore
 
-/// A target as the metrics need it. Equal ones have equal series, so a renderer can keep the series of those that did not change.
+/// A target as the metrics need it. Equal facts give equal series, so a renderer can keep the series of targets that did not change.
 public struct TargetFacts: Equatable, Sendable {
     let id: TargetID
     let target: Target
-    /// Nil while unknown.
+    /// The target's verdict; nil while it is unknown.
     let isUp: Bool?
-    /// Set exactly while `isUp` is false.
+    /// Why the target is down. Set exactly while `isUp` is false.
     let problem: TargetProblem?
     let state: MemberState
     /// When the state began, where the view says so.
     let since: WallTime?
-    /// When the incident began in which it went down; nil unless it is down.
+    /// The start of the incident in which the target went down; nil unless the target is down.
     let incident: WallTime?
     let timesUp: UInt32
     let timesDown: UInt32
     let isFlapping: Bool
-    /// Set while an operator has put it aside.
+    /// The target's current maintenance, if any.
     let maintenance: TargetsState.Maintenance?
     let certificateExpiry: WallTime?
-    /// None in maintenance.
+    /// The target's warnings. Empty during maintenance.
     fileprivate(set) var warnings: TargetWarnings = []
-    /// Nil when the name says the same.
+    /// The target's title; nil if it equals the name.
     fileprivate(set) var title: String?
 
     fileprivate init(
@@ -34,7 +34,7 @@ public struct TargetFacts: Equatable, Sendable {
         isUp = isBlind ? nil : row.isUp
         problem = isBlind ? nil : row.problem
         state = maintenance != nil ? .maintenance : isUp.map { $0 ? .up : .down } ?? .unknown
-        // The row holds when the target last went up or down. That began neither its maintenance nor the blindness.
+        // The row only records when the target last went up or down, not when its maintenance or the lack of data began.
         since = isBlind || maintenance != nil ? nil : row.shownSince(resumedAt: resumedAt)
         incident = problem == nil ? nil : row.incident
         timesUp = row.timesUp
@@ -45,15 +45,15 @@ public struct TargetFacts: Equatable, Sendable {
     }
 }
 
-/// All that the series of targets depend on. While it stays the same, so do they.
+/// Everything that the targets' series depend on. The series need no new rendering while this state is unchanged.
 public struct TargetsState: Equatable, Sendable {
-    /// The roster's. It stays the same while time passes, which ends maintenance and flapping.
+    /// The revision of the target set. It does not change when maintenance or flapping expires, so those two are listed separately.
     let revision: UInt64
     let maintained: [Maintenance]
     let flapping: [TargetID]
-    /// Ascending by target.
+    /// The expiry of the targets' certificates, sorted by target ID.
     let certificates: [ViewFacts.TargetCertificate]
-    /// The members' names. A target with one of them has no series, because a repeated series would cost the scrape.
+    /// The members' names. A target with a member's name has no series, because a duplicate series would fail the scrape.
     let members: [String]
     let resumedAt: WallTime?
 
@@ -78,9 +78,9 @@ public struct TargetsState: Equatable, Sendable {
         resumedAt = view.targetsResumedAt
     }
 
-    /// The targets that have series, ascending by number.
+    /// The targets that have series, sorted by ID.
     ///
-    /// - Parameter facts: those that this state was made of.
+    /// - Parameter facts: the facts from which this state was created.
     /// - Complexity: O(targets × members)
     public func targets(in facts: ViewFacts) -> [TargetFacts] {
         let roster = facts.view.roster
@@ -88,7 +88,7 @@ public struct TargetsState: Equatable, Sendable {
         var targets: [TargetFacts] = []
         targets.reserveCapacity(roster.rows.count)
         for (position, row) in roster.rows.enumerated() {
-            // All of them ascend by target.
+            // The rows and the three lists are all sorted by target ID, so one pass matches them.
             while nextMaintained < maintained.count, maintained[nextMaintained].target < row.id { nextMaintained += 1 }
             while nextFlapping < flapping.count, flapping[nextFlapping] < row.id { nextFlapping += 1 }
             while nextCertificate < certificates.count, certificates[nextCertificate].target < row.id { nextCertificate += 1 }

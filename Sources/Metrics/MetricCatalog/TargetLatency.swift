@@ -18,6 +18,6 @@ public struct TargetLatency: Equatable, Sendable {
         self.duration = duration
     }
 
-    /// In whole microseconds, because further digits are noise that does not compress.
+    /// The latency's sample, truncated to whole microseconds, because further digits are noise that does not compress.
     var sample: Sample { Sample(target.labels, .seconds(nanoseconds: duration.wholeNanoseconds / 1_000 * 1_000)) }
 }

@@ -3,7 +3,7 @@ import Exposition
 import RaftCore
 
 extension Catalog {
-    /// What only targets have; no series until a list is active. The state of each target is in `states`.
+    /// The metrics about targets. They have no series until a list is active. The state of each target is in `states`.
     static let targets: [Metric<ScrapedView>] = [
         .gauge(
             "quorum_targets", help: "Targets in each state",
@@ -64,7 +64,7 @@ extension Catalog {
             help: "Hash of a target's labels and title, which the series also has as label_NAME and quorum_display_name",
             .noMembers,
             targets: .samples { facts, labels, samples in
-                // Only the targets that an alert can be about.
+                // Export the checksum only for targets that can have an alert.
                 let mayHaveCertificate =
                     facts.target.address.hasPrefix("https://") || !facts.target.module.isEmpty || facts.certificateExpiry != nil
                 guard facts.problem != nil || facts.isFlapping || mayHaveCertificate || !facts.warnings.isEmpty else { return }
@@ -93,7 +93,7 @@ extension TargetFacts {
     fileprivate var labelsChecksum: UInt64 { Self.checksum(of: target.labels, title: title) }
     fileprivate var routingChecksum: UInt64 { Self.checksum(of: target.labels.filter { !$0.isSetting }, title: nil) }
 
-    /// 32 bits, which a sample holds exactly.
+    /// Hashes the labels and the title to 32 bits, which a sample can hold exactly.
     private static func checksum(of labels: [Target.Label], title: String?) -> UInt64 {
         var checksum = WordChecksum(purpose: 0x6c61_6265_6c73)
         for label in labels {

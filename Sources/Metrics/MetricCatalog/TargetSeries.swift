@@ -23,7 +23,7 @@ extension TargetFacts {
     /// The states that a target can have.
     static let states: [MemberState] = [.up, .down, .unknown, .maintenance]
 
-    /// The position of its state in `states`.
+    /// The position of the target's state in `states`.
     var statePosition: Int {
         switch state {
         case .up: 0
@@ -35,7 +35,7 @@ extension TargetFacts {
 }
 
 extension Labels {
-    /// These labels and those of the list behind them. Of two with the same name, ours counts.
+    /// Appends a target's labels from the target list, except for those whose name is in `ours`.
     func adding(_ listed: [Target.Label], besides ours: [String]) -> Labels {
         adding(Labels(listed.compactMap { ours.contains($0.name) ? nil : ($0.name, $0.value) }))
     }

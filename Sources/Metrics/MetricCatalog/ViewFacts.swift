@@ -1,29 +1,29 @@
 public import ClusterHealth
 public import RaftCore
 
-/// The view a leader has just proved, with what it alone tracks.
+/// The leader's view after a successful leadership check (ReadIndex), with the data that only the leader tracks.
 public struct ViewFacts: Sendable {
-    /// As of the last entry applied, whose term and index these are.
+    /// The view as of the last applied entry. `term` and `index` identify that entry.
     public var view: ClusterHealthView
     public var term: Term
     public var index: LogIndex
-    /// In a cluster of more members the link matrix is left out: it grows with their square.
+    /// The link matrix is left out in a cluster with more members than this, because its size is quadratic.
     public var linkMatrixMaximumMembers: Int
     public var tracking: LeaderTracking
-    /// The leader's latest report from each place that probes targets.
+    /// The latest report that the leader has from each prober.
     public var targetReports: [TargetReport] = []
-    /// What people call the targets, at their positions; empty for their names.
+    /// The targets' titles, in the order of the target set. If this is empty, the targets' names are used.
     public var targetTitles: [String] = []
-    /// Of targets that are probed by HTTPS.
+    /// The certificates of targets that are probed by HTTPS.
     public var targetCertificates: [TargetCertificate] = []
     public var decisions: DecisionFacts = DecisionFacts()
     /// Whether a probe of a target has ended on this node. A target that only waits for its first probe does not lack data.
     public var isProbed: @Sendable (TargetID) -> Bool = { _ in true }
 
-    /// The most members of a cluster whose link matrix is exported unless a flag says otherwise.
+    /// The default of `linkMatrixMaximumMembers`.
     public static let defaultLinkMatrixMaximumMembers = 32
 
-    /// When the certificate of a target ends.
+    /// When the certificate of a target expires.
     public struct TargetCertificate: Equatable, Sendable {
         public var target: TargetID
         public var expiry: WallTime
@@ -40,7 +40,7 @@ public struct ViewFacts: Sendable {
         public var leader: NodeID
         /// The leader's latest contact with each member.
         public var lastContact: NodeMap<WallTime>
-        /// Since the process started; a member that is not there had none.
+        /// The heartbeats sent to each member since the process started. A missing entry means 0.
         public var heartbeats: NodeMap<UInt64>
         public var heartbeatFailures: NodeMap<UInt64>
         public var heartbeatRoundTrip: NodeMap<Duration>

@@ -30,7 +30,7 @@ extension Catalog {
 }
 
 extension ScrapedView {
-    /// Only links between members; an observer says nothing of itself.
+    /// The samples of `quorum_cluster_link_up` between members. There is no link from a member to itself.
     fileprivate var linkSamples: [Sample] {
         guard members.count <= facts.linkMatrixMaximumMembers else { return [] }
         var samples: [Sample] = []

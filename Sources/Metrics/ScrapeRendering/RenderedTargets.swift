@@ -18,7 +18,8 @@ struct RenderedTargets {
 
     private let partCount: Int
 
-    /// - Parameter partCount: how many targets are in a part. With fewer the whole grows, because each block is compressed on its own.
+    /// - Parameter partCount: the number of targets in a part. Smaller parts make the scrape larger, because each block is compressed on
+    ///   its own.
     init(partCount: Int = 256) { self.partCount = partCount }
 
     /// The targets' series of a family; empty when it has none.
@@ -28,7 +29,7 @@ struct RenderedTargets {
 
     /// Renders the parts that have changed.
     ///
-    /// - Returns: how many there were.
+    /// - Returns: the number of parts that were rendered.
     @discardableResult
     mutating func update(to view: ViewFacts, _ deflater: inout Deflater) throws(ZlibError) -> Int {
         let newState = TargetsState(view)

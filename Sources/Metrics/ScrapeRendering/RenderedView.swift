@@ -9,7 +9,7 @@ struct RenderedView {
     let state: State
     /// All families in their order.
     private let pieces: [Piece]
-    /// The same, compressed; nil until a client has asked for it.
+    /// The compressed form of `pieces`; nil until a client asks for gzip.
     private(set) var deflated: [DeflatedBlock]?
 
     /// All that the families depend on.
@@ -31,7 +31,7 @@ struct RenderedView {
         }
     }
 
-    /// The part of a report that the scrape shows. The silence of a target grows all the time, and is left out.
+    /// The part of a prober's report that the scrape shows. A target's time without a response is left out, because it changes constantly.
     struct LostByPlace: Equatable {
         let place: NodeID
         let targets: [TargetID]
@@ -42,7 +42,7 @@ struct RenderedView {
         }
     }
 
-    /// Some text, and behind it the targets' series of its last family.
+    /// The text of some families, followed by the per-target series of the last of those families.
     private struct Piece {
         let text: [UInt8]
         let targets: [DeflatedBlock]

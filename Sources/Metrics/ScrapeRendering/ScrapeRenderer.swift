@@ -17,7 +17,7 @@ public actor ScrapeRenderer {
 
     init(_ targets: RenderedTargets) { self.targets = targets }
 
-    /// A whole scrape's body: the proven view's families first, then the node's own, as far as they are given.
+    /// Renders the body of a scrape: first the view's families, then the node's own. A part whose facts are nil is left out.
     ///
     /// - Throws: `ZlibError` when the system's zlib fails.
     public func body(node: NodeFacts?, view: ViewFacts?, format: TextFormat, coding: ContentCoding) throws -> [UInt8] {
