@@ -7,7 +7,7 @@ public enum DurationText {
         ("y", 31_536_000_000), ("w", 604_800_000), ("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1),
     ]
 
-    /// At most this many digits a number.
+    /// The maximum number of digits on each side of a number's decimal point.
     private static let maximumDigits = 9
 
     /// Reads numbers with units, each unit at most once and the greatest first. Nil for anything else, and for parts of a millisecond.

@@ -11,7 +11,7 @@ extension UInt8 {
 
     public var isLetter: Bool { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(self | 0x20) }
     public var isDigit: Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(self) }
-    /// Neither a space, a control character nor beyond ASCII.
+    /// Whether the byte is printable ASCII other than a space.
     public var isVisible: Bool { (33...126).contains(self) }
     public var isWhitespace: Bool { self == .space || self == UInt8(ascii: "\t") || self == .carriageReturn || self == .lineFeed }
 }
@@ -29,7 +29,7 @@ extension ArraySlice<UInt8> {
         count == other.utf8.count && elementsEqual(other.utf8) { ($0.isLetter ? $0 | 0x20 : $0) == $1 }
     }
 
-    /// An invalid escape stays as it is.
+    /// The bytes with their percent escapes decoded. An invalid escape stays as it is.
     public var percentDecoded: [UInt8] {
         var (rest, plain): (Self, [UInt8]) = (self, [])
         while let byte = rest.popFirst() {

@@ -2,16 +2,16 @@ import Glibc
 
 /// `host`, `host:port`, `[address]:port`, an IPv6 address alone, or a URL, taken apart.
 ///
-/// Target lists, imports and probes all read an address with it, so that they agree on what it means.
+/// Target lists, imports and probes all parse an address with this type, so that they agree on what it means.
 public struct Address: Equatable, Sendable {
-    /// In lower case.
+    /// The URL's scheme, in lower case.
     public let scheme: String?
     /// `user:password`, decoded.
     public private(set) var credentials: [UInt8]?
-    /// A name as DNS has it, or an IP address without brackets and with its zone.
+    /// A host name in its DNS encoding, or an IP address without brackets and with its zone.
     public let host: String
     public let port: UInt16?
-    /// As written, with the query and without the fragment. It begins with a slash.
+    /// The URL's path as written, with the query and without the fragment. It begins with a slash.
     public let path: String?
     public let hasBrackets: Bool
 
@@ -21,7 +21,7 @@ public struct Address: Equatable, Sendable {
         "https": 443, "submissions": 465, "ftps": 990, "imaps": 993, "pop3s": 995,
     ]
 
-    /// - Parameter defaultScheme: makes text without a scheme a URL too.
+    /// - Parameter defaultScheme: if set, a text without a scheme is parsed as a URL with this scheme.
     public init(_ text: String, defaultScheme: String? = nil) throws(AddressError) {
         guard !text.isEmpty else { throw AddressError("is empty") }
         var rest: ArraySlice<UInt8> = Array(text.utf8)[...]
@@ -48,17 +48,17 @@ public struct Address: Equatable, Sendable {
         hasBrackets = authority.first == UInt8(ascii: "[")
         let (name, digits): (ArraySlice<UInt8>, ArraySlice<UInt8>?) = try Self.split(authority)
         guard !name.isEmpty else { throw AddressError("has no host") }
-        // Other bytes would end a header, or the name in a query.
+        // Reject spaces and control characters, which could terminate a header, or the name in a query.
         guard name.allSatisfy({ $0 > .space && $0 != 127 }) else { throw .host }
         host = InternationalHost.encoded(name.text[...]) ?? name.text
         guard host.utf8.count <= 255 else { throw .host }
         port = try digits.map { digits throws(AddressError) in try Self.port(digits, names: mayHavePassword ? [:] : Self.services) }
     }
 
-    /// Whether it has more than a host and a port.
+    /// Whether the address has more than a host and a port.
     public var isURL: Bool { scheme != nil || path != nil || credentials != nil }
 
-    /// Also with a zone.
+    /// Whether the host is an IPv6 address, with or without a zone.
     public var isIPv6: Bool { Self.isIPv6(host) }
 
     /// The scheme with which a URL or a reference begins.

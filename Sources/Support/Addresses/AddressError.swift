@@ -1,6 +1,6 @@
-/// The reason why a text is no target.
+/// Why a text is not a valid target address.
 public struct AddressError: Error, Equatable, Sendable {
-    /// For example `has no usable port`.
+    /// What is wrong, such as `has no usable port`.
     public let found: String
     public let allowed: String
 

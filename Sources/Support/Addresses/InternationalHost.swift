@@ -2,7 +2,8 @@ import Foundation
 
 /// Encodes host names such as `bücher.test` for DNS.
 public enum InternationalHost {
-    /// Nil for a name that would need more mapping than lower case and composition, because a guess could name another host.
+    /// Returns the host's ASCII (Punycode) form. Returns nil for a name that would need more mapping than lower case and composition,
+    /// because a guess could name another host.
     static func encoded(_ host: Substring) -> String? {
         guard host.utf8.contains(where: { $0 >= 0x80 }) else { return String(host) }
         var labels: [String] = []

@@ -5,7 +5,7 @@ public enum AlternativeName: Equatable, Sendable {
     case host(String)
     case email(String)
     case uri(String)
-    /// As `inet_ntop` writes it.
+    /// An IP address, formatted by `inet_ntop`.
     case address(String)
 
     public var text: String {

@@ -1,16 +1,16 @@
 import CCertificates
 
-/// The answer of other members to a member's certificate when they connect.
+/// Whether other members accept a member's certificate when they connect.
 public enum CertificateAcceptance: Equatable, Sendable {
     case accepted
-    /// None of the authorities that they trust issued it.
+    /// No CA that the members trust has issued the certificate.
     case foreign
-    /// Another reason, in words.
+    /// The certificate is refused for another reason, which the text gives.
     case refused(String)
 
     /// - Parameters:
     ///   - chain: the certificate and any intermediate ones, as a PEM text.
-    ///   - authorities: those that all members trust, as a PEM text. Whether they or the certificate have ended is left out.
+    ///   - authorities: the CAs that all members trust, as a PEM text. The check ignores whether they or the certificate have expired.
     public init(ofChain chain: String, by authorities: String) {
         var reason = CertificateError.buffer
         switch unsafe quorum_certificate_accepted(chain, authorities, &reason) {

@@ -26,14 +26,14 @@ public struct CertificateError: Error, Equatable, Sendable, CustomStringConverti
 public struct CertificateAuthority: Sendable {
     public let issued: IssuedCertificate
     public let cluster: String
-    /// When its own certificate ends; no certificate that it signs may last longer.
+    /// When the CA's own certificate expires. No certificate that the CA signs may last longer.
     public let expirySeconds: Int64
 
-    /// Certificates begin so long before they are made, because the clocks of other machines may be slow.
+    /// New certificates are backdated by this time, because the clocks of other machines may be slow.
     static let headStartSeconds: Int64 = 3_600
     static let daySeconds: Int64 = 86_400
 
-    /// Makes a new authority.
+    /// Creates a new CA.
     public init(cluster: String, days: Int, now: Int64) throws(CertificateError) {
         guard CertificateNames.isName(cluster) else { throw CertificateError(notAName: cluster) }
         let end = now + Int64(days) * CertificateAuthority.daySeconds
@@ -44,9 +44,9 @@ public struct CertificateAuthority: Sendable {
         expirySeconds = end
     }
 
-    /// An authority that exists already.
+    /// Loads an existing CA.
     ///
-    /// - Parameter cluster: needed only when the certificate does not name one, as after `openssl`.
+    /// - Parameter cluster: the cluster's name. It is needed only if the certificate lacks it, such as one made with `openssl`.
     public init(_ issued: IssuedCertificate, cluster: String? = nil) throws(CertificateError) {
         guard let own = try CertificateDescription.all(in: issued.certificate).first else {
             throw CertificateError(description: "there is no certificate in it")
@@ -77,7 +77,7 @@ public struct CertificateAuthority: Sendable {
         try issue(name, CertificateNames.node(name, cluster: cluster), hosts, "serverAuth", days, now)
     }
 
-    /// The certificate of a client of the web port, such as Prometheus. Members refuse it as one of theirs.
+    /// The certificate of a client of the web port, such as Prometheus. It cannot authenticate a member.
     public func issueClient(_ name: String, days: Int, now: Int64) throws(CertificateError) -> IssuedCertificate {
         try issue(name, CertificateNames.client(name, cluster: cluster), [], "clientAuth", days, now)
     }
@@ -98,7 +98,7 @@ public struct CertificateAuthority: Sendable {
             by: issued)
     }
 
-    /// The longest name for people that a certificate can have, in characters.
+    /// The length limit of a certificate's common name.
     private static let maximumNameCharacters = 64
 
     private static func make(
@@ -121,7 +121,7 @@ public struct CertificateAuthority: Sendable {
 
 /// A host as a certificate names it.
 enum CertificateHost {
-    /// `DNS:…` or `IP:…`.
+    /// Returns the host as a subject alternative name: `DNS:…` or `IP:…`.
     static func alternativeName(_ host: String) throws(CertificateError) -> String {
         if isAddress(host) { return "IP:" + host }
         guard isName(host) else {

@@ -4,22 +4,22 @@ import CCertificates
 public struct CertificateDescription: Equatable, Sendable {
     public var name = ""
     public var issuer = ""
-    /// URIs, host names and IP addresses that it speaks for.
+    /// The URIs, host names and IP addresses that the certificate is valid for.
     public var names: [String] = []
-    /// The first second of its validity, since 1970.
+    /// The first second of the certificate's validity, as Unix time.
     public var notBeforeSeconds: Int64 = 0
-    /// The last one.
+    /// The last second of the certificate's validity, as Unix time.
     public var notAfterSeconds: Int64 = 0
-    /// Whether it may sign others.
+    /// Whether the certificate is a CA, which may sign other certificates.
     public var isAuthority = false
     /// The whole certificate.
     public var der: [UInt8] = []
-    /// Of `der`.
+    /// The SHA-256 fingerprint of `der`.
     public var sha256: [UInt8] = []
 
     /// The certificates of a PEM text, in their order; none when the text holds something else.
     ///
-    /// - Throws: `CertificateError` for a damaged one.
+    /// - Throws: `CertificateError` for a damaged certificate.
     public static func all(in pem: String) throws(CertificateError) -> [CertificateDescription] {
         var reason: [CChar] = CertificateError.buffer
         var status: Int32 = 0

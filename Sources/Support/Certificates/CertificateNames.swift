@@ -1,4 +1,4 @@
-/// The member that a certificate belongs to: a URI among its alternative names.
+/// The URIs that identify a certificate's owner, such as a member, among its subject alternative names.
 ///
 /// Cluster and name are percent-encoded except for letters, digits, `-`, `.`, `_` and `~`.
 public enum CertificateNames {
@@ -8,10 +8,10 @@ public enum CertificateNames {
     /// The URI of a client of the web port, such as Prometheus. It lets nobody speak as a member.
     public static func client(_ name: String, cluster: String) -> String { "\(authority(of: cluster))/client/\(encoded(name))" }
 
-    /// The URI of a cluster's authority.
+    /// The URI of a cluster's CA.
     public static func authority(of cluster: String) -> String { scheme + encoded(cluster) }
 
-    /// The cluster that an authority's URI names; nil for any other URI, and for a name that `serve` would not take.
+    /// The cluster that a CA's URI names; nil for any other URI, and for a name that `serve` would not take.
     static func cluster(ofAuthority uri: String) -> String? {
         guard uri.hasPrefix(scheme) else { return nil }
         let name = String(uri.dropFirst(scheme.count))

@@ -1,6 +1,6 @@
 import CCertificates
 
-/// One thing that the C side reports of a certificate.
+/// One field of a certificate, as the C shim reports it.
 struct CertificatePart {
     /// One of `QUORUM_PART_*`.
     let kind: Int
@@ -9,7 +9,7 @@ struct CertificatePart {
 
     var text: String { String(decoding: bytes, as: UTF8.self) }
 
-    /// With a question mark for each control character.
+    /// The field's text, with a question mark for each control character.
     var printable: String { String(decoding: bytes.map { $0 < 0x20 || $0 == 0x7F ? UInt8(ascii: "?") : $0 }, as: UTF8.self) }
 
     static func collect(_ read: (quorum_part_visitor, UnsafeMutableRawPointer) -> Void) -> [CertificatePart] {

@@ -1,19 +1,19 @@
 import CCertificates
 
-/// How long a certificate can be used together with those above it. Times are seconds since 1970.
+/// How long a certificate can be used together with its intermediates and CAs. Times are seconds since 1970.
 public struct CertificateTerm: Equatable, Sendable {
     public let expiry: Int64
-    /// When the first of them should have been renewed.
+    /// The earliest time at which one of the certificates is due for renewal.
     public let warningTime: Int64
     private let warnedExpiry: Int64
 
     /// A chain lasts as long as its shortest certificate, and a bundle of CAs as long as its longest.
     ///
-    /// - Parameter warningDays: how early a certificate warns, unless it is short-lived.
+    /// - Parameter warningDays: how many days before a certificate's expiry the warning begins, unless the certificate is short-lived.
     public init(chain: [CertificateDescription] = [], authorities: [CertificateDescription] = [], warningDays: Int64 = 30) {
         let all: [CertificateDescription] = chain + authorities.sorted { $0.notAfterSeconds < $1.notAfterSeconds }.suffix(1)
         let warnings: [(Int64, Int64)] = all.enumerated().map { position, one in
-            // A self-signed certificate of a server often calls itself a CA.
+            // Recognise a CA by its position, because a server's self-signed certificate often calls itself a CA.
             let isAuthority: Int32 = position > 0 || chain.isEmpty ? 1 : 0
             return (
                 quorum_certificate_warning_time(one.notBeforeSeconds, one.notAfterSeconds, warningDays, isAuthority), one.notAfterSeconds

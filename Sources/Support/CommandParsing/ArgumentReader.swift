@@ -2,8 +2,9 @@ import DocumentFiles
 
 /// Gives one command's properties their values.
 ///
-/// The first of these ends the reading: an option without a valid value; a request for help or the version; a text that begins with a
-/// dash; an invalid argument; a missing value or an invalid group, in the order of the properties; an invalid command; a word too many.
+/// Parsing stops at the first of these conditions, checked in this order: an option without a valid value; a request for help or the
+/// version; a text that begins with a dash; an invalid argument; a missing value or an invalid group, in the order of the properties; an
+/// invalid command; a word too many.
 struct ArgumentReader {
     private let path: CommandPath
     private let options: [Parameter]
@@ -14,7 +15,7 @@ struct ArgumentReader {
 
     private static let dashAdvice: String = "To give a text that begins with a dash, put '--' before it, after all options"
 
-    /// - Parameter words: those after the command's name.
+    /// - Parameter words: the words after the command's name.
     static func read(_ words: ArraySlice<String>, into command: any ParsableCommand, at path: CommandPath) throws(CommandExit) {
         let all: [Parameter] = command.parameters
         var reader = ArgumentReader(
@@ -94,7 +95,7 @@ struct ArgumentReader {
         }
         guard !values.isEmpty else { return }
         let what: String = values.count == 1 ? "Unexpected argument" : "\(values.count) unexpected arguments:"
-        // A name without its option, as in `transfer-leadership b` or `events db1`.
+        // The user may have given a name without its option, as in `transfer-leadership b` or `events db1`.
         let meant: Parameter? = arguments.isEmpty && values.first == firstWord ? options.first { $0.valueName == "name" } : nil
         let hint: String = meant.map { "Did you mean '\($0.label)'?" } ?? "A value with spaces needs quotes, as in --reason \"new disk\""
         throw usage("\(what) '\(values.joined(separator: "', '"))'. \(hint)")

@@ -2,7 +2,7 @@ import Foundation
 
 /// How a program exits after an error from parsing or running a command.
 public struct CommandExit: Error, Equatable {
-    /// 0 after a request such as `--help`, 1 after a failure, 2 after a usage error, or that of an `ExitCode`.
+    /// The exit status: 0 after a request such as `--help`, 1 after a failure, 2 after a usage error, or that of an `ExitCode`.
     public let status: Int32
     /// What was requested, or what went wrong.
     public let message: String

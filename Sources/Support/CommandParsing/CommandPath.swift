@@ -2,12 +2,12 @@
 struct CommandPath {
     let program: any ParsableCommand.Type
     private(set) var command: any ParsableCommand.Type
-    /// Begins with the program's name.
+    /// The words that select the command, beginning with the program's name.
     private(set) var names: [String]
 
     init(program: any ParsableCommand.Type) { (self.program, command, names) = (program, program, [program.name]) }
 
-    /// As it is typed.
+    /// The command as the user types it.
     var text: String { names.joined(separator: " ") }
     var isProgram: Bool { names.count == 1 }
     var isGroup: Bool { !command.configuration.subcommands.isEmpty }

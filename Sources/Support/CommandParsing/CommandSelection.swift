@@ -4,7 +4,7 @@ extension ParsableCommand {
     /// Finds the command that the first words name, gives its properties their values, and validates it.
     ///
     /// - Parameter words: without the program's name.
-    /// - Throws: also when help, the version or completions are requested.
+    /// - Throws: a usage error, or the text to print if help, the version or completions are requested.
     public static func parseAsRoot(_ words: [String]) throws(CommandExit) -> any ParsableCommand {
         var (path, rest): (CommandPath, ArraySlice<String>) = (CommandPath(program: self), words[...])
         let wantsHelp: Bool = path.isGroup && rest.first == "help"
@@ -34,7 +34,8 @@ extension CommandPath {
         let known: [String] = displayedChildren.map { $0.command.name }
         let synonym: String? = program.configuration.synonyms[word]?.first { known.contains($0) || $0.hasPrefix("--") }
         let longer: [String] = known.filter { $0.hasPrefix(word) }
-        // A word that is nearer to a command of another group, as `list` is in `alerts list`, is no typo of one here.
+        // Compare with the commands of other groups too. A word that is nearer to one of them, like `list` in `alerts list`, is not a typo
+        // of a command in this group.
         let nearest: String? = NearestName.of(word, among: known + CommandPath(program: program).namesBelow.filter { !known.contains($0) })
         let meant: String? = synonym ?? (longer.count == 1 ? longer.first : known.first { $0 == nearest })
         let question: String = meant.map { "; did you mean '\(([text, $0] + rest).joined(separator: " "))'?" } ?? ""

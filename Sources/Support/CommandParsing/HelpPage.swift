@@ -4,13 +4,13 @@ import Glibc
 struct HelpPage {
     let path: CommandPath
     var showsHidden: Bool = false
-    /// Wrapped lines are shorter than this, unless one word is not.
+    /// The width at which the help wraps. Lines are shorter than this, unless a single word is too long.
     var width: Int = HelpPage.terminalWidth
 
     private typealias Row = (label: String, text: String)
 
     private static let labelWidth: Int = 26
-    /// A usage line with more parameters omits the optional options.
+    /// A usage line with more parameters than this omits the optional options.
     private static let longestUsage: Int = 12
 
     var text: String {
@@ -51,7 +51,7 @@ struct HelpPage {
         return rows.isEmpty ? "" : ([title + ":"] + lines).joined(separator: "\n")
     }
 
-    /// Keeps the text's own lines and their indentation.
+    /// Wraps a text to `width`, and keeps the text's own lines and their indentation.
     private func wrapped(_ text: String, indent: Int = 0) -> String {
         var lines: [Substring] = []
         for line in text.split(separator: "\n", omittingEmptySubsequences: false) {

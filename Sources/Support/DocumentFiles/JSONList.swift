@@ -1,10 +1,10 @@
-/// Reads JSON and names mistakes by their place.
+/// Parses JSON, and reports errors with their line and column.
 public struct JSONList {
     private let bytes: [UInt8]
     private var position = 0
     private var line: UInt32 = 1
     private var lineStart = 0
-    /// Bytes of the line so far that do not begin a Unicode scalar.
+    /// The number of UTF-8 continuation bytes in the line so far, which do not count as columns.
     private var continuations = 0
     private var budget = ListBudget()
     private var stream: (key: String, element: (ListNode) throws(ListProblem) -> Void)?
@@ -12,12 +12,13 @@ public struct JSONList {
     /// - Parameter bytes: valid UTF-8.
     private init(_ bytes: [UInt8]) { self.bytes = bytes }
 
-    /// An empty file is read as nothing.
+    /// Parses a JSON document. An empty file gives `.nothing`.
     public static func read(_ bytes: [UInt8]) throws(ListProblem) -> ListNode {
         try read(JSONList(bytes))
     }
 
-    /// Hands over the elements of the list under `key` one by one, and leaves that list empty. Each has the limits of a file.
+    /// Passes the elements of the list under `key` to `element` one by one, and leaves that list empty in the result. The limits of
+    /// `ListBudget` apply to each element separately.
     public static func read(
         _ bytes: [UInt8], streaming key: String, to element: @escaping (ListNode) throws(ListProblem) -> Void
     ) throws(ListProblem) -> ListNode {
@@ -88,7 +89,7 @@ public struct JSONList {
         return entries
     }
 
-    /// Takes the comma before the next element, or the end.
+    /// Consumes a comma or the closing bracket `end`, and returns whether another element follows.
     private mutating func goesOn(until end: UInt8) throws(ListProblem) -> Bool {
         let byte = next()
         if byte == end {
@@ -160,7 +161,7 @@ public struct JSONList {
         }
         position += 6
         var units = [first]
-        // The second half of a character that needs two.
+        // Read the second half of a surrogate pair.
         if UTF16.isLeadSurrogate(first), let second = hexadecimal(at: position), UTF16.isTrailSurrogate(second) {
             units.append(second)
             position += 6
@@ -176,7 +177,7 @@ public struct JSONList {
         return UInt16(String(decoding: bytes[start + 2..<start + 6], as: UTF8.self), radix: 16)
     }
 
-    /// The next byte that is no white space; stays in front of it.
+    /// Skips white space, and returns the next byte without consuming it.
     private mutating func next() -> UInt8? {
         while position < bytes.count {
             switch bytes[position] {

@@ -1,14 +1,14 @@
 import FileErrors
 import Glibc
 
-/// The state of a file, as far as it tells whether the content may have changed.
+/// The metadata of a file that shows whether its content may have changed.
 public struct FileStamp: Equatable, Sendable {
     public let path: String
     /// The error's number when the file cannot be found, otherwise 0.
     private let problem: Int32
     private let inode: UInt64
     private let size: Int64
-    /// Changes with each write, even if the time of modification is set back.
+    /// The file's ctime, which changes with each write, even if the modification time is set back.
     private let changeSeconds: Int
     private let changeNanoseconds: Int
 
@@ -35,9 +35,9 @@ public struct FileStamp: Equatable, Sendable {
     }
 }
 
-/// Reads files as people and other systems save them.
+/// Reads files with a size limit, and decodes UTF-8 and UTF-16 text.
 public enum ListFile {
-    /// All files of a list together.
+    /// The size limit for all files of a target list together.
     public static let maximumBytes = 64 << 20
 
     /// The content as UTF-8, without a byte-order mark.
@@ -45,9 +45,9 @@ public enum ListFile {
         try decoded(bytes(path, maximumBytes: maximumBytes))
     }
 
-    /// The content as it is.
+    /// Returns the file's content without decoding it.
     public static func bytes(_ path: String, maximumBytes: Int = maximumBytes) throws(ListProblem) -> [UInt8] {
-        // A pipe that nothing writes to would wait for ever.
+        // `O_NONBLOCK` keeps `open` from blocking forever on a pipe that has no writer.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)
         guard descriptor >= 0 else { throw ListProblem(text: "cannot be read: \(fileReason(errno))") }
         defer { close(descriptor) }
@@ -80,7 +80,8 @@ public enum ListFile {
         throw ListProblem(text: "is too large; allowed: \(maximum) bytes")
     }
 
-    /// Windows programs write UTF-16, mostly with a mark at the beginning.
+    /// Converts a file's content to UTF-8 without a byte-order mark. It accepts UTF-16, which Windows programs write, usually with such a
+    /// mark.
     public static func decoded(_ bytes: [UInt8]) throws(ListProblem) -> [UInt8] {
         let head = bytes.prefix(2)
         if head == [0xFF, 0xFE] { return try decodedUTF16(bytes.dropFirst(2), low: 0) }
@@ -97,7 +98,7 @@ public enum ListFile {
         return text
     }
 
-    /// - Parameter low: the place of the low byte in each pair.
+    /// - Parameter low: the index of the low byte in each pair.
     private static func decodedUTF16(_ bytes: ArraySlice<UInt8>, low: Int) throws(ListProblem) -> [UInt8] {
         let pairs = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2)
         let units = pairs.map { UInt16(bytes[$0 + low]) | UInt16(bytes[$0 + 1 - low]) << 8 }
@@ -110,7 +111,7 @@ public enum ListFile {
 
 /// Finds the files that a pattern names.
 public enum FilePattern {
-    /// Ascending. A file that has exactly the pattern's name is the only match.
+    /// Returns the matching paths, sorted. A file that has exactly the pattern's name is the only match.
     public static func matches(_ pattern: String) -> [String] {
         var status = stat()
         if unsafe lstat(pattern, &status) == 0 { return [pattern] }

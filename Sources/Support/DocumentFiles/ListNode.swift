@@ -7,11 +7,11 @@ public struct ListNode: Sendable {
     public init(content: Content, place: TextPlace, tag: Tag = .plain) { (self.content, self.place, self.tag) = (content, place, tag) }
 
     public enum Tag: Sendable {
-        /// None, or `!!str`.
+        /// The value has no tag, or `!!str`.
         case plain
-        /// The text is still in base64.
+        /// The value has the tag `!!binary`. Its text is still in base64.
         case binary
-        /// YAML takes the first word of a text for a tag when it begins with `!`.
+        /// The value has another tag. YAML reads the first word of a text as a tag if it begins with `!`.
         case other
     }
 
@@ -20,15 +20,15 @@ public struct ListNode: Sendable {
         case nothing
         case text(String)
         case list([ListNode])
-        /// In the order of the file. Of two entries with the same key, the last one counts.
+        /// A map's entries, in the order of the file. Of two entries with the same key, the last one counts.
         case map([ListEntry])
     }
 
     public var text: String? { if case .text(let text) = content { text } else { nil } }
-    /// None unless it is a list.
+    /// The elements of a list; empty for any other value.
     public var elements: [ListNode] { if case .list(let elements) = content { elements } else { [] } }
 
-    /// By YAML 1.1, which Prometheus and its exporters read. Nil for any other value.
+    /// The value as a boolean of YAML 1.1, which Prometheus and its exporters read. Nil for any other value.
     public var boolean: Bool? {
         guard case .text(let text) = content else { return nil }
         switch text.lowercased() {
@@ -46,7 +46,7 @@ public struct ListEntry: Sendable {
     public let value: ListNode
 }
 
-/// A place in a text. Line and column begin at 1, and the column counts Unicode scalars.
+/// A position in a text. Line and column begin at 1, and the column counts Unicode scalars.
 public struct TextPlace: Equatable, Sendable {
     public let line: UInt32
     public let column: UInt32
@@ -56,7 +56,7 @@ public struct TextPlace: Equatable, Sendable {
 
 /// The reason why a file cannot be read.
 public struct ListProblem: Error, Equatable {
-    /// Nil when it concerns the whole file.
+    /// The problem's position; nil if the problem concerns the whole file.
     public var place: TextPlace?
     public let text: String
 
@@ -68,15 +68,15 @@ public struct ListProblem: Error, Equatable {
 
 /// Bounds the time and memory that a file can cost. An alias costs as much as the part that it repeats.
 struct ListBudget {
-    /// Lists, maps, keys and texts of one file.
+    /// The maximum number of lists, maps, keys and texts in one file.
     static let maximumValues = 2_000_000
-    /// Lists and maps inside each other. A list of targets has four.
+    /// The maximum nesting depth of lists and maps. A target list needs four levels.
     static let maximumDepth = 16
 
-    /// Elements of all lists of one file, as written.
+    /// The maximum number of list elements in one file, without expanding aliases.
     static let maximumElements = 200_000
 
-    /// Of all keys and texts.
+    /// The maximum total size of all keys and texts.
     let maximumBytes: Int
     private(set) var used = 0
     private(set) var usedBytes = 0

@@ -1,4 +1,4 @@
-/// Finds what somebody probably meant.
+/// Finds the known name that is closest to a misspelt one.
 public enum NearestName {
     /// The candidate with the fewest edits from `name`, nil when all are too far for a useful guess or have no letter in common with it.
     public static func of(_ name: String, among candidates: [String]) -> String? {

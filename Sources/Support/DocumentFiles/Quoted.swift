@@ -1,13 +1,13 @@
 import Redaction
 
 extension String {
-    /// Without one pair of quotes around it, which people copy from PromQL and no shell has removed.
+    /// The string without one pair of surrounding quotes. People copy such quotes from PromQL to where no shell removes them.
     public var unquoted: String {
         guard let mark = first, "\"'".contains(mark), dropFirst().firstIndex(of: mark) == indices.last else { return self }
         return String(dropFirst().dropLast())
     }
 
-    /// In double quotes, on one line whatever it contains, without credentials, and cut when it is long.
+    /// The string for an error message: in double quotes, on one line, with credentials masked, and truncated if it is long.
     public var quoted: String {
         let limit = 120
         // Masking needs the whole text, and takes too long for a huge one.

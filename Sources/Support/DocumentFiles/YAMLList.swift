@@ -2,9 +2,9 @@ import CYaml
 
 /// Reads YAML from the parser's events.
 ///
-/// A whole tree would cost more time, and it has no bounds: neither for the depth, nor for aliases of aliases.
+/// Letting libyaml build a whole tree would be slower, and would limit neither the depth nor nested aliases.
 @safe public struct YAMLList: ~Copyable {
-    /// At an address of its own, because the parser keeps pointers into itself.
+    /// The parser is on the heap, because it keeps pointers into itself.
     private let parser: UnsafeMutablePointer<yaml_parser_t>
     private let input: UnsafeBufferPointer<UInt8>
     private var budget: ListBudget
@@ -12,17 +12,17 @@ import CYaml
 
     private struct Anchor {
         let node: ListNode
-        /// The values in it.
+        /// The number of values in the anchored node.
         let size: Int
         let bytes: Int
     }
 
-    /// The root of the first document, and the place of a second one, which does not count.
+    /// The root of the first document, and the position of a second document if there is one. The second is not read.
     public typealias Document = (root: ListNode, second: TextPlace?)
 
     /// - Parameters:
-    ///   - bytes: valid UTF-8. Without any value in them, they are read as nothing.
-    ///   - maximumBytes: of all keys and texts, with each alias counted as what it repeats.
+    ///   - bytes: valid UTF-8. Input without any value gives `.nothing`.
+    ///   - maximumBytes: the maximum total size of all keys and texts, with each alias counted as what it repeats.
     public static func read(_ bytes: [UInt8], maximumBytes: Int = ListFile.maximumBytes) throws(ListProblem) -> Document {
         do throws(ListProblem) {
             return try unsafe bytes.withUnsafeBufferPointer { buffer throws(ListProblem) in
@@ -35,7 +35,7 @@ import CYaml
         }
     }
 
-    /// Names characters that look like spaces and are none, in a line or in the one above.
+    /// Explains a syntax error by a tab in the line's indentation, or by a no-break space in that line or the one above.
     private static func invisibleCause(in bytes: [UInt8], line number: Int) -> String? {
         var (above, line, rest) = (bytes[..<0], bytes[..<0], bytes[...])
         for _ in 0..<number {
@@ -142,7 +142,7 @@ import CYaml
         return merged.isEmpty ? entries : merged.reversed().filter { names.insert($0.key).inserted }.reversed() + entries
     }
 
-    /// The entries that `<<: *name` or `<<: [*one, *other]` adds. The first map of such a list is the strongest.
+    /// The entries that `<<: *name` or `<<: [*one, *other]` adds. The first map of such a list takes precedence.
     private static func entries(toMerge value: ListNode) throws(ListProblem) -> [ListEntry] {
         switch value.content {
         case .map(let entries): return entries
@@ -163,12 +163,12 @@ extension YAMLList {
     private enum Event {
         case streamStart(TextPlace)
         case documentStart(TextPlace)
-        /// Nil for an empty value and for `null`.
+        /// A scalar. Its text is nil for an empty value and for `null`.
         case text(String?, anchor: String?, TextPlace, ListNode.Tag)
         case listStart(anchor: String?, TextPlace)
         case mapStart(anchor: String?, TextPlace)
         case alias(String, TextPlace)
-        /// Of a list, a map, a document or the file.
+        /// The end of a list, a map, a document or the file.
         case end(TextPlace)
     }
 
@@ -210,7 +210,7 @@ extension YAMLList {
         return ListProblem(place: place, text: "is not YAML: \(found)" + (Self.hints[found] ?? ""))
     }
 
-    /// libyaml decodes far ahead of what it parses, so for a forbidden character it has only an offset.
+    /// The position of a forbidden character. libyaml reports only its byte offset, because it decodes far ahead of what it parses.
     private var placeOfBadByte: TextPlace {
         let before: [UInt8] = unsafe Array(input.prefix(parser.pointee.problem_offset))
         var (line, column, former): (UInt32, UInt32, UInt8) = (1, 1, 0)

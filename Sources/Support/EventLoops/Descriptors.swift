@@ -4,17 +4,17 @@ public import Glibc
 ///
 /// The kernel always gives out the lowest free number. So the highest numbers stay free if no socket may have one.
 public enum Descriptors {
-    /// A node needs about half of these for itself.
+    /// The lowest usable limit of open files. A node needs about half of these descriptors for itself.
     public static let minimumLimit: Int = 64
 
     public enum Use: Sendable {
-        /// The client of a web port, which must leave room for the others.
+        /// A client of a web port. Such sockets must leave descriptors free for the node's own connections.
         case client
         /// A member, a probe or an operator's command.
         case own
     }
 
-    /// Raises the limit as far as the process may, and returns it.
+    /// Raises the limit of open files as far as the process may, and returns it.
     public static func raiseLimit() -> Int {
         var raised: rlimit = limits
         raised.rlim_cur = raised.rlim_max
@@ -22,7 +22,7 @@ public enum Descriptors {
         return Int(clamping: limits.rlim_cur)
     }
 
-    /// Whether a socket may keep this number.
+    /// Whether a socket may keep this descriptor, because its number is below the reserved range.
     public static func allows(_ descriptor: Int32, for use: Use) -> Bool {
         // Most numbers are far below any limit, and need no system call.
         guard descriptor >= minimumLimit / 2 else { return true }

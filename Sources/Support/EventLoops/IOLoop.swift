@@ -10,11 +10,11 @@ import Glibc
 /// Times are nanoseconds of `MonotonicClock`. A timer fires only after the loop has handled what was ready at its deadline, so a process
 /// that stood still sees the responses before the timeouts.
 public final class IOLoop {
-    /// Room for one read, which all sockets of the loop share, so that an idle one holds none. Its user sizes it.
+    /// A read buffer that all sockets of the loop share, so that an idle socket needs none. The code that reads must size it.
     public var readBuffer: [UInt8] = []
 
     private let poll: Int32
-    /// By descriptor.
+    /// The watches, indexed by file descriptor.
     private var watches: [Watch] = []
     private var timers = TimerHeap()
     private var deferred: [() -> Void] = []
@@ -34,7 +34,7 @@ public final class IOLoop {
 
         public static let read = Events(rawValue: UInt32(QUORUM_POLL_READ))
         public static let write = Events(rawValue: UInt32(QUORUM_POLL_WRITE))
-        /// Reported without being asked for.
+        /// The descriptor has an error. epoll reports this event even if it was not requested.
         public static let error = Events(rawValue: UInt32(QUORUM_POLL_ERROR))
         /// The peer sends no more.
         public static let hangUp = Events(rawValue: UInt32(QUORUM_POLL_HANGUP))
@@ -53,7 +53,7 @@ public final class IOLoop {
     }
 
     private struct Watch {
-        /// Tells events of a closed descriptor from those of its successor with the same number.
+        /// Distinguishes the events of a closed descriptor from those of a new descriptor with the same number.
         var generation: UInt32 = 0
         var handler: ((Events) -> Void)?
     }
@@ -108,7 +108,7 @@ public final class IOLoop {
 
     private func forget(_ index: Int) {
         guard watches.indices.contains(index) else { return }
-        // What the handler holds may call the loop when it is freed.
+        // Release the old handler only after the assignment, because the objects that it captures may call the loop when they are freed.
         withExtendedLifetime(watches[index]) { watches[index] = Watch(generation: $0.generation &+ 1) }
     }
 
@@ -132,7 +132,7 @@ public final class IOLoop {
         timer.body = nil
     }
 
-    /// Runs `body` in the next turn, after the other descriptors had theirs.
+    /// Runs `body` in the next turn, after the handlers of the ready descriptors.
     public func later(_ body: @escaping () -> Void) { deferred.append(body) }
 
     // MARK: Running
@@ -155,7 +155,7 @@ public final class IOLoop {
         wokeAt = after
         let seenThrough = count == 0 && !wasInterrupted ? before + wanted : before
         dispatch(Int(count))
-        // Epoll goes round, so this many waits reach every descriptor that was ready.
+        // epoll reports ready descriptors round-robin, so this many waits reach every descriptor that was ready.
         for _ in 0..<watches.count / ready.count where count == ready.count {
             count = unsafe quorum_poll_wait(poll, &ready, 0)
             dispatch(Int(count))

@@ -9,11 +9,12 @@ import Synchronization
 ///         func start() { executor.loop.schedule(after: .seconds(1)) { self.tick() } }
 ///     }
 ///
-/// Its thread lives as long as the process, because a dropped job would suspend its task for ever. Make few, and share them.
+/// The executor's thread lives as long as the process, because a dropped job would suspend its task forever. Create few executors, and
+/// share them.
 @safe public final class LoopExecutor: SerialExecutor {
     private let thread: LoopThread<IOLoop>
     private let threadID: Atomic<pthread_t> = Atomic(0)
-    /// Only the loop's thread touches it: its first job writes it, and `loop` checks the thread before it reads.
+    /// Only the loop's thread touches `ownLoop`: the thread's first job writes it, and `loop` checks the thread before it reads.
     private nonisolated(unsafe) var ownLoop: IOLoop?
 
     /// - Throws: when the process has no descriptor left.
@@ -28,7 +29,7 @@ import Synchronization
     /// Whether the caller runs on the loop.
     public var isCurrent: Bool { threadID.load(ordering: .relaxed) == pthread_self() }
 
-    /// Only for code on the loop.
+    /// The executor's loop. Accessing it from another thread traps.
     public var loop: IOLoop {
         guard isCurrent, let loop = unsafe ownLoop else { preconditionFailure("not on the loop") }
         return loop
@@ -51,6 +52,6 @@ import Synchronization
         thread.execute { [self] _ in unsafe job.runSynchronously(on: asUnownedSerialExecutor()) }
     }
 
-    /// The loop's callbacks run outside any job, so `assumeIsolated` would trap there without this.
+    /// The loop's callbacks run outside any job, so `assumeIsolated` would trap there without this method.
     public func checkIsolated() { precondition(isCurrent, "not on the loop") }
 }

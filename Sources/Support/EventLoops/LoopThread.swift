@@ -25,7 +25,7 @@ public final class LoopThread<State: SendableMetatype>: Sendable {
         name: String, makeState: @escaping @Sendable (IOLoop) -> State, shutDown: @escaping @Sendable (State) -> Void
     ) throws(SystemError) {
         let (poll, wakeup) = (quorum_poll_open(), quorum_wakeup_open())
-        // No watch has this word: the event only ends the wait.
+        // Register the wakeup with the word `.max`, which matches no watch, because its event only has to end the wait.
         guard poll >= 0, wakeup >= 0, quorum_poll_set(poll, wakeup, 1, IOLoop.Events.read.rawValue, 1, .max) == 0 else {
             let error = SystemError(errno)
             for descriptor in [poll, wakeup] where descriptor >= 0 { close(descriptor) }
@@ -47,7 +47,7 @@ public final class LoopThread<State: SendableMetatype>: Sendable {
 
     deinit { close(wakeup) }
 
-    /// Runs a job on the thread, after those given before. The caller bounds how many wait.
+    /// Runs a job on the thread, after all earlier jobs. The caller must limit the number of queued jobs.
     ///
     /// - Returns: false after `stop`; the job does not run then.
     @discardableResult public func execute(_ job: @escaping @Sendable (State) -> Void) -> Bool {

@@ -2,7 +2,7 @@ import Glibc
 
 /// Why a file cannot be used, such as `Permission denied for uid 65532`.
 ///
-/// It names the user, because in a container or a service that is not the user who made the file.
+/// A permission error names the process's user, because in a container or a service that user differs from the file's creator.
 ///
 /// - Parameter code: a value of `errno`.
 public func fileReason(_ code: Int32) -> String {

@@ -10,7 +10,7 @@ public protocol Service: Sendable {
     /// Whether a failure cancels the other services. By default it does not, and they stop in order.
     var isEssential: Bool { get }
 
-    /// Returning before a graceful shutdown or cancellation is a failure of the whole group.
+    /// Runs the service. Returning before a graceful shutdown or cancellation is a failure of the whole group.
     func run() async throws
 }
 

@@ -32,15 +32,15 @@ public struct ServiceGroup: Sendable {
     }
 
     /// - Parameters:
-    ///   - signals: those that begin the graceful shutdown. A second one changes nothing.
-    ///   - stopLimit: for all services together; nil for none.
+    ///   - signals: the signals that begin the graceful shutdown. A second signal has no effect.
+    ///   - stopLimit: the timeout for stopping all services together; nil for no timeout.
     public init(services: [any Service], signals: [Int32] = [], stopLimit: Duration? = nil) {
         self.services = services
         self.signals = signals
         self.stopLimit = stopLimit
     }
 
-    /// Returns when every service has. Call it once. Cancelling it cancels them all.
+    /// Runs all services until every one has returned. Call it only once. Cancelling the calling task cancels all services.
     ///
     /// - Throws: the first error of a service, or a `Failure`.
     public func run() async throws {
@@ -62,7 +62,7 @@ public struct ServiceGroup: Sendable {
         if let firstError { throw firstError }
     }
 
-    /// Does what one of the signals does, also before `run`. It does not wait.
+    /// Begins the graceful shutdown as a signal would, and returns at once. It may be called before `run`.
     public func beginShutdown() { shutdown.make() }
 
     private func runService(at position: Int, until request: ShutdownRequest) async -> Event {

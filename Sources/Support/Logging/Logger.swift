@@ -6,14 +6,14 @@
 ///
 /// A message below the threshold is never built, nor is its metadata.
 public struct Logger: Sendable {
-    /// Added to each entry of this copy. A message's own value for a key wins.
+    /// Metadata that this copy of the logger adds to each entry. A message's own value for a key wins.
     public var metadata: Metadata = [:]
     private let threshold: @Sendable () -> Level
     private let write: @Sendable (Entry) -> Void
 
     public typealias Metadata = [String: String]
 
-    /// From the least important to the most.
+    /// A message's severity, from the lowest to the highest.
     public enum Level: Comparable, CaseIterable, Sendable {
         case debug, info, notice, warning, error
     }
@@ -25,7 +25,7 @@ public struct Logger: Sendable {
         public let metadata: Metadata
     }
 
-    /// Drops everything.
+    /// A logger that discards all messages.
     public static let silent: Logger = Logger(threshold: .error) { _ in }
 
     /// - Parameters:

@@ -2,9 +2,9 @@
 public enum MalformedProtobuf: Error {
     /// A field reaches beyond the input, or beyond the field that contains it.
     case truncated
-    /// More than ten bytes.
+    /// A varint has more than ten bytes.
     case overlongVarint
-    /// Field number 0, more than 32 bits, an unknown wire type, or the end of a group that is not open.
+    /// A tag has field number 0, more than 32 bits or an unknown wire type, or ends a group that is not open.
     case invalidTag
     case invalidUTF8
     case tooDeep

@@ -5,7 +5,7 @@ public struct ProtobufReader {
     private let input: [UInt8]
     @usableFromInline var position: Int = 0
     @usableFromInline var end: Int
-    /// Of messages and unknown groups.
+    /// The current nesting depth of messages and unknown groups.
     private var depth: Int = 0
     private static let maximumDepth: Int = 100
 
@@ -36,13 +36,13 @@ public struct ProtobufReader {
         Value(rawValue: Int(Int32(bitPattern: try uint32())))
     }
 
-    /// Keeps NULs and byte order marks.
+    /// Reads a UTF-8 string, and keeps any NULs and byte order marks in it.
     public mutating func string() throws(MalformedProtobuf) -> String {
         guard let text = String(validating: input[try take(try uint64())], as: UTF8.self) else { throw .invalidUTF8 }
         return text
     }
 
-    /// A message that comes twice is merged into the earlier one.
+    /// Reads a nested message. If the field occurs twice, the new content is merged into `earlier`.
     public mutating func message<Value: ProtobufMessage>(_ earlier: consuming Value? = nil) throws(MalformedProtobuf) -> Value {
         var value = earlier.take() ?? Value()
         let outer = try enter()

@@ -5,7 +5,7 @@ public struct ProtobufWriter {
     private(set) var output: [UInt8] = []
 
     init() {
-        // Enough for a heartbeat in one allocation.
+        // This capacity fits a heartbeat in one allocation.
         output.reserveCapacity(64)
     }
 
@@ -47,7 +47,7 @@ public struct ProtobufWriter {
         close(start)
     }
 
-    /// The values of a repeated number under one length. `write` writes one.
+    /// Writes a packed repeated field: one length, followed by all values. `write` writes one value.
     @inlinable public mutating func packed<Value>(_ values: [Value], _ write: (inout Self, Value) -> Void) {
         let start = open()
         for value in values { write(&self, value) }
@@ -65,7 +65,8 @@ public struct ProtobufWriter {
         return output.count
     }
 
-    /// Moves the content if its length needs more room, because a padded length would change the digests.
+    /// Fills in the length that `open` has reserved. Moves the content if its length needs more room, because a padded length would change
+    /// the digests.
     @inline(never) @usableFromInline mutating func close(_ start: Int) {
         let count = output.count - start
         if count < 0x80 {

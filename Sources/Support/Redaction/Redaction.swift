@@ -28,10 +28,10 @@ public enum Redaction {
         let scheme = bytes.prefix(while: isLetter).count
         let start = bytes[scheme...].starts(with: schemeEnd) ? scheme + schemeEnd.count : 0
         if let end = bytes.lastIndex(of: at), bytes[..<end].contains(colon) {
-            // After `=`, the `@` may be inside a secret parameter, which goes on behind it.
+            // An `@` after `=` may be in the middle of a secret parameter, so mask up to the end in that case.
             bytes.replaceSubrange(start..<(bytes[..<end].contains(equals) ? bytes.count : end), with: mask)
         } else if start > 0 {
-            // A comma in a password cuts a list's element off before its `@`, so the password looks like a port.
+            // If a password contains a comma, splitting a list cuts the URL off before its `@`. The password then looks like a port.
             let authority = bytes[start...].prefix { !"/?#[".utf8.contains($0) }
             if let mark = authority.firstIndex(of: colon), !authority[(mark + 1)...].allSatisfy({ (0x30...0x39).contains($0) }) {
                 bytes.replaceSubrange((mark + 1)..., with: mask)
@@ -83,7 +83,8 @@ public enum Redaction {
         return secretNames.contains(name) || secretSuffixes.contains { name.hasSuffix($0) }
     }
 
-    /// The same by any part of the name, so that it misses few and includes many others.
+    /// A broader check than `isSecret`, which matches any part of the name. It misses few credentials, but also matches many harmless
+    /// names.
     public static func suggestsSecret(name: String) -> Bool {
         ["auth", "key", "token", "secret", "pass", "cookie", "session", "sign", "jwt", "cred"].contains { name.lowercased().contains($0) }
     }

@@ -1,7 +1,7 @@
 import CRE2
 
 extension ArraySlice<UInt8> {
-    /// Whether the other bytes occur in these.
+    /// Whether `part` occurs in these bytes.
     ///
     /// - Complexity: O(n + m)
     public func includes(_ part: ArraySlice<UInt8>) -> Bool {

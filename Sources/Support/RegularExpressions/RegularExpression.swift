@@ -10,7 +10,7 @@ import CRE2
 @safe public final class RegularExpression: @unchecked Sendable {
     public let pattern: String
     private let compiled: OpaquePointer
-    /// By number, from group 0. Empty for a group without a name.
+    /// The names of the capture groups, indexed from group 0. An unnamed group has an empty name.
     private let groupNames: [String]
 
     /// Why a pattern is invalid. It does not repeat the pattern.

@@ -21,7 +21,7 @@ public struct RegularExpressionMatch: Sendable {
         return result
     }
 
-    /// The same for a text. Bytes of a group that are not UTF-8 become U+FFFD.
+    /// Expands the group references in a string template. Bytes of a group that are not UTF-8 become U+FFFD.
     public func expand(_ template: String) -> String { String(decoding: expand(Array(template.utf8)), as: UTF8.self) }
 
     private static func takeName(_ rest: inout ArraySlice<UInt8>) -> String? {

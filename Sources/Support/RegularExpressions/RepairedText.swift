@@ -28,7 +28,7 @@ public struct RepairedText {
         bytes = repaired
     }
 
-    /// Maps an offset in `bytes` back.
+    /// Converts an offset in `bytes` to the offset in the original input.
     func originalOffset(_ wanted: Int) -> Int {
         guard bytes.count != original.count else { return wanted }
         var (offset, repaired) = (0, 0)
@@ -40,7 +40,7 @@ public struct RepairedText {
         return offset
     }
 
-    /// Nil where no valid scalar begins.
+    /// The length of the UTF-8 sequence at `offset`; nil if no valid sequence begins there.
     private static func scalarLength(in bytes: [UInt8], at offset: Int) -> Int? {
         if bytes[offset] < 0x80 { return 1 }
         var (parser, rest) = (UTF8.ForwardParser(), bytes[offset...].makeIterator())

@@ -4,22 +4,22 @@
 public struct Remark: Equatable, Sendable, CustomStringConvertible {
     public let level: Level
     public let place: Place?
-    /// It can quote a secret, which the place cannot.
+    /// The remark's message. Unlike its position, the message can quote a secret.
     public let text: String
 
     public enum Level: CaseIterable, Sendable {
-        /// It may be deliberate.
+        /// The input looks wrong, but may be deliberate.
         case advice
         /// Advice about an entry that has no effect. It fails `check-config --strict`, and nothing else.
         case ineffective
-        /// An error, or the loss of a target or a check. People are told of it.
+        /// An error, or the loss of a target or a check. Users are notified of such a remark.
         case finding
     }
 
     public struct Place: Equatable, Sendable, CustomStringConvertible {
         /// A file, or words such as `the lists`.
         public let source: String
-        /// From 1, or 0 for the source as a whole.
+        /// The line number, starting at 1. It is 0 for a remark about the whole source.
         private let line: UInt32
         private let column: UInt32
 
@@ -27,7 +27,7 @@ public struct Remark: Equatable, Sendable, CustomStringConvertible {
             (self.source, self.line, self.column) = (source, line, column)
         }
 
-        /// `file:line:column`.
+        /// The position as `file:line:column`; nil without a line.
         public var position: String? { line == 0 ? nil : "\(source):\(line):\(column)" }
         public var description: String { position ?? source }
     }

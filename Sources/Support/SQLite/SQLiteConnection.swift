@@ -7,11 +7,11 @@ import CSQLite
 ///     let last = try db.value("SELECT max(number) FROM log")?.integer
 ///     try db.close()
 ///
-/// Every call may wait for the disk. None waits for a lock: it fails at once.
+/// Every call may block on disk I/O. A call that meets another connection's lock fails at once instead of waiting.
 @safe public final class SQLiteConnection {
-    /// Nil after `close`.
+    /// SQLite's connection handle; nil after `close`.
     private var handle: OpaquePointer?
-    /// Statements that do not run at present, by their SQL.
+    /// The cache of compiled statements, by their SQL. A statement is removed from it while it runs.
     private var compiled: [String: Statement] = [:]
     private static let maximumCompiled: Int = 32
 
@@ -19,7 +19,7 @@ import CSQLite
         case read, write
     }
 
-    /// Of the library that is loaded, such as "3.40.1".
+    /// The version of the loaded SQLite library, such as "3.40.1".
     public static var libraryVersion: String { unsafe String(cString: sqlite3_libversion()) }
 
     /// Opens a file and reads its schema. With `.write`, it creates a missing file, and rolls back what a killed process left half done.
@@ -31,7 +31,7 @@ import CSQLite
         try check(unsafe sqlite3_open_v2(path, &handle, flags | SQLITE_OPEN_NOMUTEX, nil))
         unsafe quorum_sqlite_strict_quotes(handle)
         for setting in settings { try run(script: "PRAGMA \(setting)") }
-        // Opening alone reads nothing.
+        // Force SQLite to read the schema, because opening the file reads nothing.
         try run(script: "SELECT * FROM sqlite_master LIMIT 1")
     }
 
@@ -69,14 +69,14 @@ import CSQLite
         return rows
     }
 
-    /// Holds one row in memory at a time.
+    /// Calls `body` for each result row, with only one row in memory at a time.
     public func forEachRow(_ sql: String, _ arguments: [SQLiteValue] = [], _ body: ([SQLiteValue]) throws -> Void) throws {
         try withStatement(sql, arguments) { statement in
             while let row = try statement.nextRow() { try body(row) }
         }
     }
 
-    /// Gives the file's locks back. Closing again does nothing, and any other call then fails with the cause `.closed`.
+    /// Closes the file and releases its locks. Closing again does nothing, and any other call then fails with the cause `.closed`.
     public func close() throws(SQLiteError) {
         compiled.removeAll()
         try check(unsafe sqlite3_close(handle))
@@ -84,7 +84,7 @@ import CSQLite
     }
 
     private func withStatement<Value>(_ sql: String, _ arguments: [SQLiteValue], _ body: (Statement) throws -> Value) throws -> Value {
-        // Taken out, so that `body` may run the same SQL.
+        // Take the statement out of the cache while it runs, so that `body` may run the same SQL.
         let statement = try unsafe compiled.removeValue(forKey: sql) ?? Statement(sql, connection: openHandle())
         defer {
             statement.reset()

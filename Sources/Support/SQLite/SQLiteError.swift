@@ -3,7 +3,7 @@ import CSQLite
 /// A call that SQLite refused or could not finish.
 public struct SQLiteError: Error, CustomStringConvertible {
     public let cause: Cause
-    /// SQLite's own words. They may have several lines, and may quote a damaged file.
+    /// SQLite's error message. It may have several lines, and may quote a damaged file.
     public let description: String
 
     public enum Cause: Sendable {
@@ -30,7 +30,8 @@ public struct SQLiteError: Error, CustomStringConvertible {
         }
     }
 
-    /// Call it at once, because the connection's next call replaces the message.
+    /// Throws unless `code` is `SQLITE_OK`. Check right after each SQLite call, because the connection's next call replaces the error
+    /// message.
     static func check(_ code: Int32, of connection: OpaquePointer?) throws(SQLiteError) {
         guard code != SQLITE_OK else { return }
         throw SQLiteError(code: code, description: unsafe String(cString: sqlite3_errmsg(connection)))

@@ -6,8 +6,8 @@ public enum SQLiteValue: Equatable, Sendable {
     case text(String)
     case blob([UInt8])
 
-    /// Nil for any other type.
+    /// The value if it is an integer, otherwise nil.
     public var integer: Int64? { if case .integer(let number) = self { number } else { nil } }
-    /// Nil for any other type.
+    /// The value if it is a text, otherwise nil.
     public var text: String? { if case .text(let text) = self { text } else { nil } }
 }

@@ -17,7 +17,7 @@ import CSQLite
         for (position, argument) in zip(Int32(1)..., arguments) { try check(bind(argument, at: position)) }
     }
 
-    /// Nil when the statement has finished.
+    /// Returns the next result row, or nil when the statement has finished.
     func nextRow() throws(SQLiteError) -> [SQLiteValue]? {
         let code = unsafe sqlite3_step(handle)
         guard code == SQLITE_ROW else {
@@ -28,7 +28,7 @@ import CSQLite
         return (0..<count).map(value)
     }
 
-    /// Gives back the statement's locks, and its copies of the arguments.
+    /// Releases the statement's locks, and its copies of the arguments.
     func reset() {
         unsafe sqlite3_reset(handle)
         unsafe sqlite3_clear_bindings(handle)
@@ -57,7 +57,7 @@ import CSQLite
         }
     }
 
-    /// SQLite wants the pointer taken before the length, because taking it may convert a text.
+    /// Copies a column's bytes. The pointer must be fetched before the length, because fetching the pointer may make SQLite convert a text.
     private func bytes(_ column: Int32, at start: UnsafeRawPointer?) -> [UInt8] {
         guard unsafe start != nil else { return [] }
         return unsafe [UInt8](UnsafeRawBufferPointer(start: start, count: Int(sqlite3_column_bytes(handle, column))))

@@ -9,25 +9,25 @@ public import TLS
 ///     stream.send(bytes)
 ///     stream.close()
 ///
-/// No event comes from inside a call to it. In each turn of the loop it does a bounded amount of work, so no peer can starve another.
-/// It has no deadline and no limit on what is sent: both are its owner's.
+/// The stream never calls `onEvent` from inside a call by its owner. It does a bounded amount of work in each turn of the loop, so no peer
+/// can starve another. The owner must enforce any deadline, and limit how much is queued for sending.
 public final class ByteStream {
     public let socket: Socket
-    /// Dropped when the stream closes, so it may hold the stream's owner.
+    /// The event handler. It is released when the stream closes, so it may capture the stream's owner.
     public var onEvent: ((Event) -> Void)?
-    /// While it is set, input waits in the kernel.
+    /// While the stream is paused, it reads nothing, and input waits in the kernel.
     public var isPaused: Bool = false { didSet { scheduleWork() } }
 
     private let loop: IOLoop
     private let readBytes: Int
     private var layer: Layer = .plaintext
     private var queue: SendQueue = SendQueue()
-    /// What the kernel gets next; encrypted already.
+    /// The next bytes to write to the socket. With TLS, they are already encrypted.
     private var outgoing: ArraySlice<UInt8> = []
     private var output: Output = .open
-    /// The watch is edge-triggered, so this remembers what it has reported.
+    /// What the socket is ready for. The watch is edge-triggered, so the stream has to remember the reported events.
     private var ready: IOLoop.Events = .write
-    /// Reported at the end of this turn's work.
+    /// A failure to report at the end of this turn's work.
     private var failure: Failure?
     private var hasInputEnded: Bool = false
     private var hasSent: Bool = false
@@ -42,19 +42,19 @@ public final class ByteStream {
     }
 
     public enum Event {
-        /// The handshake has ended. It comes before any data, and before anything that was sent leaves.
+        /// The TLS handshake is complete. This event comes before any data is delivered, and before any queued data is written.
         case secured
-        /// One read of `wireBytes` from the socket. The data is empty when they complete no TLS record.
+        /// The data from one read of `wireBytes` bytes. It is empty if those bytes complete no TLS record.
         case received([UInt8], wireBytes: Int)
         /// The kernel has taken more of what was sent; see `unsentBytes`.
         case sent
         /// The client of a TLS server speaks plaintext. It gets the reply and nothing else, and its input is discarded.
         case plaintextRefused
-        /// The peer sends no more. It comes even while the stream is paused, and so before data that is still unread.
+        /// The peer sends no more. This event comes even while the stream is paused, and so before data that is still unread.
         case hungUp
         /// All input has been delivered. The stream can still send, and must still be closed.
         case inputEnded
-        /// The stream is closed.
+        /// The stream has failed, and is already closed.
         case failed(Failure)
     }
 
@@ -65,7 +65,7 @@ public final class ByteStream {
 
     private enum Layer {
         case plaintext
-        /// A silent client costs no session.
+        /// A server creates the TLS session only after the first byte, so that a client that sends nothing costs no session.
         case awaitingFirstByte(TLSContext, plaintextReply: [UInt8])
         case tls(TLSSession)
         case discarding
@@ -73,12 +73,12 @@ public final class ByteStream {
 
     private enum Output: Equatable {
         case open
-        /// The queue is sent first.
+        /// The output ends once the queue has been sent.
         case ending
-        /// Only `outgoing` is left.
+        /// The output ends once `outgoing` has been sent. The queue is already empty.
         case announced
         case ended
-        /// What the peer has sent is still read, because it may say why it left.
+        /// A write has failed. The peer's input is still read, because it may say why the peer left.
         case broken(SystemError)
     }
 
@@ -102,10 +102,10 @@ public final class ByteStream {
 
     public var isOpen: Bool { socket.descriptor >= 0 }
 
-    /// What the kernel has not taken yet.
+    /// The number of queued bytes that the kernel has not accepted yet.
     public var unsentBytes: Int { queue.count + outgoing.count }
 
-    /// In DER; nil without TLS, or when the peer has shown none. Valid from `secured` until the stream closes.
+    /// The peer's certificate in DER; nil without TLS, or when the peer has shown none. Valid from `secured` until the stream closes.
     public var peerCertificate: [UInt8]? { session?.peerCertificate }
 
     /// Whether TLS has begun and not been established.
@@ -127,26 +127,27 @@ public final class ByteStream {
         scheduleWork()
     }
 
-    /// Writes now what would leave in the next turn.
+    /// Writes queued bytes now, instead of in the next turn.
     public func flush() {
         write()
         scheduleWork()
     }
 
-    /// Closes this direction after all that was sent.
+    /// Closes the sending direction once all queued bytes are written.
     public func endOutput() {
         if output == .open { output = .ending }
         scheduleWork()
     }
 
-    /// Writes what the kernel takes at once, such as a rejection and `close_notify`, and drops the rest. No event follows.
+    /// Closes the stream. Writes what the kernel takes at once, such as a rejection and `close_notify`, and drops the rest. No event
+    /// follows.
     public func close() {
         guard isOpen else { return }
         if output == .open { output = .ending }
         while canWrite { write() }
         socket.close(on: loop)
         (layer, queue, outgoing) = (.discarding, SendQueue(), [])
-        // What the handler holds may call the stream when it is freed.
+        // Release the handler only after the assignment, because the objects that it captures may call the stream when they are freed.
         withExtendedLifetime(onEvent) { onEvent = nil }
     }
 
@@ -154,7 +155,7 @@ public final class ByteStream {
 
     private var session: TLSSession? { if case .tls(let session) = layer { session } else { nil } }
 
-    /// Reading can make TLS write, so it waits while the peer leaves too much of that unread.
+    /// Reading can make TLS produce output, so reading stops while too much output waits for the peer.
     private var canRead: Bool {
         isOpen && failure == nil && !isPaused && !hasInputEnded && ready.contains(.read) && outgoing.count < 2 * SendQueue.pieceBytes
     }
@@ -212,7 +213,8 @@ public final class ByteStream {
         if loop.readBuffer.count < readBytes { loop.readBuffer = Array(repeating: 0, count: readBytes) }
         let (count, code) = hasTLSEnded ? (0, 0) : (unsafe recv(socket.descriptor, &loop.readBuffer, readBytes, 0), errno)
         if count > 0 {
-            // A short read has emptied the socket. The end of input needs one more, because its edge may be past.
+            // A short read has emptied the socket. After a hang-up, read once more to see the end of input, because epoll may report no
+            // further edge.
             if count < readBytes, !ready.contains(.hangUp) { ready.remove(.read) }
             deliver(loop.readBuffer[..<count])
         } else if count == 0 {
@@ -268,7 +270,7 @@ public final class ByteStream {
         return data
     }
 
-    /// Only the alert is still sent.
+    /// Records a TLS failure and drops the queue, so that no further data follows the TLS alert.
     private func fail(_ error: TLSError) {
         (failure, queue) = (.tls(error), SendQueue())
         if output == .open || output == .ending { output = .announced }

@@ -5,7 +5,7 @@ import Glibc
 ///
 ///     let dialler = Dialler(to: addresses, timeout: .seconds(1), on: loop) { result in … }
 ///
-/// It alternates between IPv6 and IPv4, and starts the next attempt when one has failed, or after 250 ms.
+/// The dialler alternates between IPv6 and IPv4, and starts the next attempt when one has failed, or after 250 ms.
 ///
 /// Source: RFC 8305 (Happy Eyeballs), §4 and §5.
 public final class Dialler {
@@ -24,7 +24,7 @@ public final class Dialler {
         /// Whether each address that this machine could try has refused, so that nobody listens there.
         public let isRefused: Bool
 
-        /// These say only that this machine has no way to an address, as to IPv6 where there is none.
+        /// These errors say only that this machine cannot reach an address, such as an IPv6 address on a machine without IPv6.
         private static let localCodes: [Int32] = [ENETUNREACH, EADDRNOTAVAIL, EAFNOSUPPORT, EINVAL]
 
         /// - Parameter errors: one for each address.

@@ -1,16 +1,16 @@
 import Dispatch
 import Glibc
 
-/// Finds the addresses of a host by its name; their ports mean nothing.
+/// Resolves a host name. The ports of the returned addresses are meaningless.
 ///
-/// May block its thread for as long as the name servers let it wait: half a minute is usual when they are silent.
+/// A lookup blocks its thread while it waits for the name servers, typically for half a minute if they do not respond.
 public typealias HostLookup = @Sendable (_ host: String) throws(HostLookupFailure) -> [SocketAddress]
 
 /// Why a name has no address, in plain words.
 public enum HostLookupFailure: Error, Equatable, Sendable, CustomStringConvertible {
-    /// Neither the hosts file nor the name servers know an address for it.
+    /// Neither the hosts file nor the name servers know an address for the name.
     case notFound
-    /// The name servers are silent, or cannot be reached.
+    /// The name servers have timed out, or cannot be reached.
     case noAnswer
     case failed(String)
 

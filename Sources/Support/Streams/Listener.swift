@@ -6,9 +6,9 @@ import Glibc
 ///
 ///     let listener = try Listener(at: address, backlog: 128, on: loop) { socket in … }
 ///
-/// It accepts only a few connections in each turn, so that a crowd cannot evict a client before its first bytes were read.
+/// The listener accepts only a few connections in each turn, so that a flood of them cannot evict a client before its first bytes are read.
 public final class Listener {
-    /// With the port that the system chose, if 0 was asked for.
+    /// The bound address, with the port that the system chose, if 0 was asked for.
     public let address: SocketAddress
 
     private let loop: IOLoop
@@ -20,11 +20,11 @@ public final class Listener {
 
     private static let acceptsPerTurn: Int = 4
     private static let pauseLength: Duration = .milliseconds(10)
-    /// Other errors of `accept` concern one client, which has gone.
+    /// The errors of `accept` that mean a lack of descriptors or memory. Other errors concern only one client, which has gone.
     private static let shortages: [Int32] = [EMFILE, ENFILE, ENOBUFS, ENOMEM]
 
     /// - Parameters:
-    ///   - address: `::` takes IPv4 too.
+    ///   - address: the address to listen on. `::` accepts IPv4 too.
     ///   - onShortage: called when a client waits and there is no descriptor for it. The listener tries again after a pause.
     public init(
         at address: SocketAddress, backlog: Int, on loop: IOLoop, for use: Descriptors.Use = .own, onShortage: @escaping () -> Void = {},
@@ -37,7 +37,7 @@ public final class Listener {
         try watch()
     }
 
-    /// Listens for a moment, to find out whether a listener could.
+    /// Checks that the address is available, by listening on it for a moment.
     public static func check(_ address: SocketAddress) throws(SystemError) { _ = try listeningSocket(at: address, backlog: 1) }
 
     public func close() {
@@ -65,7 +65,7 @@ public final class Listener {
             var (accepted, code): (Int32, Int32) = (-1, 0)
             let remote = unsafe SocketAddress.written { (accepted, code) = (unsafe quorum_accept(socket.descriptor, $0), errno) }
             guard accepted >= 0 else {
-                // EMFILE also comes when nobody waits, and only the first attempt knows that somebody does.
+                // `accept` fails with EMFILE even if no client waits, and a client is known to wait only at the first attempt.
                 if attempt == 0, Listener.shortages.contains(code) { rest() }
                 return
             }
@@ -73,7 +73,7 @@ public final class Listener {
         }
     }
 
-    /// Tries which number the next client would get. An accepted client could not be put back.
+    /// Whether the descriptor that the next client would get is allowed. This is checked before `accept`, which cannot be undone.
     private var hasRoom: Bool {
         let next: Int32 = fcntl(socket.descriptor, F_DUPFD_CLOEXEC, 0)
         guard next >= 0 else { return false }
@@ -81,7 +81,7 @@ public final class Listener {
         return Descriptors.allows(next, for: use)
     }
 
-    /// The waiting client keeps the socket readable, so the loop would spin without a pause.
+    /// Stops accepting for a moment. The waiting client keeps the socket readable, so the loop would otherwise spin.
     private func rest() {
         loop.unwatch(socket.descriptor)
         pause = loop.schedule(after: Listener.pauseLength) { [self] in

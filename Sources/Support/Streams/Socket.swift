@@ -3,9 +3,9 @@ import Glibc
 
 /// A non-blocking stream socket from a `Listener` or a `Dialler`. Give it to a `ByteStream`; dropping it closes it.
 public final class Socket {
-    /// Nil for the client of a Unix socket.
+    /// The peer's address; nil for the client of a Unix socket.
     public let remoteAddress: SocketAddress?
-    /// -1 once it is closed, so that a late call cannot reach a successor with the same number.
+    /// The file descriptor. It is -1 after closing, so that a late call cannot reach a new socket with the same number.
     private(set) var descriptor: Int32
 
     init(owning descriptor: Int32, remoteAddress: SocketAddress?) {
@@ -15,14 +15,14 @@ public final class Socket {
 
     convenience init(family: Int32, remoteAddress: SocketAddress? = nil) throws(SystemError) {
         self.init(owning: try Descriptors.socket(family: family, type: SOCK_STREAM), remoteAddress: remoteAddress)
-        // Accepted sockets inherit both from their listener.
+        // Accepted sockets inherit both options from their listener.
         if family != AF_UNIX { set(TCP_NODELAY, of: Int32(IPPROTO_TCP), to: 1) }
         if family == AF_INET6 { set(IPV6_V6ONLY, of: Int32(IPPROTO_IPV6), to: 0) }
     }
 
     deinit { if descriptor >= 0 { Glibc.close(descriptor) } }
 
-    /// Nil for a Unix socket, and once it is closed.
+    /// The socket's own address; nil for a Unix socket or a closed socket.
     public var localAddress: SocketAddress? {
         var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
         return unsafe SocketAddress.written { unsafe getsockname(descriptor, $0, &length) }
@@ -42,7 +42,7 @@ public final class Socket {
     /// `SO_SNDBUF`. Without it, the kernel's buffer grows to megabytes.
     public func setSendBuffer(bytes: Int) { set(SO_SNDBUF, of: SOL_SOCKET, to: Int32(clamping: bytes)) }
 
-    /// Our options fail only on a connection that has ended, which its stream reports.
+    /// Sets a socket option and ignores errors. The options in use fail only on a connection that has ended, which its stream reports.
     func set(_ option: Int32, of level: Int32, to value: Int32) {
         var value = value
         unsafe setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
@@ -54,7 +54,7 @@ public final class Socket {
         return value
     }
 
-    /// Also ends its watch.
+    /// Closes the socket, and ends the loop's watch of it.
     func close(on loop: IOLoop) {
         let former = descriptor
         descriptor = -1

@@ -7,7 +7,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     private let host: Host
 
     private enum Host: Hashable {
-        /// In network order.
+        /// An IPv4 address, in network byte order.
         case v4(UInt32)
         case v6([UInt8], scope: UInt32)
         case path([UInt8])
@@ -60,7 +60,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// Without brackets or zone; nil for a Unix socket.
+    /// The IP address as text, without brackets or zone; nil for a Unix socket.
     public var ip: String? {
         var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
         switch host {

@@ -65,7 +65,8 @@ import CTLS
         }
     }
 
-    /// OpenSSL loads keys that it then cannot use, such as one for RSA-PSS, or an RSA key beside only ECDSA suites.
+    /// Tests the server's key with a handshake in memory. OpenSSL loads keys that it then cannot use, such as one for RSA-PSS, or an RSA
+    /// key beside only ECDSA suites.
     private func checkHandshake() throws(TLSSettingsError) {
         for version in [TLSVersion.tls13, .tls12] {
             var settings: TLSSettings = TLSSettings(role: .client)

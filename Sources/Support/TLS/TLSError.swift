@@ -3,7 +3,7 @@ import CTLS
 /// Why a session has failed.
 public struct TLSError: Error, Equatable, Sendable, CustomStringConvertible {
     public let cause: Cause
-    /// For people only: the words differ between versions of OpenSSL.
+    /// The error message. Use it only for display, because it differs between versions of OpenSSL.
     public let description: String
 
     public enum Cause: Hashable, Sendable {
@@ -18,7 +18,7 @@ public struct TLSError: Error, Equatable, Sendable, CustomStringConvertible {
         case notTLS
         /// The peer's version is outside this side's range.
         case unsupportedVersion
-        /// The peer has asked for one.
+        /// The peer has asked for a renegotiation.
         case renegotiation
         /// The peer has ended the session.
         case alert(TLSAlert)
@@ -46,7 +46,7 @@ public struct TLSError: Error, Equatable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Source: RFC 8446, §6.
+/// The code of a TLS alert. Source: RFC 8446, §6.
 public struct TLSAlert: Hashable, Sendable {
     public let number: UInt8
 

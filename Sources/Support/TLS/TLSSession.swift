@@ -12,15 +12,16 @@ import CTLS
     public private(set) var isEstablished: Bool = false
     /// Whether the peer has sent `close_notify`. What follows it is ignored.
     public private(set) var hasEnded: Bool = false
-    /// A prober's handshake stands still until `judge`. Input is kept meanwhile, so the caller stops reading.
+    /// Whether a prober's handshake is paused until `judge` is called. Input is buffered meanwhile, so the caller should stop reading.
     public private(set) var awaitsVerdict: Bool = false
 
     private let handle: OpaquePointer
     private let context: TLSContext
     private var failure: TLSError?
-    /// What came behind the certificates while they wait for a verdict.
+    /// The input that followed the server's certificates, buffered until `judge` is called.
     private var unread: [UInt8] = []
-    /// OpenSSL cannot write while it has read a part of a handshake message, such as a ticket in two records.
+    /// Data that waits to be encrypted. OpenSSL cannot write while it has read a part of a handshake message, such as a ticket in two
+    /// records.
     private var unwritten: [UInt8] = []
 
     private static let recordBytes: Int = 16_384
@@ -28,7 +29,7 @@ import CTLS
 
     /// - Parameters:
     ///   - serverName: what a client sends as SNI. It is not compared with the certificate.
-    ///   - applicationProtocols: instead of the context's.
+    ///   - applicationProtocols: the ALPN protocols to use instead of the context's.
     public init(_ context: TLSContext, serverName: String = "", applicationProtocols: [String]? = nil) throws(TLSError) {
         let protocols: [UInt8] = (applicationProtocols ?? context.applicationProtocols).flatMap {
             [UInt8(clamping: $0.utf8.count)] + $0.utf8
@@ -41,9 +42,9 @@ import CTLS
 
     deinit { unsafe quorum_session_free(handle) }
 
-    /// Takes all of the peer's bytes and goes on with the handshake. Empty input starts a client's.
+    /// Consumes all of the peer's bytes, and continues the handshake if needed. A client starts its handshake by passing empty input.
     ///
-    /// It appends the data of all complete records, including those before an error.
+    /// The data of all complete records is appended to `plain`, even if an error follows them.
     public func decrypt(_ input: ArraySlice<UInt8>, into plain: inout [UInt8]) throws(TLSError) {
         unsafe (unread.isEmpty ? input : unread[...] + input).withUnsafeBytes { bytes in
             unsafe quorum_session_lend(handle, bytes.baseAddress, bytes.count)
@@ -56,7 +57,7 @@ import CTLS
         if !unwritten.isEmpty { try encrypt([]) }
     }
 
-    /// - Throws: also before the session is established, and after `shutDown`.
+    /// - Throws: if TLS fails, if the session is not established yet, or after `shutDown`.
     public func encrypt(_ plain: ArraySlice<UInt8>) throws(TLSError) {
         if let failure { throw failure }
         let data: ArraySlice<UInt8> = unwritten.isEmpty ? plain : unwritten[...] + plain
@@ -70,7 +71,7 @@ import CTLS
         throw lastError
     }
 
-    /// The bytes for the peer.
+    /// Removes and returns the bytes to send to the peer.
     public func takeOutput() -> [UInt8] {
         var count: Int = 0
         guard let bytes = unsafe quorum_session_output(handle, &count) else { return [] }
@@ -91,7 +92,8 @@ import CTLS
 
     // MARK: What the handshake has shown
 
-    /// In DER, once the peer has proved that it has the key. A resumed session has the certificate of its first handshake.
+    /// The peer's certificate in DER, once the peer has proved that it has the key. A resumed session has the certificate of its first
+    /// handshake.
     public var peerCertificate: [UInt8]? { unsafe isEstablished ? encoded(by: quorum_session_peer_certificate) : nil }
 
     /// All certificates that a client has received, in DER, one after the other.
@@ -104,7 +106,7 @@ import CTLS
 
     public var version: TLSVersion? { unsafe isEstablished ? TLSVersion(rawValue: quorum_session_version(handle)) : nil }
 
-    /// IANA's name.
+    /// The IANA name of the negotiated cipher suite.
     public var cipherSuite: String? { unsafe isEstablished ? String(cString: quorum_session_cipher(handle)) : nil }
 
     public var applicationProtocol: String? {
@@ -129,7 +131,7 @@ import CTLS
         }
     }
 
-    /// Records why a step has stopped.
+    /// Returns whether an OpenSSL call has succeeded, and otherwise records why it stopped.
     private func succeeded(_ result: Int32) -> Bool {
         switch Int(result) {
         case QUORUM_SESSION_NEEDS_VERDICT: awaitsVerdict = true

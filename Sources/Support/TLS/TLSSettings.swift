@@ -5,19 +5,20 @@ public struct TLSSettings: Sendable {
     public var chain: [UInt8]?
     /// The private key of `chain`, as PEM without a passphrase.
     public var key: [UInt8] = []
-    /// The only trusted CAs, as PEM. The system's never count.
+    /// The only trusted CAs, as PEM. The system's CAs are never used.
     public var authorities: [UInt8]?
     /// Whether a certificate of `authorities` counts without its root, as in Go.
     public var trustsIntermediates: Bool = false
-    /// By default a client verifies, and a server asks for no certificate. Names are for the caller to check.
+    /// How the peer's certificate is checked. By default a client verifies it, and a server asks for none. The caller must check the
+    /// certificate's names.
     public var peerCertificates: PeerCertificates
     public var minimumVersion: TLSVersion = .tls12
     public var maximumVersion: TLSVersion = .tls13
-    /// Narrows the suites up to TLS 1.2, by IANA's names. Empty keeps all.
+    /// The allowed cipher suites up to TLS 1.2, by their IANA names. Empty means no restriction.
     public var cipherSuites: [String] = []
-    /// Narrows the curves of the key exchange. Empty keeps all.
+    /// The allowed curves of the key exchange. Empty means no restriction.
     public var curves: [TLSCurve] = []
-    /// For ALPN, the preferred one first.
+    /// The ALPN protocols, in order of preference.
     public var applicationProtocols: [String] = []
     /// How long a server keeps the key of its session tickets.
     var ticketKeySeconds: Int64 = 2 * 86_400
@@ -30,11 +31,11 @@ public struct TLSSettings: Sendable {
     }
 
     public enum PeerCertificates: Sendable {
-        /// A server asks for none, and a client accepts any.
+        /// A server asks for no certificate, and a client accepts any certificate.
         case none
-        /// Any certificate will do, or none.
+        /// The peer's certificate is optional, and is not verified.
         case requested
-        /// Any certificate will do.
+        /// The peer's certificate is required, but is not verified.
         case required
         case verifiedIfGiven
         case verified
@@ -60,16 +61,16 @@ public enum TLSCurve: String, Sendable {
     case x25519 = "X25519"
 }
 
-/// Why settings cannot be used. When several cases apply, it is the first.
+/// Why settings cannot be used. When several cases apply, the first is thrown.
 public enum TLSSettingsError: Error, Equatable, Sendable {
     /// `chain` has no certificate, or a damaged one.
     case noCertificate
-    /// The same for `authorities`.
+    /// `authorities` has no certificate, or a damaged one.
     case noAuthority
     /// `key` has no private key, or one with a passphrase.
     case unusableKey
     /// The key does not belong to the certificate.
     case foreignKey
-    /// Another reason, in words.
+    /// The settings are refused for another reason, which the text gives.
     case refused(String)
 }

@@ -1,8 +1,8 @@
 import CZlib
 
-/// A run of bytes, compressed on its own so that it may stand anywhere in a gzip body and be kept for the next one.
+/// Bytes that are compressed independently, so that the block fits anywhere in a gzip body and can be reused in later bodies.
 ///
-/// It refers to nothing before itself, ends on a whole byte and does not end the stream.
+/// The block has no references to earlier data, ends on a byte boundary, and does not end the stream.
 public struct DeflatedBlock: Equatable, Sendable {
     /// Raw deflate, ended by an empty stored block (a full flush).
     public let bytes: [UInt8]
@@ -14,9 +14,10 @@ public struct DeflatedBlock: Equatable, Sendable {
 
 /// Compresses blocks one after the other, keeping zlib's state of about 256 KiB between them.
 ///
-/// Not for several tasks at once: it is owned by one place. Safe: the pointer lives and dies with the value and never leaves it.
+/// A deflater has one owner, and tasks must not share it. It is `@safe` because its pointer lives exactly as long as the value and never
+/// escapes.
 @safe public struct Deflater: ~Copyable {
-    /// On the heap, since zlib's state points back to it.
+    /// The stream is on the heap, since zlib's state points back to it.
     private let stream: UnsafeMutablePointer<z_stream>
 
     /// How many bytes one block may have: 64 MiB.
@@ -58,7 +59,7 @@ public struct DeflatedBlock: Equatable, Sendable {
 
     private mutating func compress(_ bytes: [UInt8]) -> [UInt8]? {
         guard unsafe deflateReset(stream) == Z_OK else { return nil }
-        // Room for everything at once: the bound of a finished stream and the flush marker, so that one call suffices.
+        // Reserve the maximum size of a finished stream plus the flush marker, so that one call to zlib is enough.
         let capacity = Int(unsafe deflateBound(stream, UInt(bytes.count))) + 16
         var isComplete = false
         let deflated = unsafe [UInt8](unsafeUninitializedCapacity: capacity) { output, count in
@@ -76,7 +77,7 @@ public struct DeflatedBlock: Equatable, Sendable {
         unsafe stream.pointee.next_in = nil
         unsafe stream.pointee.next_out = nil
         guard isComplete else { return nil }
-        // Blocks are kept, and the room for them was many times larger.
+        // Copy the result into an array of its exact size, because blocks are cached and the buffer is many times larger.
         var exact: [UInt8] = []
         exact.reserveCapacity(deflated.count)
         exact.append(contentsOf: deflated)

@@ -1,6 +1,7 @@
 /// One gzip member out of blocks that were compressed earlier, each on its own.
 ///
-/// Not several members in a row: curl rejects those. The checksum is combined from the blocks' own, so nothing is read again.
+/// The result is a single member because curl rejects concatenated members. The checksum is combined from the blocks' own, so nothing is
+/// read again.
 ///
 /// - Parameter blocks: in the order of the text; may be empty.
 /// - Returns: header, blocks, an empty last block, checksum and length. No time stamp and no name: the same blocks give the same bytes.
@@ -35,7 +36,7 @@ public func gzip(_ bytes: [UInt8]) throws(ZlibError) -> [UInt8] {
 /// How many uncompressed bytes a gzip member made here may hold: 1 GiB.
 public let maximumGzipCount = 1 << 30
 
-/// Magic, deflate, no flags, no time, "fastest" (4), Unix (3).
+/// The header's fields are: magic, deflate, no flags, no time, "fastest" (4), Unix (3).
 private let gzipHeader: [UInt8] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 3]
 
 /// A block with fixed codes that holds only its end, marked as the stream's last: bits 1, 01, 0000000, then padding.

@@ -2,21 +2,21 @@ import CZlib
 
 /// Decompresses a stream in steps of bounded size, however much its bytes expand. Holds about 40 KiB.
 ///
-/// Safe: the pointer lives and dies with the object and never leaves it.
+/// The class is `@safe` because its pointer lives exactly as long as the object and never escapes.
 @safe public final class Inflater {
     /// Whether the input so far is a whole stream.
     public private(set) var isComplete = false
-    /// What the call that has thrown had decompressed before the damage.
+    /// The bytes that a failed call of `inflate` had decompressed before it reached the corrupt data.
     public private(set) var salvaged: [UInt8] = []
     private let format: Format
-    /// On the heap, because zlib's state points back to it.
+    /// The stream is on the heap, because zlib's state points back to it.
     private let stream: UnsafeMutablePointer<z_stream>
 
-    /// What surrounds the compressed blocks.
+    /// The container format around the compressed blocks.
     public enum Format: Sendable {
-        /// One or more members (RFC 1952).
+        /// One or more gzip members (RFC 1952).
         case gzip
-        /// Nothing (RFC 1951). Bytes after the last block are ignored.
+        /// Raw deflate without a container (RFC 1951). Bytes after the last block are ignored.
         case deflate
     }
 

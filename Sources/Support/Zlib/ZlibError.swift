@@ -2,7 +2,7 @@
 public enum ZlibError: Error, Equatable, Sendable, CustomStringConvertible {
     /// zlib could not allocate its state, about 256 KiB a stream.
     case outOfMemory
-    /// More bytes than one call takes or may give: `count` where at most `limit` are allowed.
+    /// The input or output of one call has `count` bytes, which exceeds `limit`.
     case tooLarge(count: Int, limit: Int)
     /// The bytes do not begin with a gzip header.
     case notGzip

@@ -6,7 +6,7 @@ struct Offer {
     private(set) var options: [OptionSummary] = []
     private(set) var arguments: ValueKind = .text
 
-    /// What a shell can find for a value.
+    /// The kind of completion that a shell offers for a value.
     enum ValueKind: String, CaseIterable {
         case text, file, directory
 
@@ -19,7 +19,7 @@ struct Offer {
         }
     }
 
-    /// One for each displayed command, and one for `help` with each group.
+    /// Returns one offer for each displayed command, and one for `help` with each group.
     static func all(of program: any ParsableCommand.Type) -> [Offer] {
         func tree(_ path: CommandPath) -> [CommandPath] { [path] + path.displayedChildren.flatMap(tree) }
         let paths: [CommandPath] = tree(CommandPath(program: program))
@@ -48,11 +48,11 @@ struct Offer {
 }
 
 extension OptionSummary {
-    /// Nil for a flag.
+    /// How a shell completes the option's value; nil for a flag.
     var valueKind: Offer.ValueKind? { valueName.map(Offer.ValueKind.init(valueName:)) }
 }
 
 extension String {
-    /// With a backslash before each backslash, and before each of the characters.
+    /// Returns the string with a backslash before each backslash and before each of `characters`.
     func escaping(_ characters: String) -> String { map { $0 == "\\" || characters.contains($0) ? "\\\($0)" : "\($0)" }.joined() }
 }

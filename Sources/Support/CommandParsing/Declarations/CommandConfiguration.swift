@@ -14,10 +14,10 @@ public struct CommandConfiguration: Sendable {
     ///   - commandName: by default the type's name, as in `drop-source` for `DropSource`.
     ///   - abstract: one sentence, for the list of commands.
     ///   - usage: replaces the generated usage line.
-    ///   - version: what `--version` prints. Only the program's counts.
+    ///   - version: what `--version` prints. Only the root command's version is used.
     ///   - shouldDisplay: whether help, suggestions and completions name the command.
     ///   - defaultSubcommand: runs when none is named. Without one, the help is printed.
-    ///   - synonyms: words that are no command, each with the names to suggest for it. Only the program's count.
+    ///   - synonyms: words that are not commands, each with the names to suggest for it. Only the root command's synonyms are used.
     public init(
         commandName: String? = nil, abstract: String = "", usage: String? = nil, discussion: String = "", version: String? = nil,
         shouldDisplay: Bool = true, subcommands: [any ParsableCommand.Type] = [], defaultSubcommand: (any ParsableCommand.Type)? = nil,

@@ -7,12 +7,12 @@ enum Declaration {
 
 /// One of the property wrappers.
 protocol Declaring {
-    /// - Parameter property: its name, hyphenated.
+    /// - Parameter property: the property's name, hyphenated.
     func declaration(property: String) -> Declaration
 }
 
 extension ParsableArguments {
-    /// In the order of the source.
+    /// The declarations of the wrapped properties, in source order.
     var declarations: [Declaration] {
         Mirror(reflecting: self).children.compactMap { label, value in
             // The wrapper of `x` is stored as `_x`.
@@ -20,7 +20,7 @@ extension ParsableArguments {
         }
     }
 
-    /// With those of its groups.
+    /// All parameters, including those of option groups.
     var parameters: [Parameter] {
         declarations.flatMap { declaration -> [Parameter] in
             switch declaration {

@@ -10,7 +10,7 @@ struct Parameter {
     var flag: String { "--" + name }
     var valueName: String { help.valueName ?? name }
 
-    /// How the help and errors name it.
+    /// How the help and errors name the parameter.
     var label: String {
         switch kind {
         case .argument: "<\(valueName)>"
@@ -19,7 +19,7 @@ struct Parameter {
         }
     }
 
-    /// Its part of the usage line.
+    /// The parameter's part of the usage line.
     var synopsis: String {
         let text: String = label + (slot.isList ? " ..." : "")
         return slot.isRequired ? text : "[\(text)]"

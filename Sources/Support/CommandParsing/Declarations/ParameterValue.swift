@@ -1,15 +1,15 @@
 /// The type of an `@Argument` or an `@Option`: an `ExpressibleByArgument`, an optional one, or a list of them.
 public protocol ParameterValue: Sendable {
-    /// Whether a further word adds to the value. Otherwise it replaces it.
+    /// Whether a further word is appended to the value instead of replacing it.
     static var isList: Bool { get }
 
-    /// The value of a property without a default that is not given; nil when it must be given.
+    /// The value of a property that has no default and is not given; nil if such a property is required.
     static var absent: Self? { get }
 
     /// - Returns: nil when the word is invalid.
     static func reading(_ word: String, after previous: Self?) -> Self?
 
-    /// How the help shows it as a default; empty for not at all.
+    /// How the help shows this value as a default. An empty text hides the default.
     var defaultValueDescription: String { get }
 }
 

@@ -2,7 +2,7 @@
 public protocol ParsableArguments: Sendable {
     init()
 
-    /// Runs when all properties have their values, and after that of each `@OptionGroup`.
+    /// Checks the parsed values. It runs when all properties are set and each `@OptionGroup` has been validated.
     ///
     /// - Throws: `ValidationError` for a usage error.
     func validate() throws
@@ -35,7 +35,7 @@ extension ParsableCommand {
 
     public func run() throws { preconditionFailure("\(Self.self) has no synchronous run()") }
 
-    /// Runs a command of either kind. A synchronous one stays on the caller's thread.
+    /// Runs a synchronous or asynchronous command. A synchronous command stays on the caller's thread.
     public nonisolated(nonsending) func execute() async throws {
         guard let command = self as? any AsyncParsableCommand else { return try run() }
         try await command.run()

@@ -1,4 +1,4 @@
-/// A value that is known by its position. A list takes all that remain.
+/// A positional argument. A list takes all remaining arguments.
 @propertyWrapper public struct Argument<Value: ParameterValue>: Sendable, Declaring {
     private let slot: Slot<Value>
     private let help: ArgumentHelp
@@ -23,7 +23,7 @@
     }
 }
 
-/// `--name value` or `--name=value`. The last one counts, unless the property is a list.
+/// An option, written as `--name value` or `--name=value`. If it is repeated, the last value wins, unless the property is a list.
 ///
 /// `name` has no dashes in front. By default it is the property's, as in `base-port` for `basePort`.
 @propertyWrapper public struct Option<Value: ParameterValue>: Sendable, Declaring {
@@ -44,7 +44,7 @@
     }
 }
 
-/// `--name`, which makes the property true. It is named as an `Option` is.
+/// A flag, written as `--name`, which sets the property to true. Its name is derived like that of an `Option`.
 @propertyWrapper public struct Flag: Sendable, Declaring {
     private let slot: Slot<Bool>
     private let name: String?
