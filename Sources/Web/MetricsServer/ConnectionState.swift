@@ -1,15 +1,15 @@
-/// What a connection is doing, and since when. Says when that has lasted too long, and since when the connection has been of no use.
+/// Tracks a connection's phase. It decides when a phase has timed out, and since when the connection has been idle.
 ///
-/// `WebConnection` reports events to it and carries out its verdicts.
+/// `WebConnection` reports events to this state machine and carries out its verdicts.
 struct ConnectionState {
     enum Phase: Equatable {
-        /// Nothing of a request has arrived since the last answer.
+        /// No byte of a new request has arrived since the last response.
         case idle
         /// A request is arriving. A new connection begins here, so that it cannot stay silent for long.
         case receiving(since: Instant)
-        /// The request is complete, its answer is not ready.
+        /// The request is complete, but its response is not ready.
         case answering
-        /// The answer is on its way to the client.
+        /// The response is on its way to the client.
         case sending(since: Instant)
         /// The server has closed its side and waits until the client closes its own.
         case closing(since: Instant)
@@ -29,9 +29,9 @@ struct ConnectionState {
 
     private(set) var phase: Phase
     private let limits: Limits
-    /// When the connection was opened, its last answer was taken, or a part of the present one.
+    /// When the connection was opened, or when a response last began, made progress or ended.
     private var lastUse: Instant
-    /// Bytes of the answer that the system had not taken at the last check.
+    /// The bytes of the response that the kernel had not accepted at the last check.
     private var unsent = 0
 
     /// The limits that concern one connection, in nanoseconds.
@@ -49,17 +49,17 @@ struct ConnectionState {
         lastUse = now
     }
 
-    /// Since when the connection has been of no use to anybody; `nil` while its request is being answered.
+    /// Since when the connection has made no useful progress; `nil` while its request is being handled.
     ///
-    /// Bytes of an unfinished request do not count as use, so a client that drips its request soon gives way to others.
+    /// Bytes of an unfinished request do not count as progress, so a client that sends its request very slowly is soon evicted for others.
     var idleSince: Instant? { phase == .answering ? nil : lastUse }
 
-    /// Bytes arrived. They begin a request unless one is under way.
+    /// Records that bytes have arrived. On an idle connection, they begin a new request.
     mutating func bytesArrived(now: Instant) {
         if phase == .idle { phase = .receiving(since: now) }
     }
 
-    /// The request is complete, or refused before that.
+    /// Records that the request is complete, or has been refused early.
     mutating func requestEnded() { phase = .answering }
 
     mutating func answerBegan(now: Instant) {
@@ -68,17 +68,17 @@ struct ConnectionState {
         unsent = 0
     }
 
-    /// The system took a part of the answer.
+    /// Records that the kernel has accepted a part of the response.
     mutating func answerMoved(now: Instant) { lastUse = now }
 
-    /// The system took the last byte of the answer.
-    /// - Parameter closes: whether the connection ends with it.
+    /// Records that the kernel has accepted the last byte of the response.
+    /// - Parameter closes: whether the connection closes after this response.
     mutating func answerEnded(closes: Bool, now: Instant) {
         phase = closes ? .closing(since: now) : .idle
         lastUse = now
     }
 
-    /// Whether something has lasted too long.
+    /// Returns which timeout the connection has exceeded, if any.
     /// - Parameter nowUnsent: bytes handed to the stream that the system has not taken.
     mutating func check(unsent nowUnsent: Int, now: Instant) -> Verdict? {
         switch phase {

@@ -3,10 +3,10 @@ import Logging
 import Streams
 import WebSecurity
 
-/// The open connections of one server, all on one event loop. Decides which of them gives way when there are too many.
+/// The open connections of one server, all on one event loop. Decides which connection is evicted when there are too many.
 ///
-/// A server that turned away new connections could be closed to everybody by a few hundred clients that stay silent. So a new
-/// connection always gets in, and the longest idle one of the host that has most connections ends for it.
+/// If the server refused new connections, a few hundred idle clients could lock everybody out. So it admits a new connection, and closes
+/// the longest idle connection of the host that has the most.
 actor ConnectionTable {
     private let executor: LoopExecutor
     private let responder: WebResponder
@@ -21,10 +21,11 @@ actor ConnectionTable {
     private var isStopping = false
     private var crowdNamedAt: ConnectionState.Instant?
 
-    /// How often the log names a crowd of connections, in nanoseconds.
+    /// The minimum time between two log warnings about too many connections, in nanoseconds.
     private static let crowdPeriod: ConnectionState.Instant = 60_000_000_000
 
-    /// - Parameter exchanges: takes the requests, at most one of each connection; finished once the server has stopped.
+    /// - Parameter exchanges: receives the requests, at most one at a time from each connection. It is finished once the server has
+    ///   stopped.
     init(
         executor: LoopExecutor, responder: WebResponder, limits: WebLimits, security: WebSecurity?, logger: Logger,
         exchanges: AsyncStream<Exchange>.Continuation
@@ -40,7 +41,7 @@ actor ConnectionTable {
     nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe executor.asUnownedSerialExecutor() }
 
     /// Accepts connections until `stop`.
-    /// - Returns: the address with the port that it has got.
+    /// - Returns: the bound address, with its actual port.
     func listen(at address: SocketAddress) throws(SystemError) -> SocketAddress {
         let listener = try Listener(
             at: address, backlog: 256 + limits.slowRequests, on: executor.loop, for: address.ip == nil ? .own : .client,
@@ -49,14 +50,14 @@ actor ConnectionTable {
         return listener.address
     }
 
-    /// Nothing happens when the client has gone.
+    /// Sends a response on a connection. Does nothing if the client has gone.
     func send(_ response: OutgoingResponse, on number: WebConnection.Number) {
         guard let connection = connections[number] else { return }
         connection.send(response)
         makeRoom(forAnswerOf: connection)
     }
 
-    /// Closes the listeners and what is idle. Connections with a request end with its answer.
+    /// Closes the listeners and the idle connections. A connection with a request in flight closes after its response.
     func stop() {
         isStopping = true
         for listener in listeners { listener.close() }
@@ -65,7 +66,7 @@ actor ConnectionTable {
         finishIfStopped()
     }
 
-    /// Ends all connections, whatever is on its way.
+    /// Closes all connections, even those with a request in flight.
     func closeAll() {
         for connection in Array(connections.values) { cutOff(connection, "the server stops") }
     }
@@ -94,13 +95,14 @@ actor ConnectionTable {
         }
     }
 
-    /// Requests that are being answered never give way, so there must be more places than those.
+    /// The connection limit. It must exceed the number of requests that can be handled at once, because their connections are never
+    /// evicted.
     private var maximumConnections: Int {
         max(limits.connections, limits.requests + (security == nil ? 0 : WebSecurity.maximumWaiting) + 32) + limits.slowRequests
     }
 
     /// Ends the longest idle connection of the host that has most of them.
-    /// - Returns: `false` when every other connection waits for its answer.
+    /// - Returns: `false` when every other connection waits for its response.
     @discardableResult
     private func makeRoom(besides newcomer: WebConnection? = nil) -> Bool {
         let perHost = connections.values.reduce(into: [:]) { counts, connection in counts[connection.host, default: 0] += 1 }
@@ -116,7 +118,7 @@ actor ConnectionTable {
         return true
     }
 
-    /// Answers that are not read take memory. Beyond the limit, those that have not moved for longest end.
+    /// Limits the memory of unread responses. Above the limit, it closes the connections whose responses have been stalled longest.
     private func makeRoom(forAnswerOf newest: WebConnection) {
         var held = connections.values.reduce(0) { $0 + $1.unsentBytes }
         while held > limits.unreadBytes {

@@ -1,12 +1,12 @@
-/// A complete request on its way to its answer.
+/// A complete request that waits for its response.
 struct Exchange: Sendable {
     let request: IncomingRequest
-    /// Where the answer goes.
+    /// The connection on which to send the response.
     let connection: WebConnection.Number
     /// The client's address, for logs.
     let remote: String
-    /// The client's host; empty on a socket in the file system.
+    /// The client's host; empty on a Unix socket.
     let host: String
-    /// Ends when the client has closed the connection, or its side of it.
+    /// A stream that finishes when the client has closed the connection, or its side of it.
     let presence: AsyncStream<Never>
 }

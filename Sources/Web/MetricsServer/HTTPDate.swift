@@ -2,14 +2,14 @@ import Glibc
 
 /// The `Date` header: `Sun, 06 Nov 1994 08:49:37 GMT` (RFC 9110, §5.6.7).
 enum HTTPDate {
-    /// The wall clock's second, as text. Display only.
+    /// The current wall time as an HTTP date. Use it only for display.
     static func now() -> String {
         var clock = timespec()
         unsafe clock_gettime(CLOCK_REALTIME, &clock)
         return text(secondsSince1970: clock.tv_sec)
     }
 
-    /// Proleptic Gregorian; from the year 1 on.
+    /// Formats a time in the proleptic Gregorian calendar. It works from the year 1 on.
     static func text(secondsSince1970 seconds: Int) -> String {
         let days = Int((Double(seconds) / 86_400).rounded(.down))
         let time = seconds - days * 86_400

@@ -4,11 +4,11 @@ public import Logging
 import Streams
 public import WebSecurity
 
-/// Serves routes over HTTP/1.1 on one or more addresses, or on a socket in the file system. Knows neither Raft nor health: it is given
-/// its routes as values.
+/// Serves routes over HTTP/1.1 on one or more addresses, or on a Unix socket. The server knows nothing about Raft or health, because its
+/// routes are passed in as values.
 ///
-/// `HEAD` is answered as `GET` without a body, another method with 405 and `Allow`, an unknown path with 404, what is no request with
-/// 400. Every answer has `Content-Length`, `Date`, `Vary: Accept, Accept-Encoding` and `Cache-Control: no-store`. Nothing redirects.
+/// `HEAD` is handled as `GET` without a body. An unsupported method gets 405 and `Allow`, an unknown path 404, and a malformed request 400.
+/// Responses have `Content-Length`, `Date`, `Vary: Accept, Accept-Encoding` and `Cache-Control: no-store`. The server never redirects.
 ///
 /// On graceful shutdown:
 /// 1. The listeners and idle connections close.
@@ -28,19 +28,20 @@ public struct MetricsServer: Service {
         case socket(SocketFile)
     }
 
-    /// For all servers without a thread of their own.
+    /// The executor that is shared by all servers without a thread of their own.
     private static let sharedExecutor: Result<LoopExecutor, any Error> = Result { try LoopExecutor(name: "web") }
 
     /// Creates a server that does not listen yet.
     /// - Parameters:
     ///   - listenAddresses: at least one of `:10310`, `127.0.0.1:0`, `[::1]:9100`; without a host, all IPv6 and IPv4 addresses.
-    ///   - routes: the paths with the functions that answer there.
+    ///   - routes: the paths and their handlers.
     ///   - limits: maxima and deadlines.
-    ///   - hasOwnThread: its connections then delay those of no other server. The thread lives as long as the process.
+    ///   - hasOwnThread: whether the server gets its own thread, so that its connections delay no other server. The thread lives as long as
+    ///     the process.
     ///   - security: TLS and passwords; nil for neither. Its owner may reload it while the server runs.
     ///   - logger: for failures of handlers and, at debug level, connections cut off.
-    ///   - onListening: called once, when all addresses listen, with what they are bound to, in the given order.
-    ///   - onRequest: called after each answer, from any thread; must be quick.
+    ///   - onListening: called once the server listens on all addresses, with the bound addresses in the given order.
+    ///   - onRequest: called after each response, from any thread; must be quick.
     /// - Throws: `MetricsServerError.invalidListenAddress`, `.noListenAddress`, `.repeatedRoute`, `.invalidPath`.
     public init(
         listenAddresses: [String], routes: [Route], limits: WebLimits = WebLimits(), hasOwnThread: Bool = false,
@@ -63,11 +64,12 @@ public struct MetricsServer: Service {
 
     /// Creates a server for a socket in the file system, which only its owner may use.
     ///
-    /// A socket that a dead process left there is replaced, a live one's or another file never; on shutdown the file is removed.
+    /// The server replaces a socket that a dead process has left, but never a live socket or another file. It removes its socket on
+    /// shutdown.
     /// - Parameters:
     ///   - socketPath: at most 107 bytes.
-    ///   - onListening: called once it listens.
-    ///   - routes, limits, logger, onRequest: as for addresses.
+    ///   - onListening: called once the server listens.
+    ///   - routes, limits, logger, onRequest: as in the initialiser with `listenAddresses`.
     /// - Throws: `MetricsServerError.invalidSocketPath`, `.repeatedRoute`, `.invalidPath`.
     public init(
         socketPath: String, routes: [Route], limits: WebLimits = WebLimits(), logger: Logger,
@@ -101,14 +103,14 @@ public struct MetricsServer: Service {
         }
     }
 
-    /// Closes the listeners on graceful shutdown or cancellation, and after the grace whatever is left.
+    /// Closes the listeners on graceful shutdown or cancellation, and the remaining connections after the grace period.
     private func stopWhenTold(_ table: ConnectionTable) async {
         do { try await gracefulShutdown() } catch {
-            // Cancelled: there is no grace either.
+            // The task is cancelled, so the grace period below is skipped too.
         }
         await table.stop()
         do { try await Task.sleep(for: limits.shutdownGrace) } catch {
-            // Cancelled, or nothing is left to wait for.
+            // The server was cancelled, or all connections have already closed.
         }
         await table.closeAll()
     }
@@ -146,7 +148,7 @@ public struct MetricsServer: Service {
         }
     }
 
-    /// All addresses means IPv6's, which takes IPv4 too, unless this machine has no IPv6.
+    /// The host that stands for all addresses: `::`, which accepts IPv4 too, or `0.0.0.0` if this machine has no IPv6.
     private static var wildcardHost: String {
         do {
             if let all = SocketAddress(ip: "::", port: 0) { try Listener.check(all) }

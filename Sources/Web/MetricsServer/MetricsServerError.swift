@@ -2,11 +2,11 @@ import EventLoops
 import Glibc
 import Streams
 
-/// Why a server cannot be made or cannot start. Each case says what was found; `description` is fit for one line of a start's mistakes.
+/// Why a server cannot be made or cannot start. Each case says what was found; `description` is a one-line startup error.
 public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConvertible {
     /// A listen address that is not `host:port`, `[host]:port` or `:port`.
     case invalidListenAddress(String, reason: String)
-    /// A path at which no socket can be.
+    /// A path that is not valid for a Unix socket.
     case invalidSocketPath(String, reason: String)
     /// No listen address at all.
     case noListenAddress

@@ -1,18 +1,18 @@
-/// An answer as it goes out: with all its headers.
+/// A response with all its headers, ready to send.
 struct OutgoingResponse: Sendable {
     private let status: Int
-    /// Each ends with CRLF. `Connection` is not among them.
+    /// The header lines except `Connection`, each ending in CRLF.
     private let headerLines: String
-    /// Empty for `HEAD`, though `Content-Length` speaks of the body that `GET` would get.
+    /// The body to send. It is empty for `HEAD`, although `Content-Length` gives the size that `GET` would return.
     let body: [UInt8]
 
-    /// Only the server says where a response ends.
+    /// The headers that a handler may not set, because only the server decides where a response ends.
     private static let framingHeaders: [String] = ["connection", "content-length", "transfer-encoding"]
 
-    /// - Parameter extra: further headers, which an answer's own win over.
+    /// - Parameter extra: additional headers. The response's own headers override them.
     init(_ response: WebResponse, withoutBody: Bool = false, extra: [(name: String, value: String)] = []) {
         status = response.status
-        // Source: RFC 9112, §6.3.
+        // These two statuses never have a body. Source: RFC 9112, §6.3.
         let hasContent = status != 204 && status != 304
         body = withoutBody || !hasContent ? [] : response.body
         var headers = response.headers.filter { name, value in
@@ -28,7 +28,7 @@ struct OutgoingResponse: Sendable {
         headerLines = headers.reduce(into: "") { lines, header in lines += "\(header.name): \(header.value)\r\n" }
     }
 
-    /// All that goes before the body.
+    /// The status line and the headers, including the blank line that ends them.
     /// - Parameter closes: whether the connection ends with this response.
     func head(isHTTP10: Bool, closes: Bool) -> [UInt8] {
         let connection = closes ? "Connection: close\r\n" : isHTTP10 ? "Connection: keep-alive\r\n" : ""
@@ -46,6 +46,6 @@ struct OutgoingResponse: Sendable {
             }
     }
 
-    /// Whether a text can be a header's value. Line ends could begin a header, or an answer, of somebody else's making.
+    /// Whether a text is a valid header value. A line break would let an attacker inject a header or a whole response.
     private static func isValue(_ text: String) -> Bool { text.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == 0x09 } }
 }

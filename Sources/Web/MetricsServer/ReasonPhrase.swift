@@ -6,6 +6,6 @@ enum ReasonPhrase {
         503: "Service Unavailable", 504: "Gateway Timeout",
     ]
 
-    /// Empty for another code, as RFC 9112, §4, allows.
+    /// Returns the status code's phrase. It is empty for an unlisted code, as RFC 9112, §4, allows.
     static func of(_ status: Int) -> String { phrases[status] ?? "" }
 }

@@ -7,7 +7,7 @@ final class RequestGate: Sendable {
 
     init(maximum: Int) { self.maximum = maximum }
 
-    /// Takes a place; `false` when all are taken.
+    /// Takes a slot for a request. Returns `false` if all slots are taken.
     func enter() -> Bool {
         inside.withLock { count in
             guard count < maximum else { return false }
@@ -16,6 +16,6 @@ final class RequestGate: Sendable {
         }
     }
 
-    /// Gives back a place that was taken.
+    /// Releases a slot that `enter` has taken.
     func leave() { inside.withLock { $0 -= 1 } }
 }

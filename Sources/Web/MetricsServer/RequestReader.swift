@@ -1,13 +1,13 @@
 import CRequestParser
 
-/// Turns a connection's bytes into requests. Boost.Beast parses; this adds the limits and the rules that it lacks.
+/// Turns a connection's bytes into requests. Boost.Beast parses; this class adds the limits and rules that Beast lacks.
 ///
 ///     reader.add(bytes)
 ///     while case .request(let request) = reader.next() { respond(to: request) }
 ///
-/// How the bytes are split changes no accepted request.
+/// An accepted request is parsed the same way however its bytes are split between calls of `add`.
 @safe package final class RequestReader {
-    /// The version of the latest head, which a refusal needs too.
+    /// Whether the latest request head was HTTP/1.0. The response needs the version even if the request is refused.
     private(set) var isHTTP10: Bool = false
     private let parser: OpaquePointer
     private let limits: WebLimits
@@ -22,7 +22,7 @@ import CRequestParser
     package enum Outcome: Equatable {
         case incomplete
         case request(IncomingRequest)
-        /// 400 or 413. It is final, because nobody knows where the next request would begin.
+        /// The request is refused with 400 or 413. No further request is read, because its start cannot be found.
         case refused(status: Int)
     }
 
@@ -52,11 +52,11 @@ import CRequestParser
 
     package func next() -> Outcome {
         if let refusal { return .refused(status: refusal) }
-        // Source: RFC 9112, §2.2.
+        // Ignore empty lines before a request. Source: RFC 9112, §2.2.
         if headBytes == 0 { unparsed = unparsed.drop { $0 == 0x0D || $0 == 0x0A } }
-        // Each pass uses bytes or returns.
+        // The loop terminates because each pass consumes bytes or returns.
         while true {
-            // Beast bounds neither a chunk's line nor the trailers, so it is shown no more than they may have.
+            // Beast limits neither a chunk's size line nor the trailers, so pass it at most the header limit at a time.
             let room = limits.requestHeaderBytes - (hasHead ? 0 : headBytes)
             let step = feed(atMost: room)
             guard request.fields.count <= Self.maximumFields else { return refuse(400) }
@@ -66,7 +66,7 @@ import CRequestParser
                 if step.used == 0 { return unparsed.count < room ? .incomplete : refuse(400) }
             case QUORUM_REQUEST_HEAD:
                 (hasHead, isHTTP10) = (true, step.is_http_1_0)
-                // What follows a request for another protocol may be in that protocol.
+                // Close the connection after `Upgrade` or `CONNECT`, because the following bytes may be in another protocol.
                 request.keepsAlive = step.keeps_alive && request.fields["upgrade"].isEmpty && request.method != "CONNECT"
                 if let status = framingRefusal(isChunked: step.is_chunked) { return refuse(status) }
                 awaitsContinue = !isHTTP10 && request.fields["expect"].contains { $0.lowercased() == "100-continue" }
@@ -100,11 +100,12 @@ import CRequestParser
         }
     }
 
-    /// Beast takes an unknown coding for "no body", and would read the body as the next request. Source: RFC 9112, §6.1 and §6.3.
+    /// Returns the error status if the body's framing is invalid or its length too large. Beast takes an unknown coding for "no body", and
+    /// would read the body as the next request. Source: RFC 9112, §6.1 and §6.3.
     private func framingRefusal(isChunked: Bool) -> Int? {
         let (codings, lengths) = (request.fields["transfer-encoding"], request.fields["content-length"])
         guard codings.count + lengths.count <= 1 else { return 400 }
-        // Beast must agree, because `lowercased` also turns the Kelvin sign into a k.
+        // Require Beast's `isChunked` too, because `lowercased` also turns the Kelvin sign into a k.
         if let coding = codings.first { return isChunked && coding.lowercased() == "chunked" && !isHTTP10 ? nil : 400 }
         guard let length = UInt64(lengths.first ?? "0") else { return 400 }
         return length <= limits.requestBodyBytes ? nil : 413

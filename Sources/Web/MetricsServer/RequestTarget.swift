@@ -33,7 +33,7 @@ struct RequestTarget {
         }
     }
 
-    /// Percent-decoding; `+` is a space. What is no valid escape stays as it is, what is no UTF-8 is replaced.
+    /// Decodes percent escapes, and `+` as a space. An invalid escape stays as it is, and invalid UTF-8 is replaced.
     private static func decoded(_ text: Substring) -> String {
         let bytes = Array(text.utf8)
         var plain: [UInt8] = []

@@ -1,13 +1,13 @@
-/// One path and method, with the function that answers there.
+/// A path and a method, with their handler.
 public struct Route: Sendable {
-    /// Whether a request counts against the limit of requests at once.
+    /// Whether a request counts against the limit of requests in flight.
     public enum Admission: Sendable, Equatable {
         case counted
-        /// For `/-/healthy` and `/-/ready`, which must answer when everything else is busy, and for a route with its own limit.
+        /// The limit does not apply. This is for `/-/healthy` and `/-/ready`, which must respond on a busy server, and for a route with its
+        /// own limit.
         case uncounted
     }
 
-    /// The method.
     public let method: WebMethod
     /// The path, compared exactly.
     public let path: String
@@ -39,7 +39,7 @@ struct RouteTable: Sendable {
 
     enum Match {
         case found(Route)
-        /// The path is known, not with this method; the methods it is known with, as `Allow` names them.
+        /// The path exists, but not with this method. `allow` lists its methods for the `Allow` header.
         case otherMethods(allow: String)
         case unknownPath
     }

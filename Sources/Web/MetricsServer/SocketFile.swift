@@ -3,13 +3,13 @@ import Glibc
 import Streams
 import Synchronization
 
-/// A socket in the file system: who is in its place, whom it lets in, and its end.
+/// Manages the file of a Unix socket: replaces a stale one, restricts its permissions, and removes it on shutdown.
 final class SocketFile: Sendable {
     let path: String
     let address: SocketAddress
-    /// The bound file's device and number, so that only this one is ever removed.
+    /// The device and inode of the bound file, so that `remove` never deletes another file.
     private let bound = Mutex<(device: dev_t, number: ino_t)?>(nil)
-    /// The process's mask while the file is being made.
+    /// The process's original umask, saved while the socket file is being created.
     private let mask = Mutex<mode_t?>(nil)
 
     /// The longest path the system takes, in bytes.
@@ -24,8 +24,8 @@ final class SocketFile: Sendable {
         self.address = address
     }
 
-    /// Makes room, and sees to it that the file is its owner's alone from its first moment on. A socket that a dead process left is
-    /// replaced; nothing else is.
+    /// Prepares for binding. Removes a socket that a dead process has left, but no other file. Sets the umask so that only the owner can
+    /// access the new socket from its creation on.
     ///
     /// - Throws: `MetricsServerError.cannotListen` naming what is in the way.
     func prepare() throws(MetricsServerError) {
@@ -39,7 +39,7 @@ final class SocketFile: Sendable {
         mask.withLock { if $0 == nil { $0 = umask(0o077) } }
     }
 
-    /// The file is there: lets the process make other files as before, and only the owner read and write this one.
+    /// After binding, restores the process's umask and lets only the owner read and write the socket.
     func restrict() throws(MetricsServerError) {
         restoreMask()
         var status = stat()
@@ -72,7 +72,7 @@ final class SocketFile: Sendable {
         return nil
     }
 
-    /// Whether a process listens there: a socket whose process is gone refuses.
+    /// Whether a process may be listening on the socket. Only a refused connection shows that the process is gone.
     private var isAnswered: Bool {
         let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return true }

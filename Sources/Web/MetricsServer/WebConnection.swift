@@ -5,14 +5,14 @@ import WebSecurity
 /// One connection, confined to its loop. It takes one request at a time, and reads nothing until the kernel has taken the response.
 final class WebConnection {
     let number: Number
-    /// The client's host, to find out who has most connections; empty on a socket in the file system.
+    /// The client's host, to find out who has most connections; empty on a Unix socket.
     let host: String
     /// The client's address, for logs.
     let remote: String
     private(set) var state: ConnectionState
     private let stream: ByteStream
     private let reader: RequestReader
-    /// The settings that it began with, whatever a reload has changed since.
+    /// The TLS settings with which the connection was opened. A reload does not change them.
     private let tls: ServerTLS?
     private let onEvent: (Event) -> Void
     private var presence: AsyncStream<Never>.Continuation?
@@ -21,22 +21,23 @@ final class WebConnection {
     private var hasHungUp: Bool = false
     private var hasInputEnded: Bool = false
 
-    /// Never used twice by one server, so a late response cannot reach another client.
+    /// A connection's ID. A server never reuses one, so a late response cannot reach another client.
     typealias Number = UInt64
 
     enum Event {
-        /// The owner responds with `send`.
+        /// A complete request has arrived. The owner responds with `send`.
         case request(Exchange)
-        /// The bytes are no request, or too large a one. The owner responds with `send`, and the connection ends with that.
+        /// The request is malformed or too large. The owner responds with `send`, and the connection then closes.
         case refused(status: Int)
         case closed
     }
 
-    /// A request has some hundred bytes. A larger read would only let thousands of pipelined ones wait in memory.
+    /// The size of one read. A request has a few hundred bytes, so a larger read would only let thousands of pipelined requests wait in
+    /// memory.
     private static let readBytes: Int = 8_192
-    /// A larger buffer would hide for long that a client does not read.
+    /// The size of the kernel's send buffer. With a larger one, it would take long to notice that a client does not read.
     private static let sendBufferBytes: Int = 262_144
-    /// In the words of Go's servers, which people search for.
+    /// The response to plain HTTP on a TLS port. It uses the wording of Go's servers, which people search for.
     private static let plaintextReply: [UInt8] = Array(
         "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n".utf8)
 
@@ -62,10 +63,10 @@ final class WebConnection {
         stream.send(response.body)
     }
 
-    /// Why the connection is to be cut off by now.
+    /// Returns which timeout the connection has exceeded, if any.
     func overdue(now: ConnectionState.Instant) -> ConnectionState.Verdict? { state.check(unsent: unsentBytes, now: now) }
 
-    /// The server stops: a connection without a request ends now, another one with its response.
+    /// Closes the connection for a server shutdown: after the response if a request is in flight, and otherwise now.
     func stop() {
         switch state.phase {
         case .idle, .receiving: close()
@@ -83,16 +84,16 @@ final class WebConnection {
 
     private func handle(_ event: ByteStream.Event) {
         switch event {
-        // Every handshake ends here before any data, a resumed one too.
+        // Every handshake, including a resumed one, passes this check before any data is delivered.
         case .secured: if tls?.admits(clientCertificate: stream.peerCertificate) != true { close() }
         case .received(let bytes, _): receive(bytes)
         case .sent: noteProgress()
-        // It ends when the client has read the reply and closes, or with the request's deadline.
+        // The connection ends when the client has read the reply and closes, or when the request times out.
         case .plaintextRefused: break
         case .hungUp:
             hasHungUp = true
             presence?.finish()
-        // A paused stream holds this back, so all whole requests before it have had their responses.
+        // A paused stream delays this event, so all earlier complete requests have had their responses.
         case .inputEnded:
             hasInputEnded = true
             if case .receiving = state.phase, reader.hasBegun { refuse(status: 400) } else { close() }
@@ -134,7 +135,7 @@ final class WebConnection {
     }
 
     private func noteProgress() {
-        // A handshake sends bytes too.
+        // Ignore progress outside a response, because a TLS handshake sends bytes too.
         guard case .sending = state.phase else { return }
         guard unsentBytes == 0 else { return state.answerMoved(now: MonotonicClock.now) }
         state.answerEnded(closes: closes, now: MonotonicClock.now)

@@ -1,23 +1,24 @@
-/// Every maximum of the server. A client that exceeds one is answered or cut off; the server itself goes on.
+/// The server's limits and timeouts. A client that exceeds one gets an error response or is disconnected, and the server keeps running.
 public struct WebLimits: Sendable, Equatable {
-    /// Counted requests answered at once. One more gets 503. A request gives its place back when its answer is ready, however slowly the
-    /// client reads it.
+    /// The maximum number of counted requests in flight. Further ones get 503. A request releases its slot when its response is ready,
+    /// however slowly the client reads it.
     public var requests = 40
-    /// Connections open at once, at least 32 more than requests. One more ends the longest idle one.
+    /// The maximum number of open connections. The server raises it to at least `requests` + 32. A further connection evicts an idle one:
+    /// the longest idle of the host with the most connections.
     public var connections = 256
     /// Further connections, for an uncounted route that may take long and limits its requests itself.
     public var slowRequests = 0
-    /// Bytes of answers that wait for clients to read them. Beyond that the slowest readers are cut off.
+    /// The maximum total size of responses that wait for clients to read them. Above it, the slowest readers are disconnected.
     public var unreadBytes = 64 << 20
-    /// Bytes of a request's body; more gets 413.
+    /// The maximum size of a request's body. A larger one gets 413.
     public var requestBodyBytes = 65_536
-    /// Bytes of a request's line and headers together; more gets 400.
+    /// The maximum size of the request line and headers together. A larger request gets 400.
     public var requestHeaderBytes = 32_768
-    /// From the first byte of a request (or the opening of the connection) to its last.
+    /// The time allowed from the first byte of a request (or the opening of the connection) to its last.
     public var requestTimeout: Duration = .seconds(10)
     /// How long a client may leave a response unread without taking a single byte.
     public var writeStallTimeout: Duration = .seconds(30)
-    /// From the first byte of a response to its last, however steadily a client reads.
+    /// The time allowed from the first byte of a response to its last, however steadily a client reads.
     public var responseTimeout: Duration = .seconds(60)
     /// How long a connection may stay open between requests; longer than any sensible scrape interval.
     public var idleTimeout: Duration = .seconds(300)
@@ -26,6 +27,6 @@ public struct WebLimits: Sendable, Equatable {
     /// How long requests may go on after a shutdown was asked for.
     public var shutdownGrace: Duration = .seconds(5)
 
-    /// The defaults.
+    /// Creates the default limits.
     public init() {}
 }

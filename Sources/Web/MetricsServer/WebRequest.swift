@@ -38,7 +38,7 @@ public struct WebRequest: Sendable {
         self.presence = presence
     }
 
-    /// Runs work that is cancelled when the client hangs up. Once for a request.
+    /// Runs work that is cancelled when the client hangs up. Call it at most once per request.
     public func cancellingOnHangUp<Value: Sendable>(_ work: @escaping @Sendable () async -> Value) async -> Value {
         await withTaskGroup(of: Value?.self) { group in
             group.addTask(operation: work)
@@ -63,22 +63,22 @@ public struct WebRequest: Sendable {
     /// The first value of a query parameter; `nil` when there is none.
     public func queryValue(_ name: String) -> String? { query.first { $0.name == name }?.value }
 
-    /// The format of a scrape's answer, by `Accept`.
+    /// The format of a scrape's response, by `Accept`.
     public var textFormat: TextFormat { TextFormat(accept: header("Accept")) }
 
-    /// The coding of an answer's body, by `Accept-Encoding`.
+    /// The coding of the response's body, by `Accept-Encoding`.
     public var contentCoding: ContentCoding { ContentCoding(acceptEncoding: header("Accept-Encoding")) }
 
-    /// How long Prometheus will wait for this answer, counted from when it asked: `X-Prometheus-Scrape-Timeout-Seconds`. `nil` when it
-    /// is missing or no number above 0 and up to an hour.
+    /// How long Prometheus waits for the response after sending the request, from `X-Prometheus-Scrape-Timeout-Seconds`. `nil` unless the
+    /// header has a positive number of at most an hour.
     public var scrapeTimeout: Duration? {
         guard let text = header("X-Prometheus-Scrape-Timeout-Seconds"), let seconds = Double(text) else { return nil }
         guard seconds > 0, seconds <= 3600 else { return nil }
         return .microseconds(Int64(seconds * 1e6))
     }
 
-    /// The time a handler may spend waiting for something: `limit`, or less where the scrape's timeout, less half a second for
-    /// rendering and the way back, is shorter; never under 100 ms.
+    /// How long a handler may wait for something. Without a scrape timeout, this is `limit`. Otherwise it is also capped at the scrape
+    /// timeout minus 500 ms for rendering and sending, but is never under 100 ms.
     public func patience(atMost limit: Duration) -> Duration {
         guard let scrapeTimeout else { return limit }
         return max(.milliseconds(100), min(limit, scrapeTimeout - .milliseconds(500)))

@@ -1,7 +1,7 @@
 import Logging
 import WebSecurity
 
-/// From a request to an answer: routes, limits, the headers that every answer has. Knows no sockets.
+/// Turns a request into a response, without touching sockets. It applies the routes, the limits and the common headers.
 struct WebResponder: Sendable {
     private let routes: RouteTable
     private let gate: RequestGate
@@ -20,7 +20,7 @@ struct WebResponder: Sendable {
         self.onRequest = onRequest
     }
 
-    /// Answers a request, and reports it once its place is free again.
+    /// Returns the response to a request. Calls `onRequest` after the request has released its slot.
     func answer(_ exchange: Exchange) async -> OutgoingResponse {
         let began = ContinuousClock.now
         let incoming = exchange.request
@@ -48,7 +48,7 @@ struct WebResponder: Sendable {
         return outgoing(answer, to: incoming)
     }
 
-    /// The answer to a request without the right name and password; nil when it has them, or needs none.
+    /// The error response for a request that does not pass basic authentication; nil if it passes or needs no password.
     private func refusal(of exchange: Exchange) async -> WebResponse? {
         guard let security else { return nil }
         switch await security.admission(authorization: exchange.request.fields["Authorization"].first, host: exchange.host) {
@@ -71,7 +71,7 @@ struct WebResponder: Sendable {
         return answer
     }
 
-    /// The answer to what could not be read as a request, or is too large to be read.
+    /// The response to a malformed or oversized request.
     func refusal(status: Int) -> OutgoingResponse {
         let answer = WebResponse.text(status == 413 ? "request body too large" : "bad request", status: status)
         report("invalid", answer, since: .now)
@@ -101,11 +101,11 @@ struct WebResponder: Sendable {
 
 /// What became of a request.
 public struct WebRequestReport: Sendable, Equatable {
-    /// The route's label; `unknown` for a path or method without a route, `invalid` for what was no request, `unauthorized` for one
-    /// without the right password.
+    /// The route's label. It is `unknown` if no route matches, `invalid` for a malformed request, and `unauthorized` for a request without
+    /// the right password.
     public let label: String
-    /// The status code answered.
+    /// The response's status code.
     public let status: Int
-    /// From the request's last byte until its answer was ready.
+    /// The time from the request's last byte until its response was ready.
     public let duration: Duration
 }

@@ -1,4 +1,4 @@
-/// A handler's answer. The server adds `Content-Length`, `Date`, `Vary` and `Cache-Control`.
+/// A handler's response. The server adds `Content-Length`, `Date`, `Vary` and `Cache-Control`.
 public struct WebResponse: Sendable {
     /// The status code, 200 to 599.
     public var status: Int
@@ -7,14 +7,13 @@ public struct WebResponse: Sendable {
     /// The body; empty with status 204 and 304, which have none.
     public var body: [UInt8]
 
-    /// Creates an answer.
     public init(status: Int = 200, headers: [(name: String, value: String)] = [], body: [UInt8] = []) {
         self.status = status
         self.headers = headers
         self.body = body
     }
 
-    /// An answer of some content type.
+    /// Creates a response with a `Content-Type` header.
     public init(status: Int = 200, contentType: String, body: [UInt8]) {
         self.init(status: status, headers: [("Content-Type", contentType)], body: body)
     }
@@ -29,6 +28,6 @@ public struct WebResponse: Sendable {
         WebResponse(status: status, contentType: "application/json", body: document)
     }
 
-    /// A page.
+    /// An HTML page.
     public static func html(_ page: [UInt8]) -> WebResponse { WebResponse(contentType: "text/html; charset=utf-8", body: page) }
 }

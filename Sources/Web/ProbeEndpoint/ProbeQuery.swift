@@ -10,10 +10,10 @@ package struct ProbeQuery: Sendable {
     let address: String
     let module: String
     package let hostname: String
-    /// Before the module's own timeout is applied.
+    /// The probe's timeout according to the request, before the module's own timeout is applied.
     package let timeoutMilliseconds: UInt32
 
-    /// A response without metrics.
+    /// An error response, which has no metrics.
     package struct Refusal: Error {
         package let status: Int
         package let text: String
@@ -24,7 +24,7 @@ package struct ProbeQuery: Sendable {
     private static let timeoutHeader = "X-Prometheus-Scrape-Timeout-Seconds"
     private static let defaultSeconds = 120.0
     private static let maximumSeconds = 3_600.0
-    /// For the response's way back.
+    /// The time that is subtracted from the scrape timeout, so that the response reaches Prometheus in time.
     private static let marginSeconds = 0.5
 
     package init(_ request: WebRequest) throws(Refusal) {
@@ -44,12 +44,12 @@ package struct ProbeQuery: Sendable {
 
     package var unknownModule: Refusal { Refusal(status: 400, text: "Unknown module \(module.quoted)") }
 
-    /// The target as the set would have it, if a module file defines the module.
+    /// The requested target as it would appear in the target set, assuming that a module file defines its module.
     package var fileTarget: Target {
         do {
             return try Target(address: address, module: module, hostname: hostname)
         } catch {
-            // What cannot be replicated, such as a password, can still be probed.
+            // A target that cannot be replicated, such as a URL with a password, can still be probed.
             var target = Target(name: "", address: address)
             (target.module, target.hostname) = (module, hostname)
             return target

@@ -7,9 +7,9 @@ package import ProbeRuntime
 package struct ProbeResponse: Sendable {
     let isUp: Bool
     let isVerdict: Bool
-    /// This node's own, which may contradict a verdict.
+    /// The result of this node's own probe, which may contradict the verdict.
     let result: ProbeResult?
-    /// Of this node's probe.
+    /// The timeout of this node's probe.
     var timeout: Duration?
 
     package init(isUp: Bool, isVerdict: Bool, result: ProbeResult?, timeout: Duration? = nil) {

@@ -3,8 +3,8 @@ import ClusterRecovery
 package import NodeReplica
 package import RaftCore
 
-/// The targets that a node's store ends with. A restarted node applies its log only once it has a leader, and until then `/probe` would
-/// not know which targets name other probers.
+/// The target set as of the last entry in a node's store. A restarted node applies its log only once it has a leader, and until then
+/// `/probe` would not know which targets name other probers.
 package struct StoredRoster: Sendable {
     private let roster: Roster
     private let lastIndex: LogIndex
@@ -19,12 +19,12 @@ package struct StoredRoster: Sendable {
             guard saved.view.roster.hasNamedProbers else { return nil }
             (roster, lastIndex) = (saved.view.roster, saved.position.index)
         } catch {
-            // The store is new, or the replica reports its error when it applies the entry.
+            // Either the store is new, or it has a bad entry, which the replica reports when it applies that entry.
             return nil
         }
     }
 
-    /// As `VerdictIndex.excludes`; nil once the node has applied as much.
+    /// Applies `VerdictIndex.excludes` to the stored target set. Returns nil once the node has applied all stored entries.
     package func excludes(_ member: String, from target: Target, unlessIn snapshot: ReplicaSnapshot) -> Bool? {
         snapshot.appliedIndex < lastIndex ? index.excludes(member, from: target, in: roster) : nil
     }

@@ -7,8 +7,9 @@ package final class VerdictIndex: Sendable {
 
     package init() {}
 
-    /// Sites can use the same private address. Then the target that this node probes is meant. A listed target with checks answers
-    /// another question than its module, but an imported one has them from the job that asks.
+    /// Finds the verdict for a `/probe` request. If several sites use the same private address, the target that this node probes is
+    /// preferred. A listed target with checks does not match, because it tests something other than its module does. An imported target
+    /// with checks does match, because its checks come from the job that sends the request.
     ///
     /// - Returns: nil when no such target has a verdict that is kept current.
     package func verdict(on wanted: Target, in roster: Roster, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
@@ -23,7 +24,7 @@ package final class VerdictIndex: Sendable {
         return nil
     }
 
-    /// With the checks that an import has given to this probe, so that its result is the same with and without a verdict.
+    /// Returns `wanted` with the checks of the matching imported target, so that the probe's result is the same with and without a verdict.
     package func addingImportedChecks(to wanted: Target, in roster: Roster) -> Target {
         let same: [Target] = positions(of: wanted.address, in: roster).map { roster.targets[$0] }
         guard !roster.hasWaitingChecks, let imported = same.first(where: { $0.isProbed(like: wanted) && !$0.source.isEmpty }) else {
@@ -34,7 +35,8 @@ package final class VerdictIndex: Sendable {
         return checked
     }
 
-    /// Whether the label `quorum_probers` keeps a node from this probe. One that is not listed goes by the targets with its address.
+    /// Whether the label `quorum_probers` keeps a node from sending this probe. If no target matches the probe exactly, all targets with
+    /// its address decide.
     package func excludes(_ member: String, from wanted: Target, in roster: Roster) -> Bool {
         guard roster.hasNamedProbers else { return false }
         let all: [Int] = positions(of: wanted.address, in: roster)

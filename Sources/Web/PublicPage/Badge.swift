@@ -22,7 +22,7 @@ public struct Badge: Equatable, Sendable {
     private static let grey: String = "#59626d"
     private static let maximumTitleScalars: Int = 40
 
-    /// The worst state of the targets; nil when there is none.
+    /// Creates a badge with the worst state of the subject's targets. Returns nil if no target matches.
     public init?(stateOf subject: Subject, in document: PublicDocument) {
         let targets: [PublicDocument.Target] = document.targets.filter(subject.includes)
         guard let state = PublicDocument.State.allCases.first(where: targets.map(\.state).contains) else { return nil }
@@ -36,11 +36,11 @@ public struct Badge: Equatable, Sendable {
             }
     }
 
-    /// The lowest uptime of the targets; nil when there is none.
+    /// Creates a badge with the lowest uptime of the subject's targets. Returns nil if no target matches.
     ///
     /// - Parameters:
     ///   - period: a key of `PublicDocument.Target.uptime`.
-    ///   - days: its length. The badge names a shorter history instead.
+    ///   - days: the period's length. If the history is shorter, the badge shows the history's length instead.
     public init?(uptimeOf subject: Subject, for period: String, days: Int, in document: PublicDocument) {
         let targets: [PublicDocument.Target] = document.targets.filter(subject.includes)
         guard let first = targets.first else { return nil }
@@ -49,7 +49,7 @@ public struct Badge: Equatable, Sendable {
             (value, colour) = ("unknown", Self.grey)
             return
         }
-        // Rounded down, so that a period with downtime never reads 100.
+        // Round down, so that a period with downtime never shows 100%.
         let hundredths: Int = ratio >= 1 ? 10_000 : min(9_999, Int(max(0, ratio) * 10_000 + 1e-9))
         let covered: Int = targets.map(\.coveredDays).max() ?? 0
         let time: String = covered <= 1 ? "today" : covered < days ? "in \(covered)d" : "in \(period)"
@@ -70,12 +70,12 @@ public struct Badge: Equatable, Sendable {
             """
     }
 
-    /// East Asian characters and emoji are about twice as wide.
+    /// Estimates the text's width in pixels. East Asian characters and emoji are about twice as wide.
     private static func width(of text: String) -> Int { text.unicodeScalars.reduce(12) { $0 + ($1.value < 0x2E80 ? 7 : 13) } }
 
     private static func escaped(_ text: String) -> String {
         text.unicodeScalars.map { scalar -> String in
-            // XML has no way to write these two.
+            // XML cannot represent U+FFFE and U+FFFF.
             if (0xFFFE...0xFFFF).contains(scalar.value) { return "?" }
             return "<>&".unicodeScalars.contains(scalar) ? "&#\(scalar.value);" : String(scalar)
         }.joined()

@@ -2,41 +2,41 @@ public import StatusDocuments
 
 /// All that the public port reveals. It shares no type with the internal documents, so a field added there cannot appear here.
 public struct PublicDocument: Encodable, Equatable, Sendable {
-    /// The node's last view; absent before the first.
+    /// The time of the node's latest view; absent until it has a view.
     public let updatedAt: Timestamp?
-    /// The view is not current. All states are then `unknown`.
+    /// Whether the view is out of date. All states are then `unknown`.
     public let isStale: Bool
     /// For how long after `updatedAt` a reader may take the states for current.
     public let validSeconds: Int
-    /// In dictionary order of group, then title.
+    /// The public targets, in dictionary order of group, then title.
     public let targets: [Target]
-    /// Newest first.
+    /// The operator's notices, newest first.
     public var notices: [Notice] = []
-    /// The operator's.
+    /// The name at the top of the page, from `--web.public-name`.
     public var name: String?
     public var link: String?
-    /// A URL, relative to the page.
+    /// The logo's URL, relative to the page.
     public var logo: String?
 
     public struct Target: Encodable, Equatable, Sendable {
         public var title: String
-        /// Empty without one.
+        /// The target's `quorum_group` label; empty if it has none.
         public var group: String
-        /// It addresses a badge, whatever the title is.
+        /// The target's `quorum_key` label, which selects a badge independently of the title.
         public var key: String?
         public var state: State
-        /// It is up, and works badly. Absent unless the operator shows that.
+        /// Whether the target is up but unreliable, slow or flapping. Absent without `--web.public-degraded`.
         public var isDegraded: Bool?
         public var maintenanceUntil: Timestamp?
-        /// Ascending by start.
+        /// The target's upcoming maintenance, sorted by start.
         public var plannedMaintenance: [Planned] = []
-        /// The ratio by period, such as `30d`. A period without any time up or down is absent.
+        /// The uptime ratio by period, such as `30d`. A period without any time up or down is absent.
         public var uptime: [String: Double] = [:]
-        /// A `Day` for each of 90 UTC days, that of `updatedAt` last.
+        /// One `Day` letter for each of 90 UTC days, ending with the day of `updatedAt`.
         public private(set) var days: String = ""
-        /// Of the same days.
+        /// The downtime on each day of `days`.
         public private(set) var downSeconds: [Int] = []
-        /// Newest first.
+        /// The target's outages, newest first.
         public var outages: [Outage] = []
 
         enum CodingKeys: String, CodingKey {
@@ -49,10 +49,10 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
 
         public init(title: String, group: String, state: State) { (self.title, self.group, self.state) = (title, group, state) }
 
-        /// How many days the history reaches into.
+        /// The number of days since the target's history began, including its first day.
         var coveredDays: Int { days.drop { $0 == Day.none.rawValue }.count }
 
-        /// Appends a day, from its milliseconds. The rules are those of the internal page's bars.
+        /// Appends a day, given the milliseconds spent in each state. The day is classified like the bars of the internal status page.
         public mutating func addDay(up: Int64, down: Int64, maintenance: Int64, noData: Int64) {
             let day: Day =
                 down > 0 ? .down : noData > min(300_000, up + maintenance) ? .noData : maintenance > 0 ? .maintenance : up > 0 ? .up : .none
@@ -61,7 +61,7 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         }
     }
 
-    /// Worst first.
+    /// A target's public state. The cases are ordered from worst to best.
     public enum State: String, Encodable, CaseIterable, Sendable { case down, unknown, maintenance, up }
 
     private enum Day: Character {
@@ -81,9 +81,9 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
 
     public struct Outage: Encodable, Equatable, Sendable {
         public let start: Timestamp
-        /// Absent while it lasts.
+        /// The outage's end; absent while the outage lasts.
         public let end: Timestamp?
-        /// Without maintenance and time without data, as in the days.
+        /// The outage's downtime. Like the daily figures, it excludes maintenance and time without data.
         public let downSeconds: Int
 
         enum CodingKeys: String, CodingKey {
@@ -98,7 +98,7 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
 
     public struct Notice: Encodable, Equatable, Sendable {
         public let text: String
-        /// Of the public target that it is about.
+        /// The title of the public target that the notice is about, if any.
         public let title: String?
         public let start: Timestamp
         public let end: Timestamp?
@@ -121,7 +121,8 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         case validSeconds = "valid_seconds"
     }
 
-    /// The page's pause, a cache's five seconds, the node's own copy, and a slow response.
+    /// How long a view may take to reach the reader. This allows for the page's pause between polls, five seconds in an HTTP cache, the age
+    /// of the node's cached document, and a slow response.
     private static let secondsToReader: Int = 25
 
     /// - Parameter staleAfter: the age at which the node calls its view stale.
@@ -138,5 +139,5 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
     }
 }
 
-/// Rounds up, so that no downtime reads 0.
+/// Converts to seconds, rounding up so that a short downtime never shows as 0.
 private func wholeSeconds(_ milliseconds: Int64) -> Int { Int((max(0, milliseconds) + 999) / 1_000) }

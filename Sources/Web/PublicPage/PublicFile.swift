@@ -12,7 +12,7 @@ public struct PublicFile: Sendable {
         PublicFile(path: "/public.js", contentType: "text/javascript; charset=utf-8", bytes: EmbeddedFile("public.js").bytes),
     ]
 
-    /// The hash is that of the script inside `public.html`.
+    /// The page's `Content-Security-Policy`. Its hash allows the inline script of `public.html`.
     public static let securityPolicy: String =
         "default-src 'none'; script-src 'self' 'sha256-8/51J+T3DthqIAhmBhAZitfrjfXoZKASp6oXMOWHrGg='; style-src 'self'; "
         + "connect-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'"

@@ -6,7 +6,8 @@ import EmbeddedFiles
 package enum RunbookPage {
     package static let html = page(EmbeddedFile("runbooks.md").text)
 
-    /// A whole document from the part of Markdown that the runbooks use: headings, paragraphs, lists of one level, code, and bold text.
+    /// Renders an HTML document from the subset of Markdown that the runbooks use: headings, paragraphs, lists of one level, code, and bold
+    /// text.
     static func page(_ markdown: String) -> String {
         var page = Writer()
         for line in markdown.split(separator: "\n", omittingEmptySubsequences: false) { page.add(line) }
@@ -43,7 +44,8 @@ package enum RunbookPage {
             enter(nil)
             let level = line.prefix { $0 == "#" }.count
             let text = line.dropFirst(level + 1)
-            // Alerts link to the name in lower case, as is usual. The dashboard can only link to the name as it is.
+            // Give the heading two anchors. Alerts link to the usual lower-case name, but the dashboard can only link to the unchanged
+            // name.
             let name = RunbookPage.escaped(String(text).replacing(" ", with: "-")[...])
             body += "<h\(level) id=\"\(name.lowercased())\"><a id=\"\(name)\"></a>\(RunbookPage.inline(text))</h\(level)>\n"
         }

@@ -6,8 +6,8 @@ import EmbeddedFiles
 ///     page.html            // the document
 ///     page.securityPolicy  // goes with it as `Content-Security-Policy`
 ///
-/// `Resources/page.html` names its style sheet and scripts as any page does, so it also works from a folder. They are put into the document
-/// because a node that is short of connections may answer one request and refuse the next.
+/// `Resources/page.html` links to its style sheet and scripts, so it also works from a directory. The served page inlines them, because a
+/// node that is short of connections may respond to one request and refuse the next.
 public struct StatusPage: Sendable {
     /// The document in UTF-8.
     public let html: [UInt8]
@@ -15,9 +15,9 @@ public struct StatusPage: Sendable {
     public let securityPolicy: String
 
     /// - Parameters:
-    ///   - nonce: random letters and digits, different for each answer.
+    ///   - nonce: random letters and digits, different for each response.
     ///   - telemetryPath: where the links to the metrics lead. It begins with `/` and has nothing that HTML must escape.
-    ///   - configuredHeaders: those of `--web.config.file`. They decide who may frame the page, and by default nobody may.
+    ///   - configuredHeaders: the headers from `--web.config.file`. They decide who may frame the page, and by default nobody may.
     public init(nonce: String, telemetryPath: String = "/metrics", configuredHeaders: [(name: String, value: String)] = []) {
         var page = StatusPage.template.joined(separator: nonce)
         if telemetryPath != "/metrics" { page.replace(#"href="metrics""#, with: #"href=".\#(telemetryPath)""#) }
@@ -28,8 +28,9 @@ public struct StatusPage: Sendable {
             """
     }
 
-    /// Browsers ignore `X-Frame-Options` beside `frame-ancestors`. The rest of a configured policy is left out, because it cannot know the
-    /// nonce, and so would block the page's scripts.
+    /// Derives the `frame-ancestors` directive from the configured headers, because browsers ignore `X-Frame-Options` beside
+    /// `frame-ancestors`. The rest of a configured policy is left out, because it cannot know the nonce, and so would block the page's
+    /// scripts.
     private static func framing(_ headers: [(name: String, value: String)]) -> String {
         func value(_ name: String) -> String { headers.first { $0.name.lowercased() == name }?.value ?? "" }
         for directive in value("content-security-policy").split(whereSeparator: ";,".contains) {
@@ -52,7 +53,7 @@ public struct StatusPage: Sendable {
         "list.js", "target.js", "report.js", "planned.js", "findings.js", "silences.js", "strips.js", "timeline.js", "page.js",
     ]
 
-    /// Stands for the nonce; no text of the page contains it.
+    /// The placeholder for the nonce; no text of the page contains it.
     private static let mark = "\u{0}"
 
     private static func inline(_ tag: String, _ name: String) -> String {

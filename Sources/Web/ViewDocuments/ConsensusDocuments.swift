@@ -5,8 +5,8 @@ package import RaftCore
 package import StatusDocuments
 
 extension ReplicaSnapshot {
-    /// Whether a peer responds to this node. No opinion is no response: when one voter returns, the observer withdraws its opinion of the
-    /// other lost ones for a moment.
+    /// Whether a peer responds to this node. A peer of which the observer has no opinion counts as not responding, because when one voter
+    /// returns, the observer briefly withdraws its opinion of the other lost voters.
     package func reaches(_ peer: NodeID) -> Bool {
         MemberStanding.Contact(isLinkUp: peers[peer]?.isUp ?? false, isHeard: observations[peer].map { $0 == .reaching }) == .responds
     }
@@ -26,10 +26,10 @@ extension ToleranceDocument {
 }
 
 extension ElectionDocument {
-    /// Nil while the view does not say why the leader of a term was elected.
+    /// Describes why the leader of a term was elected. Returns nil while the view lacks the cause.
     ///
-    /// - Parameter firstRound: the time of that leader's first round. If a time without a view ends there, the view does not say
-    ///   whether the quorum was lost or the votes were split.
+    /// - Parameter firstRound: the time of that leader's first round. If a period without a view ended then, the text stays general,
+    ///   because the view does not say whether the quorum was lost or the votes were split.
     package init?(of term: Term, in view: ClusterHealthView, firstRound: WallTime?) {
         guard let cause = view.electionCause(in: term) else { return nil }
         let followsGap: Bool = view.unwatched.contains { $0.to == firstRound }
@@ -52,7 +52,8 @@ extension HealingDocument {
     package init?(_ snapshot: ReplicaSnapshot) {
         guard let healing = snapshot.status.healing, let membership = snapshot.status.membership else { return nil }
         func names(_ voters: [NodeID]) -> [String] { voters.map { membership.member($0)?.name ?? $0.description }.sorted() }
-        // A voter that has restarted says nothing until it reaches a majority, so those that do not respond come first.
+        // List only the awaited voters that do not respond, if there are any. The others may merely have restarted, and a restarted voter
+        // says nothing until it reaches a majority.
         let absent: [NodeID] = healing.awaited.filter { !snapshot.reaches($0) }
         let knowsNewest: Bool = absent == healing.awaited && !absent.isEmpty && !healing.hasLeader
         self.init(

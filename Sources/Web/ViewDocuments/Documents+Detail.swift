@@ -4,7 +4,7 @@ package import StatusDocuments
 package import WireFormat
 
 extension Documents {
-    /// - Parameter measurements: of the voters that have responded; nil when none was asked.
+    /// - Parameter measurements: the measurements of the voters that have responded; nil when none was asked.
     package func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?)
         -> TargetDetailDocument
     {

@@ -28,7 +28,7 @@ extension Documents {
 }
 
 extension Target {
-    /// Empty when it lacks the label, as in Prometheus.
+    /// The label's value. As in Prometheus, it is empty if the target lacks the label.
     func value(ofLabel name: String) -> String { label(name) ?? "" }
 }
 

@@ -2,9 +2,9 @@ import ClusterHealth
 import RaftCore
 import StatusDocuments
 
-// What the documents say of an outage that lasts.
+// The parts of the API documents that describe an ongoing outage.
 extension Documents {
-    /// The positions of the targets that wait behind each alert, by the position of its target.
+    /// Maps the position of each alerting target to the positions of the dependent targets that wait behind its alert.
     func dependents(in view: ClusterHealthView) -> [Int: [Int]] {
         guard !view.roster.dependencies.isEmpty else { return [:] }
         let open: OpenOutages = OpenOutages(undecided: view)

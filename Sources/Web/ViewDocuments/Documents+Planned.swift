@@ -3,7 +3,7 @@ import RaftCore
 import StatusDocuments
 
 extension Documents {
-    /// Nil when nothing is planned.
+    /// The planned maintenance within the scope; nil if nothing is planned.
     func plannedMaintenance(_ view: ClusterHealthView, _ scope: TargetScope?) -> [PlannedMaintenanceDocument]? {
         let all: [PlannedMaintenanceDocument] = view.roster.schedule.plans
             .filter { $0.start < $0.end && scope?.includes($0, in: view.roster) != false }.map { document($0, view) }
@@ -31,7 +31,7 @@ extension Documents {
         return item
     }
 
-    /// Such as `targets with env=prod, team=db`.
+    /// Describes the targets that the labels select, such as `targets with env=prod, team=db`.
     package static func title(of labels: [Target.Label]) -> String {
         labels.isEmpty ? "all targets" : "targets with " + labels.map { "\($0.name)=\($0.value)" }.joined(separator: ", ")
     }

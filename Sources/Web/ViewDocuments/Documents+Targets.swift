@@ -4,7 +4,7 @@ import Redaction
 package import StatusDocuments
 
 extension Documents {
-    /// The watched servers of a scope as a whole; nil while none was ever watched.
+    /// Summarises the targets of a scope. Returns nil if the cluster has never had targets.
     ///
     /// - Complexity: O(targets), with a small constant.
     func targetsSummary(_ view: ClusterHealthView, _ scope: TargetScope? = nil) -> TargetsSummaryDocument? {
@@ -41,9 +41,9 @@ extension Documents {
         return summary
     }
 
-    /// The answer to a question about watched servers. Only those that are shown become documents.
+    /// Builds the response to a query for targets. Documents are built only for the targets that are shown.
     ///
-    /// - Parameter age: of the view; nil before the first round.
+    /// - Parameter age: the view's age; nil before the first round.
     package func targets(_ view: ClusterHealthView, _ question: TargetsQuestion, age: Duration?, serveLimit: Duration? = nil)
         -> TargetsDocument
     {
@@ -174,7 +174,7 @@ extension Documents {
         }
     }
 
-    /// The maintenance that all servers with a label have in common.
+    /// The maintenance that all targets with a label have in common.
     private func maintenance(of label: Target.Label, _ view: ClusterHealthView) -> MaintenanceDocument? {
         let roster = view.roster
         let all = roster.maintained.filter { item in
@@ -200,21 +200,21 @@ extension Documents {
     private func document(_ labels: [Target.Label]) -> LabelsDocument { LabelsDocument(labels.map { ($0.name, $0.value) }) }
 }
 
-/// Watched servers that a request asks for.
+/// The parameters of an API request that selects targets.
 package struct TargetsQuestion: Equatable, Sendable {
     package var filter = TargetFilter()
-    /// The label by whose values they are counted; nil to list them.
+    /// The label by whose values the targets are grouped and counted; nil to list single targets.
     var group: String?
-    /// Whether those that went down together are one group instead of many targets.
+    /// Whether targets that went down together are shown as one group.
     var isFolded = false
-    /// The name of the target behind whose alert they wait.
+    /// The name of a parent target. If set, only the targets that wait behind its alert are selected.
     var behind: String?
-    /// The most groups and the most targets in the answer.
+    /// The maximum number of groups, and of targets, in the response.
     var limit = 100
     /// Whether each target comes with its last 24 hours.
     var wantsLastDay: Bool = false
 
-    /// A mistake in a request, in one line.
+    /// An error in a request, in one line.
     package struct Mistake: Error, Equatable {
         package let text: String
     }
@@ -256,7 +256,7 @@ package struct TargetsQuestion: Equatable, Sendable {
         var states: [TargetState] = []
         for name in text.split(separator: ",") {
             switch name {
-            // Those that keep going up and down are up, too.
+            // Flapping targets count as up too.
             case "up": states += [.up, .flapping]
             case "flapping": states.append(.flapping)
             case "down": states.append(.down)
@@ -271,7 +271,7 @@ package struct TargetsQuestion: Equatable, Sendable {
 }
 
 extension TargetState {
-    /// As in `MemberState`, where flapping is no state of its own.
+    /// The state's name in the API. As in `MemberState`, flapping is not a separate state.
     fileprivate var label: String {
         switch self {
         case .down: MemberState.down.label

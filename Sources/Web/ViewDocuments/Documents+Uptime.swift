@@ -3,7 +3,7 @@ import RaftCore
 package import StatusDocuments
 
 extension Documents {
-    /// Nil while the view has no history.
+    /// Builds the uptime report for the selected targets. Returns nil while the view has no history.
     package func uptime(
         _ view: ClusterHealthView, _ question: TargetsQuestion, period: UptimePeriod, order: UptimeOrder = UptimeOrder(),
         listsOutages: Bool = false
@@ -68,20 +68,21 @@ package struct UptimeOrder {
     let key: Key
     let isReversed: Bool
 
-    /// Names ascend. Otherwise the worst is first.
+    /// The sort key. Names sort in ascending order, and uptime and latency sort worst first.
     package enum Key: String, CaseIterable { case uptime, name, latency }
 
     package init(key: Key = .uptime, isReversed: Bool = false) { (self.key, self.isReversed) = (key, isReversed) }
 }
 
-/// Sorts worst first. One without a ratio comes before those that were always up.
+/// The uptime totals of a target, group or node. Sums sort worst first, and a sum without a ratio comes just before those that were always
+/// up.
 private struct Sum: Comparable {
     let name: String
     var totals = UptimeTotals()
     var count = 0
     var title: String?
     var latency: Duration?
-    /// Of a target, in the target set.
+    /// The target's position in the target set; nil for a group or a node.
     var position: Int?
 
     mutating func add(_ more: UptimeTotals) {

@@ -18,7 +18,7 @@ package struct Documents: Sendable {
     }
 
     /// - Parameters:
-    ///   - versions: of the programs of those that this node is connected to.
+    ///   - versions: the program versions of the peers that this node is connected to.
     ///   - scope: nil for all targets.
     package func status(
         _ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool, scope: TargetScope? = nil
@@ -29,9 +29,9 @@ package struct Documents: Sendable {
         return document
     }
 
-    /// Its cost does not grow with the targets.
+    /// Determines the standing of the cluster's members. The cost does not grow with the number of targets.
     ///
-    /// - Parameter emptied: the members in whose place a node with another store responds.
+    /// - Parameter emptied: the members that have lost their store: a node with another store responds instead of each.
     package func standing(_ snapshot: ReplicaSnapshot, emptied: [NodeID] = [], at moment: Moment) -> ClusterStanding {
         var status: StatusDocument = statusOfMembers(snapshot, versions: [:], isReady: snapshot.caughtUp, isServing: false)
         for position in status.peers.indices where emptied.map(\.description).contains(status.peers[position].id) {
@@ -60,7 +60,7 @@ package struct Documents: Sendable {
         return document
     }
 
-    /// The view as this node has it, with its age and without a proof.
+    /// This node's copy of the view, with its age and without a leadership check.
     package func replicatedView(_ snapshot: ReplicaSnapshot, at moment: Moment) -> ViewDocument {
         var document = view(snapshot)
         let age = freshness.age(of: snapshot, at: moment)
@@ -105,7 +105,7 @@ package struct Documents: Sendable {
         ErrorDocument(error: failure.rawValue, message: failure.explanation, leader: leader(snapshot.status))
     }
 
-    /// Whom the node follows, with its name and address as far as the membership tells.
+    /// The leader that this node knows, with its name and web URL if the membership has them.
     package func leader(_ status: RaftStatus) -> LeaderDocument? {
         guard let leader = status.leader else { return nil }
         let member = status.membership?.member(leader)
@@ -136,7 +136,7 @@ package struct Documents: Sendable {
         return item
     }
 
-    /// Nil for one that is over.
+    /// Describes a running maintenance. Returns nil if the maintenance has ended.
     func document(_ maintenance: Membership.Maintenance, _ view: ClusterHealthView) -> MaintenanceDocument? {
         guard let now = view.clusterTime, maintenance.holds(at: now), let end = view.end(of: maintenance) else { return nil }
         return MaintenanceDocument(until: timestamp(end), reason: maintenance.reason)
@@ -154,7 +154,7 @@ package struct Documents: Sendable {
             isUp: row.isUp, since: row.sinceWall.milliseconds > 0 ? since(row, id: id, view) : nil,
             downReason: row.downReason?.label,
             isFlapping: row.flapping, observersReaching: row.observersReaching, transitions: counts,
-            // The last numbers of a member that is down would pass for the present.
+            // Omit the last figures of a member that is down, because they would look current.
             sample: row.isUp == false ? nil : row.sample.map(document), matchIndex: row.isUp == false ? nil : matchIndex(of: id, status),
             maintenance: view.maintenance(of: row).flatMap { document($0, view) })
         member.page = page(of: view.outage(ofMember: id))
@@ -189,7 +189,7 @@ package struct Documents: Sendable {
 }
 
 extension ProofFailure {
-    /// One sentence for people.
+    /// The failure's reason as a human-readable sentence.
     var explanation: String {
         switch self {
         case .notLeader: "this node does not lead"

@@ -6,7 +6,8 @@ import StatusDocuments
 package import WireFormat
 
 extension FallbackSurvey {
-    /// What follows the target's title, such as `fails at 10.0.2.4 (status 503); 1 of 2 addresses works`. Nil when no way fails.
+    /// The words that follow the target's title in a fallback warning, such as `fails at 10.0.2.4 (status 503); 1 of 2 addresses works`.
+    /// Nil if neither an address nor gzip fails.
     package var summary: String? {
         func cause(_ entry: Entry) -> String { Words.failure(entry.problem?.label ?? "") }
         let hosts: [String?] = entries.filter(\.isFailing).compactMap(\.way.hop).map(\.host)
@@ -32,7 +33,7 @@ extension FallbackSurvey {
         }
     }
 
-    /// The target's own host comes first.
+    /// The entries of single addresses, sorted by host and then by address. The target's own host comes first.
     private var byAddress: [(hop: Hop, entry: Entry)] {
         let all: [(hop: Hop, entry: Entry)] = entries.compactMap { entry in entry.way.hop.map { ($0, entry) } }
         return all.sorted { one, other in
@@ -43,6 +44,6 @@ extension FallbackSurvey {
 }
 
 extension Hop {
-    /// Such as `10.0.2.4`, or `10.0.2.4 of www.shop.example` after a redirect.
+    /// The hop as messages name it, such as `10.0.2.4`, or `10.0.2.4 of www.shop.example` after a redirect.
     package var words: String { address.description + (host.map { " of \($0)" } ?? "") }
 }

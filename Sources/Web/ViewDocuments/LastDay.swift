@@ -4,7 +4,7 @@ import StatusDocuments
 extension LastDayDocument {
     private static let slotMilliseconds: Int64 = 30 * 60_000
 
-    /// Nil while the view has no history.
+    /// Describes the target's last 24 hours. Returns nil while the view has no history.
     init?(ofTargetAt position: Int, _ view: ClusterHealthView) {
         guard let ledger = view.uptime?.targets else { return nil }
         let id: UInt64 = UInt64(view.roster.rows[position].id.rawValue)
@@ -15,9 +15,10 @@ extension LastDayDocument {
         self.init(slots: slots, uptime: UptimeTotalsDocument(day))
     }
 
-    /// Halves a period until each part is in one state, because most targets are up all day, and each sum reads their whole history.
+    /// Returns one letter for each slot, oldest first. It halves the range until each part is in one state, because most targets are up all
+    /// day, and each call of `totals` reads the target's whole history.
     ///
-    /// - Parameter range: slot 0 is the newest.
+    /// - Parameter range: the slots to describe. Slot 0 is the newest.
     private static func slots(_ range: Range<Int64>, _ sum: UptimeTotals, totals: (Range<Int64>) -> UptimeTotals) -> String {
         let isUniform: Bool = [sum.up, sum.down, sum.maintenance, sum.noData].contains(Int64(range.count) * slotMilliseconds)
         if range.count == 1 || isUniform || sum.length == 0 { return String(repeating: letter(sum), count: range.count) }
@@ -28,7 +29,8 @@ extension LastDayDocument {
         return slots(middle..<range.upperBound, older, totals: totals) + slots(range.lowerBound..<middle, newer, totals: totals)
     }
 
-    /// Any downtime shows. Missing data shows from a minute on, because each new target begins with some seconds of it.
+    /// The letter of a slot. Any downtime shows. Missing data shows only if it exceeds a minute or the time with data, because each new
+    /// target begins with some seconds without data.
     private static func letter(_ sum: UptimeTotals) -> Character {
         if sum.down > 0 { return sum.down < 60_000 ? "1" : sum.down < 600_000 ? "2" : "3" }
         if sum.noData > min(60_000, max(0, sum.up + sum.maintenance)) { return "n" }

@@ -17,21 +17,21 @@ struct LongestOutages {
 
     /// - Parameters:
     ///   - stored: all outages of the target at a position.
-    ///   - totals: of the period.
+    ///   - totals: the target's uptime totals for the period.
     mutating func add(_ stored: [Outage], of position: Int, totals: UptimeTotals) {
         let within: [Outage] = stored.filter {
             (ages.lowerBound == 0 || age(of: $0.start) > ages.lowerBound) && age(of: $0.end ?? wall) < ages.upperBound
         }
         found += within.map { ($0, position) }
         guard stored.count == Outage.maximumListed else { return }
-        // One that began before the period shows only in the downtime.
+        // Compare the downtime too, because `totals.outages` does not count an outage that began before the period.
         let (begun, down): (Int, Int64) = (
             within.count { age(of: $0.start) <= ages.upperBound }, within.map(\.downMilliseconds).reduce(0, &+)
         )
         if totals.outages > begun || totals.down > down { incompleteTargets += 1 }
     }
 
-    /// Longest first. Targets that were down together for one reason share a row.
+    /// The report's rows, longest outage first. Targets that were down together for one reason share a row.
     func rows(title: (_ position: Int) -> String) -> [UptimeDocument.Outage] {
         var (left, rows): ([(outage: Outage, position: Int)], [UptimeDocument.Outage]) = (found, [])
         while rows.count < Self.maximumRows, let longest = left.max(by: { $0.outage.downMilliseconds < $1.outage.downMilliseconds })?.outage
@@ -45,7 +45,8 @@ struct LongestOutages {
         return rows
     }
 
-    /// Verdicts about one event are some probes apart, which matters less the longer it lasts.
+    /// Whether two outages have the same reason and about the same start and end. Verdicts about one event can be a few probes apart, and
+    /// the tolerance grows with the outage's length.
     private func isTogether(_ outage: Outage, with longest: Outage) -> Bool {
         let tolerance: Int64 = min(max(5_000, longest.downMilliseconds / 10), 60_000)
         let distances: [Int64] = [

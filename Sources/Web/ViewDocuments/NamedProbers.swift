@@ -6,7 +6,8 @@ import StatusDocuments
 // What people are told about the label `quorum_probers`.
 
 extension NamedProbersDocument {
-    /// Nil while no target has the label. Only the losses follow `scope`, because the failure tolerance is the cluster's.
+    /// Returns nil if no target has the label `quorum_probers`. `scope` filters only the losses of probers, because the failure tolerance
+    /// applies to the whole cluster.
     init?(_ view: ClusterHealthView, _ scope: TargetScope, titles: [String]) {
         guard view.roster.hasNamedProbers || view.roster.hasWaitingProbers else { return nil }
         self.init()
@@ -30,9 +31,9 @@ extension NamedProbersDocument {
 }
 
 extension [Target] {
-    /// One line for each of the first probers that these targets name, and that is not among `voters`.
+    /// Returns a warning for each prober that these targets name but that is not among `voters`, up to 20.
     ///
-    /// - Parameter noun: what those are called.
+    /// - Parameter noun: what the warnings call a member of `voters`.
     package func strangeProbers(besides voters: [String], noun: String = "voter") -> [String] {
         var counts: [String: Int] = [:]
         for name in lazy.flatMap({ $0.proberNames ?? [] }) where !voters.contains(name) { counts[name, default: 0] += 1 }

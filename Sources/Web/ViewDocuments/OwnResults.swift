@@ -8,7 +8,7 @@ package protocol OwnResults: Sendable {
 
     /// Why each target's latest probe has failed, from one copy of the results.
     func causes() -> (TargetID) -> PresentCause?
-    /// Which of its checks have no effect, and why; nil when all have one.
+    /// Which of the target's checks have no effect, and why; nil if all are effective.
     func ignoredChecks(of target: Target) -> String?
 
     /// A sentence for each of a target's warnings, as its alert says it.

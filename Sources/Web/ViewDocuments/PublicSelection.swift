@@ -6,14 +6,14 @@ import StatusDocuments
 
 /// The targets that the user has published. This is the only way from the view to the public port.
 package struct PublicSelection {
-    /// Ascending.
+    /// The published targets, sorted by group and then by title.
     private var listed: [(group: DictionaryKey, title: DictionaryKey, position: Int)] = []
     /// Why targets with `quorum_public` are missing, for the log.
     package private(set) var warnings: [String] = []
 
-    /// Bounds the work for each new copy.
+    /// The maximum number of published targets, which bounds the work of building each public document.
     static let maximumTargets: Int = 500
-    /// For each target.
+    /// The maximum number of maintenance plans shown for each target.
     private static let maximumPlans: Int = 3
 
     package init(_ targets: [Target]) {
@@ -37,10 +37,10 @@ package struct PublicSelection {
         }
     }
 
-    /// Nil for a target that is not on the page.
+    /// The target's public title; nil if the target is not on the public page.
     package func title(at position: Int) -> String? { listed.first { $0.position == position }?.title.text }
 
-    /// - Parameter view: the one whose targets were selected.
+    /// - Parameter view: the view whose targets were selected.
     package func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
         guard let time = view.clusterTime, let wall = view.wallTime else {
             return PublicDocument(updatedAt: nil, isStale: true, staleAfter: staleAfter, targets: [])
@@ -77,11 +77,11 @@ package struct PublicSelection {
         return document
     }
 
-    /// When the target is out of maintenance, after all plans that take over from the present one.
+    /// When the target's maintenance ends, including all plans that continue the current maintenance without a gap.
     private static func end(ofMaintenanceUntil present: WallTime, of target: Target, in schedule: MaintenanceSchedule) -> WallTime {
         let exemption: WallTime = schedule.exemption(of: target) ?? WallTime(milliseconds: .min)
         return schedule.plans.reduce(present) { end, plan in
-            // The present end is rounded down to a second.
+            // Allow a gap of less than a second, because the current maintenance's end is rounded down to a second.
             guard plan.end > max(end, plan.start), plan.start > exemption, plan.start.milliseconds &- end.milliseconds < 1_000 else {
                 return end
             }

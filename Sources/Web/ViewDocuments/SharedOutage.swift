@@ -2,19 +2,19 @@ import ClusterHealth
 
 /// The targets of a group that went down at about the same time for the same cause, so that one row can stand for them.
 struct SharedOutage {
-    /// In the target set.
+    /// The targets' positions in the target set.
     let positions: [Int]
     let since: WallTime
-    /// The most frequent first.
+    /// The reasons why the targets are down, the most frequent first.
     let reasons: [String]
 
     static let fewest = 3
-    /// A target with a longer interval may be that much later.
+    /// How far from the median time a target may have gone down. A longer probe interval replaces this limit.
     private static let spreadMilliseconds: UInt32 = 60_000
-    /// One cause, because the machines of a dead rack show a mix of these.
+    /// These problems count as one cause, because the machines of a dead rack show a mix of them.
     private static let noResponse: [TargetProblem.Kind] = [.silent, .unreachable, .refused, .closed]
 
-    /// The largest one among targets that are down; nil when too few have anything in common.
+    /// Finds the largest shared outage among targets that are down; nil when too few have anything in common.
     init?(among down: [Int], in view: ClusterHealthView) {
         let roster: Roster = view.roster
         let byCause = Dictionary(grouping: down) { position in

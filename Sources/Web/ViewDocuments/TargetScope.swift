@@ -3,7 +3,7 @@ package import ClusterHealth
 /// The targets that a status is about: all of them, or those with some labels, such as one team's.
 package struct TargetScope {
     let labels: [Target.Label]
-    /// In the target set, ascending.
+    /// The positions of the scope's targets in the target set, in ascending order.
     let positions: [Int]
 
     package init(_ labels: [Target.Label], in roster: Roster) {
@@ -12,23 +12,23 @@ package struct TargetScope {
         positions = labels.isEmpty ? Array(roster.targets.indices) : roster.targets.indices.filter { selector.matches(roster.targets[$0]) }
     }
 
-    /// Such as `env=prod, team=db`; nil for all targets.
+    /// The scope's labels as text, such as `env=prod, team=db`; nil for all targets.
     var words: String? { labels.isEmpty ? nil : labels.map { "\($0.name)=\($0.value)" }.joined(separator: ", ") }
 
     func contains(_ position: Int) -> Bool { labels.isEmpty || positions.position(of: position) != nil }
 
-    /// The names of its targets and of all members; nil when it leaves out nobody.
+    /// The names of the scope's targets and of all members; nil if the scope has no labels, and so includes everything.
     package func names(in view: ClusterHealthView) -> Set<String>? {
         labels.isEmpty ? nil : Set(positions.map { view.roster.targets[$0].name } + view.rows.map { $1.name })
     }
 
-    /// A member's maintenance concerns everybody.
+    /// Whether a maintenance plan concerns this scope. A member's maintenance concerns every scope.
     func includes(_ plan: MaintenancePlan, in roster: Roster) -> Bool {
         if case .member = plan.subject { return true }
         return labels.isEmpty || positions.contains { plan.covers(roster.targets[$0]) }
     }
 
-    /// What its targets that are down have in common, counted among its targets alone.
+    /// The label groups that explain which targets of the scope are down. Each group counts only targets within the scope.
     func explanation(_ overview: RosterOverview) -> [TargetGroup] {
         let all: [TargetGroup] = overview.explanation
         guard !labels.isEmpty, let name = all.first?.label.name else { return all }

@@ -6,10 +6,10 @@ import WatchList
 
 /// What people call the targets: the label `quorum_title`, else the name that the user chose, else the masked address.
 package struct TargetTitles: Sendable {
-    /// At the positions of the targets.
+    /// The titles, in the order of the target set.
     package private(set) var all: [String]
     fileprivate var targets: [Target]
-    /// Of those whose title differs from their name.
+    /// The titles by target name, only for targets whose title differs from their name.
     private var byName: [String: String] = [:]
 
     private static let maximumSuggestions: Int = 5
@@ -34,10 +34,10 @@ package struct TargetTitles: Sendable {
         for (target, title) in zip(targets, all) where title != target.name { byName[target.name] = title }
     }
 
-    /// The name itself for a target that has left.
+    /// The title of the named target, or the name itself if the target has been removed.
     package func title(of name: String) -> String { byName[name] ?? name }
 
-    /// Nil when the name says the same.
+    /// The target's title; nil if it equals the target's name.
     func title(at position: Int) -> String? { all[position] == targets[position].name ? nil : all[position] }
 
     /// The targets that a text may mean: by name, else by title, else by a name or an address without its suffix or scheme.
@@ -58,8 +58,8 @@ package struct TargetTitles: Sendable {
         }
     }
 
-    /// The same, and a renamed target also by the name that its alert has. That name outlasts the alert for as long as the history
-    /// keeps the closed page, so that `maintenance off` takes what `maintenance on` took.
+    /// Like `positions(meantBy:)`, but also finds a renamed target by the former name in its alert. That name works for as long as the
+    /// history keeps the closed page, so that `maintenance off` accepts the name that `maintenance on` accepted.
     package func positions(meantBy text: String, in view: ClusterHealthView) -> [Int] {
         let meant: [Int] = positions(meantBy: text)
         if meant.contains(where: { targets[$0].name == text }) { return meant }
@@ -73,7 +73,7 @@ package struct TargetTitles: Sendable {
         return view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: closed.owner))).map { [$0] } ?? []
     }
 
-    /// Why a text that fits these targets is refused; nil for fewer than two.
+    /// The error message for a text that matches several targets; nil for fewer than two matches.
     package func ambiguity(of text: String, _ positions: [Int]) -> String? {
         guard positions.count > 1 else { return nil }
         let shown: [String] = positions.map { all[$0] }.sorted().prefix(Self.maximumSuggestions).map { "\"\($0)\"" }
@@ -81,7 +81,7 @@ package struct TargetTitles: Sendable {
         return "\"\(Redaction.text(text))\" fits \(positions.count) targets; did you mean \((shown + more).joined(separator: " or "))?"
     }
 
-    /// What to try for a text that fits nothing: the titles that contain it or differ in one spot, and else the list.
+    /// Advice for a text that matches no target. It suggests titles that begin with the text or differ in one spot, or else `watch list`.
     ///
     /// - Parameter members: the nodes' names.
     /// - Complexity: linear in the titles, because anybody who reaches the web port can ask.
@@ -97,7 +97,7 @@ package struct TargetTitles: Sendable {
         return shown.isEmpty ? "'quorum-exporter watch list' shows the targets" : "did you mean \(shown.joined(separator: " or "))?"
     }
 
-    /// The longer of the parts that are left without the common beginning and end.
+    /// Measures how much two texts differ: the length of the longer one without their common prefix and suffix.
     private static func gap(_ first: [UInt8], _ second: [UInt8]) -> Int {
         let head: Int = zip(first, second).prefix { $0 == $1 }.count
         let tail: Int = zip(first.dropFirst(head).reversed(), second.dropFirst(head).reversed()).prefix { $0 == $1 }.count

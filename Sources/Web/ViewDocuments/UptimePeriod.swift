@@ -2,12 +2,12 @@ package import ClusterHealth
 import RaftCore
 package import StatusDocuments
 
-/// The time that `/api/v1/uptime` adds up.
+/// The period that `/api/v1/uptime` reports on.
 package enum UptimePeriod {
     case last(UptimeWindow)
     case days(ReportDays)
 
-    /// - Parameter value: of a name in the query.
+    /// - Parameter value: returns the value of the named query parameter.
     package init(query value: (String) -> String?) throws(TargetsQuestion.Mistake) {
         let days: ReportDays?
         do {
@@ -33,7 +33,7 @@ package enum UptimePeriod {
         case .last(let window): return 0..<window.milliseconds
         case .days(let days):
             let (now, day): (Timestamp, Int64) = (Timestamp(milliseconds: max(0, wall.milliseconds)), ReportDays.dayMilliseconds)
-            // Only these days are exact for every target.
+            // Limit the period to the recent UTC days for which the history of every target is exact.
             let kept: Int64 = now.milliseconds % day + UptimeWindow.quarter.milliseconds - day
             let youngest: Int64 = now.milliseconds - days.lastDay(now: now).milliseconds - day
             return (youngest..<now.milliseconds - days.start.milliseconds).clamped(to: 0..<kept)
@@ -42,12 +42,12 @@ package enum UptimePeriod {
 
     /// Names the period in a document.
     ///
-    /// - Parameter covered: milliseconds of it that the longest history has; nil when nothing matches.
+    /// - Parameter covered: how many milliseconds of the period the longest history covers; nil when nothing matches.
     func describe(in document: inout UptimeDocument, covered: Int64?, at wall: WallTime) {
         let (length, whole): (Int64, Int64)
         switch self {
         case .last(let window):
-            // History is kept in steps, so a whole period may lack a little.
+            // The history is kept in steps and may fall slightly short, so 95% counts as the whole period.
             (document.window, length, whole) = (window.rawValue, window.milliseconds, window.milliseconds * 95 / 100)
         case .days(let days):
             let last: Timestamp = days.lastDay(now: Timestamp(milliseconds: wall.milliseconds))

@@ -2,7 +2,7 @@ import ClusterHealth
 package import NodeReplica
 import RaftCore
 
-/// Decides whether a node's copy of the view is the present, for the API, the public page, `/probe` and the alerts.
+/// Decides whether a node's copy of the view is current, for the API, the public page, `/probe` and the alerts.
 package struct ViewFreshness: Sendable {
     package let startedAt: Moment
     private let staleAfter: Duration
@@ -15,13 +15,13 @@ package struct ViewFreshness: Sendable {
         (self.startedAt, self.staleAfter, self.startPatience) = (startedAt, staleAfter, startPatience)
     }
 
-    /// Whether the node is still on its way to its first leader, and no longer than usual.
+    /// Whether the node has not caught up with a leader yet, and is still within the time allowed for a start.
     package func isStarting(_ snapshot: ReplicaSnapshot, at moment: Moment) -> Bool {
         !snapshot.caughtUp && moment.monotonic - startedAt.monotonic < startPatience
     }
 
-    /// Rounds that are only applied again after a start may be old, whenever they arrived here. Until the node has caught up, the wall
-    /// clock of the round's leader tells.
+    /// The age of the node's view. Rounds that are replayed after a start may be old however recently they arrived. So until the node has
+    /// caught up, the age is measured from the wall time at which the leader proposed the round.
     package func age(of snapshot: ReplicaSnapshot, at moment: Moment) -> Duration? {
         guard let proposedAt = snapshot.view.wallTime else { return nil }
         if snapshot.caughtUp, let arrivedAt = snapshot.lastRoundAt { return max(.zero, moment.monotonic - arrivedAt) }
@@ -36,6 +36,6 @@ package struct ViewFreshness: Sendable {
 
     package func isStale(_ age: Duration?, serveLimit: Duration?) -> Bool { age.map { $0 > maximumAge(serveLimit: serveLimit) } ?? true }
 
-    /// A leader's copy is current for as long as it serves it on `/metrics`.
+    /// The age above which the view is stale. A leader's view is current for as long as the leader serves it on `/metrics`.
     package func maximumAge(serveLimit: Duration?) -> Duration { max(staleAfter, serveLimit ?? .zero) }
 }

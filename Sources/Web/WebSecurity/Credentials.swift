@@ -5,7 +5,7 @@ struct Credentials: Equatable {
     let name: String
     let password: [UInt8]
 
-    /// Nil when a header's value holds none.
+    /// Parses an `Authorization` header. Returns nil unless it has well-formed `Basic` credentials.
     init?(_ authorization: String) {
         let words = authorization.split(separator: " ", maxSplits: 1)
         guard words.count == 2, words[0].lowercased() == "basic", let data = Data(base64Encoded: String(words[1])) else { return nil }

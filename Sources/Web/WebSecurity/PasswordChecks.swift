@@ -9,10 +9,10 @@ final class PasswordChecks: Sendable {
     /// For each right password that was given: the user, the bcrypt hash, and a quick, salted hash of the password.
     private let known = Mutex<Set<String>>([])
     private let quickSetting: String
-    /// bcrypt would hold one of the few threads that run tasks.
+    /// The queue on which bcrypt runs, because it would otherwise block one of the few threads that run tasks.
     private let hashing: DispatchQueue = DispatchQueue(label: "passwords")
 
-    /// More than there are users can only come from passwords that were changed.
+    /// The size limit of `known`. Only changed passwords can give it more entries than there are users.
     private static let maximumKnown = 1_000
 
     init() {
@@ -48,7 +48,7 @@ final class PasswordChecks: Sendable {
 
     private func isKnown(_ mark: String) -> Bool { known.withLock { $0.contains(mark) } }
 
-    /// Nil when the server stops.
+    /// Whether the password matches the bcrypt hash. Returns nil if the task is cancelled because the server stops.
     private func isRight(_ password: [UInt8], _ hash: String) async -> Bool? {
         guard !Task.isCancelled else { return nil }
         return await withCheckedContinuation { continuation in
@@ -56,6 +56,6 @@ final class PasswordChecks: Sendable {
         }
     }
 
-    /// The two digits in `$2y$10$…`.
+    /// The cost of a bcrypt hash: the two digits `10` in `$2y$10$…`.
     private static func cost(_ hash: String) -> Substring { hash.dropFirst(4).prefix(2) }
 }

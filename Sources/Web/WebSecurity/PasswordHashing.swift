@@ -7,9 +7,9 @@ enum PasswordHashing {
 
     /// Hashes a password.
     /// - Parameter setting: the method, its cost and a salt; a whole hash will do.
-    /// - Returns: nil when the system refuses the setting or the password, which can have 511 bytes.
+    /// - Returns: nil when the system refuses the setting or the password, which can have at most 511 bytes.
     static func hash(_ password: [UInt8], setting: String) -> String? {
-        // The system would read it only up to a zero byte, and take the rest for right.
+        // Refuse a password with a zero byte, because libcrypt would ignore everything after that byte.
         guard !password.contains(0) else { return nil }
         let phrase = password.map { CChar(bitPattern: $0) } + [0]
         var memory = [UInt8](repeating: 0, count: memoryBytes)

@@ -13,7 +13,7 @@ public struct ServerTLS: Sendable {
         do { context = try TLSContext(Self.settings(tls)) } catch { throw Self.mistake(error, in: tls) }
         do {
             let chain = try CertificateDescription.all(in: String(decoding: tls.certificate.bytes, as: UTF8.self))
-            // ACME clients renew 30 days ahead, and that must not warn.
+            // Warn only 14 days ahead, because ACME clients normally renew 30 days before the expiry.
             term = CertificateTerm(chain: chain, warningDays: 14)
         } catch {
             throw Self.mistake(.noCertificate, in: tls)
@@ -21,12 +21,13 @@ public struct ServerTLS: Sendable {
         allowedClientNames = tls.allowedClientNames
     }
 
-    /// Whether a client has a name of `client_allowed_sans`, or needs none. Ask after each handshake, before any request counts.
+    /// Whether the client's certificate has a name from `client_allowed_sans`, or that list is unset. Call this after each handshake,
+    /// before handling any request.
     /// - Parameter clientCertificate: in DER; nil when the client has shown none.
     public func admits(clientCertificate: @autoclosure () -> [UInt8]?) -> Bool {
         guard !allowedClientNames.isEmpty else { return true }
         guard let certificate = clientCertificate() else { return false }
-        // By bytes, because Swift's strings are equal in all their Unicode spellings.
+        // Compare bytes, because Swift treats different Unicode spellings of a string as equal.
         return AlternativeName.all(inDER: certificate).contains { name in
             allowedClientNames.contains { $0.utf8.elementsEqual(name.text.utf8) }
         }
@@ -39,7 +40,7 @@ public struct ServerTLS: Sendable {
         settings.authorities = tls.clientAuthority?.bytes
         settings.trustsIntermediates = true
         settings.peerCertificates = peerCertificates(tls.clientCertificates)
-        // The suites of TLS 1.3 cannot be chosen. Whoever lists only those wants no older version.
+        // The suites of TLS 1.3 cannot be chosen. A list with only such suites turns the older versions off.
         settings.cipherSuites = tls.cipherSuites.filter { $0.contains("_WITH_") }
         settings.minimumVersion = settings.cipherSuites.isEmpty && !tls.cipherSuites.isEmpty ? .tls13 : version(tls.minimumVersion)
         settings.maximumVersion = version(tls.maximumVersion)

@@ -1,16 +1,16 @@
 import Glibc
 import Synchronization
 
-/// Lets one in at a time, in an order in which nobody can keep others out.
+/// A fair queue for password checks. It runs one check at a time, in an order in which no host can starve the others.
 ///
 ///     guard await turns.enter(host) else { return busy }
 ///     let isRight = check()
 ///     turns.leave(host, hasFailed: !isRight)
 ///
-/// 1. Hosts that have not failed come first. So a first login waits for the check under way and for other first ones, whatever those do
-///    that try one password after the other.
-/// 2. Among the others, hosts take turns. A host with many questions waits behind its own.
-/// 3. When all places are taken, somebody of the host with the most of them gives way.
+/// 1. Hosts without a failed check come first. So a first login waits only for the check in flight and for other such hosts, even while an
+///    attacker tries one password after another.
+/// 2. Within each of the two classes, hosts take turns. A host with many requests waits behind its own requests.
+/// 3. When the queue is full, a waiting request is evicted: failed hosts lose one first, and then the host with the most requests.
 final class Turns: Sendable {
     fileprivate struct Visitor {
         let host: String
@@ -22,12 +22,12 @@ final class Turns: Sendable {
         var isTaken = false
         var round = 0
         var waiting: [Visitor] = []
-        /// Hosts whose last answer was wrong, each with the number of that failure.
+        /// The hosts whose last password was wrong, each with the sequence number of that failure.
         var failed: [String: Int] = [:]
         var failures = 0
     }
 
-    /// How far back a host stands when places are given away; the greatest gives way.
+    /// Ranks hosts for eviction from a full queue. The host with the greatest value loses a waiting request.
     fileprivate struct Claim: Comparable {
         let hasFailed: Bool
         let waiting: Int
@@ -39,13 +39,14 @@ final class Turns: Sendable {
 
     private let state = Mutex(State())
 
-    /// The most that wait, of all hosts and of one.
+    /// The maximum number of waiting requests from all hosts together.
     static let maximum = 64
     static let maximumOfOneHost = 16
-    /// Failed hosts that are remembered. A failure takes the time of a check, so that many of them take minutes to forget one.
+    /// The maximum number of failed hosts to remember. Each failure costs a password check, so pushing a host out of this list takes
+    /// minutes.
     static let maximumFailed = 4_096
 
-    /// Returns when it is this one's turn, which ends with `leave`. `false` when too many wait.
+    /// Waits for the caller's turn, which the caller must end with `leave`. Returns `false` if too many requests wait.
     func enter(_ address: String) async -> Bool {
         let host = Turns.host(address)
         return await withCheckedContinuation { continuation in
@@ -70,9 +71,9 @@ final class Turns: Sendable {
         }
     }
 
-    /// Lets the next one in.
+    /// Ends the caller's turn, and starts that of the next waiting request.
     ///
-    /// - Parameter hasFailed: whether the answer was wrong; nil when nothing was found out.
+    /// - Parameter hasFailed: whether the password was wrong; nil if it was not checked.
     func leave(_ address: String, hasFailed: Bool?) {
         let next: Visitor? = state.withLock { state in
             if let hasFailed { state.note(Turns.host(address), hasFailed: hasFailed) }
@@ -81,14 +82,13 @@ final class Turns: Sendable {
         next?.enter.resume(returning: true)
     }
 
-    /// How many wait.
     var waitingCount: Int { state.withLock { $0.waiting.count } }
 
-    /// The part of an address that its owner cannot choose: whoever has an IPv6 address has the 2^64 beside it, too.
+    /// The part of an address that identifies a host. For IPv6 this is the /64 prefix, because its owner can choose any address within it.
     static func host(_ address: String) -> String {
         var bytes = [UInt8](repeating: 0, count: 16)
         guard address.contains(":"), unsafe inet_pton(AF_INET6, address, &bytes) == 1 else { return address }
-        // An IPv4 address as a socket for both shows it.
+        // Keep an IPv4-mapped address whole. A dual-stack socket reports IPv4 clients in that form.
         guard bytes.prefix(12) != [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF] else { return address }
         return bytes.prefix(8).map { String($0, radix: 16) }.joined(separator: ":")
     }
@@ -109,7 +109,8 @@ extension Turns.State {
         return next
     }
 
-    /// Takes a place from the host with the greatest claim; nil when it is not greater than this one.
+    /// Removes and returns the newest waiting request of the host with the greatest `Claim`. Returns nil unless that claim exceeds
+    /// `newcomer`.
     mutating func makeRoom(for newcomer: Turns.Claim) -> CheckedContinuation<Bool, Never>? {
         let counts = waiting.reduce(into: [:]) { counts, visitor in counts[visitor.host, default: 0] += 1 }
         let claims = counts.map { host, count in (host: host, claim: Turns.Claim(hasFailed: failed[host] != nil, waiting: count)) }

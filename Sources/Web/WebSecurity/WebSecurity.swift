@@ -29,10 +29,10 @@ public final class WebSecurity: Sendable {
     /// - Throws: what is wrong with the certificates, with the line that names them.
     public init(_ file: WebFile) throws(ConfigurationMistakes) { settings = Mutex(try Settings(file)) }
 
-    /// The file, for messages.
+    /// The path of the web configuration file, for messages.
     public var path: String { settings.withLock { $0.file.path } }
 
-    /// For the next connection; nil without TLS.
+    /// The TLS settings for new connections; nil without TLS.
     public var tls: ServerTLS? { settings.withLock { $0.tls } }
 
     /// When clients stop accepting the port's certificate, in seconds since 1970; nil without TLS.
@@ -41,14 +41,14 @@ public final class WebSecurity: Sendable {
 
     public var hasPassword: Bool { settings.withLock { !$0.file.users.isEmpty } }
 
-    /// Further headers of every answer.
+    /// Additional headers for every response.
     public var headers: [(name: String, value: String)] {
         settings.withLock { $0.file.headers }.map { (name: $0.name, value: $0.value) }
     }
 
     /// Reads the file and its certificates again. Connections that are open keep the former ones.
     /// - Returns: whether anything has changed.
-    /// - Throws: all mistakes; then the former settings stay in force.
+    /// - Throws: all errors in the file. The former settings then stay active.
     @discardableResult
     public func reload() throws(ConfigurationMistakes) -> Bool {
         let former = settings.withLock { $0.file }
@@ -61,7 +61,7 @@ public final class WebSecurity: Sendable {
         guard former.users.isEmpty || !file.users.isEmpty else {
             throw ConfigurationMistakes(lines: ["\(file.path): it has no passwords any more; turning them off needs a restart"])
         }
-        // A warning is only logged at the start.
+        // Refuse a reload in which an empty value turns off a client check, because warnings are logged only at startup.
         let checksOtherwise =
             file.tls?.clientCertificates != former.tls?.clientCertificates || file.tls?.allowedClientNames != former.tls?.allowedClientNames
         if checksOtherwise, let warning = file.clientWarning {
@@ -83,8 +83,8 @@ public final class WebSecurity: Sendable {
 
     /// Checks the name and password of a request.
     /// - Parameters:
-    ///   - authorization: the header of that name.
-    ///   - host: the client's, since hosts take turns.
+    ///   - authorization: the value of the `Authorization` header.
+    ///   - host: the client's host, because hosts take turns at password checks.
     public func admission(authorization: String?, host: String) async -> Admission {
         let users = settings.withLock { $0.file.users }
         guard !users.isEmpty else { return .granted }
