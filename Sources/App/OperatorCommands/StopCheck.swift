@@ -30,7 +30,7 @@ struct StopVerdict: Encodable, Equatable {
     }
 }
 
-/// Decides `members can-stop`. Gives `QuorumReach` the members' standing as one node sees it.
+/// Decides for `members can-stop` whether the quorum survives without a member, from the faults that one node reports.
 struct StopCheck {
     private let status: StatusDocument
     private let view: ViewDocument

@@ -50,7 +50,7 @@ public struct WindowFile: Sendable {
         windows = try sections.map { section throws(OptionError) in try Self.window(section, zone: zone) }
         try root.rejectUnknownKeys()
         var checksum: WordChecksum = WordChecksum(purpose: 0x7769_6e64_6f77)
-        // Hash the label values separately, because `root.settings` omits labels whose names suggest a secret.
+        // Hash the label values separately, because `root.settings` hides the value of a label named like a secret, such as `key`.
         for line in root.settings + windows.flatMap(\.labels).map(\.value) { checksum.add(Array(line.utf8)) }
         digest = checksum.value
         for (section, window) in zip(sections, windows) {

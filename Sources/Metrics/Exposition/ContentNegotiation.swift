@@ -39,7 +39,7 @@ extension TextFormat {
             (one.weight, one.specificity) < (other.weight, other.specificity)
         }
 
-        /// 0 when the range does not name the format, up to 4 when it names its version.
+        /// How closely a media range of the `Accept` header matches the format: from 0 (no match) to 4 (same type and version).
         private static func specificity(of range: HeaderElement, for format: TextFormat) -> Int {
             let ours = format.mediaType
             let version = range.parameters.first { $0.name == "version" }?.value

@@ -93,7 +93,7 @@ struct CachedName {
         return true
     }
 
-    /// Call it when a lookup goes to the name servers.
+    /// Chooses the queries that take the place of a whole search. Call this when a lookup goes to the name servers.
     /// - Parameter candidates: the names of a whole search, in order.
     /// - Returns: nil if a whole search is due.
     mutating func shortcut(among candidates: [String], budget: inout SearchBudget) -> NameLookup.Shortcut? {

@@ -91,7 +91,7 @@ struct NameServers: NameQueries {
     private func endOfWait(for index: Int, in query: Query, holding reply: Reply) -> Int64 {
         let sentAt: Int64 = query.attempts[index].sentAt
         switch (query.known, reply.isFound) {
-        // Do not wait, because probes have no cached address to use meanwhile.
+        // Accept the later server's addresses at once, because probes have no cached address to use while waiting.
         case (.nothing, true): return sentAt
         // Wait the whole timeout, because this reply would take the target down. A server that looks dead may only have dropped the queries
         // for one broken zone.

@@ -58,7 +58,7 @@ public struct ResponseBody {
         if !hasBacklog { compressed = [] }
     }
 
-    /// After `step` has thrown, takes what it had decompressed before the damage.
+    /// Adds the bytes that were decompressed before the corrupt data to the body. Call this after `step` has thrown.
     mutating func salvage() { accept(inflater?.salvaged ?? []) }
 
     /// Counts the bytes even if there is no memory to keep them, because an endless body must fail whatever other probes do.

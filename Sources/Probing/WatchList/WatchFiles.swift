@@ -41,7 +41,7 @@ public struct WatchFiles: Equatable, Sendable {
 /// A list that can be used.
 public struct WatchedServers: Equatable, Sendable {
     public let list: TargetList
-    /// The first warnings of each level.
+    /// The warnings about the list, limited to the first `NoteLines.maximumLines` of each `Remark.Level`.
     public let remarks: [Remark]
     /// The number of findings, including those that `remarks` leaves out.
     public let findingCount: Int
