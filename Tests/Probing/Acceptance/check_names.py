@@ -179,11 +179,12 @@ TABLE = {
     "the host is unreachable": Situation(filtering("reject with icmp type host-unreachable")),
     "the route is gone": Situation(lambda scene: ip("address flush dev site")),
     "the name vanishes": Situation(serving({}), limits=(1100, 920)),
-    "the name returns": Situation(serving({}), returns=True, return_limit=22, limits=(1100, 850)),
+    "the name returns": Situation(serving({}), returns=True, return_limit=15, limits=(1100, 850)),
     "the name returns in another domain": Situation(serving({}), returns=True, repair=MOVED, return_limit=22, limits=(1200, 850)),
     "one of 100 refusing names moves": Situation(REFUSING, **BESIDE_FORMER),
     "one of 100 vanished names moves": Situation(serving({}), **ONE_OF_100),
-    "one of 100 moves at an interval of 10 s": Situation(REFUSING, labels={"__watch_interval__": "10s"}, **BESIDE_FORMER),
+    "one of 100 moves at an interval of 10 s": Situation(
+        REFUSING, labels={"__watch_interval__": "10s"}, **BESIDE_FORMER | {"return_limit": 27}),
     "one of 100 moves late in a hold of 5 minutes": Situation(serving({}), hold=300, outage=285, **ONE_OF_100),
     "one of 100 moves, with that hold and the full rules": Situation(REFUSING, hold=300, has_full_rules=True, **BESIDE_FORMER),
     "names vanish, with that hold and the full rules": Situation(
