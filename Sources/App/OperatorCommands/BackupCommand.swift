@@ -7,7 +7,8 @@ import StatusDocuments
 public struct BackupCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "backup", abstract: "Writes a consistent copy of the cluster's data.",
-        discussion: "Run this on any running node. 'quorum-exporter recover --from FILE' starts a cluster from the copy.")
+        discussion: "Run this on any node. If that node is stopped, add --stored. "
+            + "'quorum-exporter recover --from FILE' starts a cluster from the copy.")
 
     @Argument(help: "The file to write, or - for standard output. An earlier backup is replaced once the new one is complete.") var file:
         String
