@@ -107,8 +107,8 @@ def test_fifty_quiet_servers_that_return_with_a_greeting_can_write_it(cleanup, t
     quiet = cleanup.enter_context(ExitStack())
     listen(quiet, "tcp")
     (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"{site.address}:8000"], "labels": {"member": one}} for one in names]))
-    node = Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", "--watch.interval=1s", "--watch.reset-connections", names="a",
-                   launcher=lambda _: prober.launcher, hosts=[prober.address])
+    node = Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", "--watch.interval=1s", "--watch.reset-connections",
+                   names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
 
     def are_reset():
         assert table.states()[8000]["CLOSE"] >= 100
