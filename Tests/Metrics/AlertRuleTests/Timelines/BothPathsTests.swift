@@ -158,7 +158,7 @@ struct BothPathsTests {
             Repository.paths(below: "Sources/" + $0, ending: ".swift")
         }
         let settings: Set<Substring> = Set(try paths.flatMap { try Repository.text($0).matches(of: #/"(quorum_\w+)"/#).map(\.1) })
-            .union([Target.probersLabel[...], Dependencies.label[...]])
+            .union([Target.probersLabel[...], Dependencies.label[...], OwnHolds.label[...]])
         let lists = try Repository.text("rules/quorum.rules.yml").matches(of: #/group_left \((\s+quorum_title[^)]+)\)/#)
         #expect(lists.map { Set($0.1.matches(of: #/\w+/#).map(\.0)) } == [settings, settings])
     }
