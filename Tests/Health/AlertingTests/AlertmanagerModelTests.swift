@@ -133,10 +133,8 @@ struct AlertmanagerModelTests {
         ]
         (process.currentDirectoryURL, process.standardError) = (folder, try FileHandle(forWritingTo: log))
         try process.run()
-        defer {
-            kill(process.processIdentifier, SIGKILL)
-            process.waitUntilExit()
-        }
+        // Foundation reaps all children on one thread, which can block on a server that still runs. So nothing here waits for an exit.
+        defer { kill(process.processIdentifier, SIGKILL) }
         for _ in 0..<6_000 where process.isRunning {
             if let match = try String(contentsOf: log, encoding: .utf8).firstMatch(of: #/Listening on" address=(\S+)\s/#) {
                 return try body("http://\(match.1)/api/v2/alerts")
@@ -151,7 +149,6 @@ struct AlertmanagerModelTests {
         process.executableURL = URL(filePath: try #require(Programs.path(of: "curl")))
         (process.arguments, process.standardOutput) = (["--silent", "--noproxy", "*", "--max-time", "600"] + arguments, output)
         try process.run()
-        defer { process.waitUntilExit() }
         return try output.fileHandleForReading.readToEnd() ?? Data()
     }
 }
