@@ -1,5 +1,6 @@
 """The scripts `recover` and `update` lose no data when their user or kubectl goes wrong. For `make test-kubernetes`."""
 
+import json
 import os
 import re
 import subprocess
@@ -198,6 +199,41 @@ def test_no_store_is_given_up_for_a_failing_helper_or_an_abandoned_recovery(site
     assert "has a store again" in refusal
     site.run(re.search(r"(?m)^    (kubectl .*)", refusal)[1])
     assert f"from the store of {pod(1)}" in site.run(SURVIVOR, status=1, answer="n\n") and state(site) == before
+
+
+def test_stores_on_cordoned_and_tainted_workers_are_saved(site, kubernetes, cleanup):
+    install_with_data(site)
+    cordoned, tainted = site.worker(1), site.worker(2)
+    site.run(f"{STOP}\nkubectl cordon {cordoned}; kubectl taint node {tainted} repair:NoSchedule")
+    cleanup.callback(site.run, f"kubectl uncordon {cordoned}")
+    before = state(site)
+    refusal = site.run(SURVIVOR, status=1, answer="y\n")
+    site.run(f"kubectl taint node {tainted} repair-")
+    assert [file.stem for file in saved(refusal)] == list(map(pod, range(3))) and "no pod can be scheduled" in refusal
+    restore = f"packaging/kubernetes/recover quorum {re.search('--from .*', refusal)[0]} --yes"
+    with site.wrapped_kubectl('[[ $* != *" persistentvolume/"* ]] || set -- --as nobody "$@"'):
+        assert "its worker cannot be looked up" in site.run(restore, status=1)
+    assert state(site) == before
+
+    kubernetes.have_workers(4)
+    assert len(saved(site.run(restore))) == 3
+    site.wait_until_whole(KEPT)
+
+
+def test_a_hung_exec_stops_a_recovery_and_an_unused_claim_stops_no_update(site, cleanup):
+    install(site)
+    with site.wrapped_kubectl('[[ $* != *" exec "* ]] || exec sleep 3600'):
+        assert "kubectl exec has timed out" in site.run(f"PATIENCE=1 {SURVIVOR}", status=1)
+
+    # As after scaling down, if another controller still holds the claim.
+    name = f"data-{pod(4)}"
+    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name, "finalizers": ["example.com/held"]},
+             "spec": site.get("statefulset quorum-exporter")["spec"]["volumeClaimTemplates"][0]["spec"]}
+    site.run(f"{KUBECTL} create --filename -; {KUBECTL} delete pvc {name} --wait=false", answer=json.dumps(claim))
+    cleanup.callback(site.run, f"{KUBECTL} patch pvc {name} --type merge --patch 'metadata: {{finalizers: null}}'")
+    assert site.run(UPDATE).count("Replacing") == 3
+    site.run(f"{KUBECTL} delete pvc data-{pod(1)} --wait=false")
+    assert f"would delete their data: data-{pod(1)}." in site.run(UPDATE, status=1)
 
 
 def test_deleted_claims_of_a_working_cluster_are_replaced_one_at_a_time(site):
