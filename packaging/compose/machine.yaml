@@ -74,14 +74,17 @@ services:
     entrypoint: [/bin/sh, -c]
     command:
       - |
-        # While the machine has no name server, the services keep the last ones.
-        if grep -q '^nameserver' /machine-resolv.conf || [ ! -s resolv.conf ]; then
+        # While the machine has no name server, the services keep the last ones. Docker notes a key `dns` as an override.
+        if grep -q '^nameserver' /machine-resolv.conf || grep -q '^# Overrides:.*nameservers' /etc/resolv.conf || [ ! -s resolv.conf ]; then
           cmp -s /etc/resolv.conf resolv.conf || cat /etc/resolv.conf >resolv.conf || exit
         fi
         # The former run has written `seen` before Docker read the file for this run, so no change in between is missed.
         stamp() { stat -c '%i %h %s %z' /machine-resolv.conf; }
         seen=$$(cat seen 2>/dev/null)
-        while sleep 3 && [ "$$(stamp)" = "$$seen" ]; do :; done
+        # The mount does not follow a link that is pointed elsewhere. So a restart of the node, which renews its socket, counts too.
+        socket() { awk '$$4 == "00010000" && $$8 ~ "^/var/lib/quorum-exporter/" { print $$7 }' /proc/net/unix; }
+        node=$$(socket)
+        while sleep 3 && [ "$$(stamp)" = "$$seen" ] && [ "$$(socket)" = "$$node" ]; do :; done
         stamp >seen
         echo "Restarting, to read the machine's resolv.conf again."
     volumes:
@@ -150,6 +153,7 @@ services:
     <<: *check
     depends_on:
       check-node: *completed
+      check-dns: *completed
       check-address: *completed
       check-alertmanager: *completed
     entrypoint: [echo, All checks have passed.]
@@ -163,6 +167,24 @@ services:
     volumes:
       - ./etc/quorum-exporter:/etc/quorum-exporter:ro
       - ./etc/prometheus/alertmanager-tls:/etc/prometheus/alertmanager-tls:ro
+
+  # The services get the resolv.conf of the service `dns`, so Docker would ignore their own DNS keys without a warning.
+  check-dns:
+    <<: *check
+    user: "0:0"
+    cap_add: [DAC_OVERRIDE]
+    network_mode: none
+    entrypoint: [/bin/sh, -c]
+    command:
+      - |
+        cat /project/*compose.override.y*ml 2>/dev/null | awk '
+          { sub(/#.*/, ""); column = match($$0, /[^[:space:]]/) }
+          column && column <= service { service = 0 }
+          !service && /^ +(node|alertmanager):/ { service = column }
+          service && /[ {,]dns(_search|_opt)?:/ { exit 1 }' && exit
+        echo "compose.override.yaml: dns, dns_search and dns_opt have no effect on node or alertmanager. Move them to the service dns." >&2
+        exit 1
+    volumes: [".:/project:ro"]
 
   check-address:
     <<: *check
@@ -194,6 +216,13 @@ services:
     entrypoint: [/bin/sh, -c]
     command:
       - |
+        # Alertmanager opens a file such as a url_file only when it notifies. Labels and details may have such keys too, as in log_file.
+        keys='([a-z_]*(url|password|secret|token|key|credentials)|username)_file'
+        sed -nE "s,^[ -]*$$keys: \"?(/[^\"]*)\"?\$$,\3,p" /etc/prometheus/alertmanager.yml | while read -r file; do
+          [ -f "$$file" ] && [ -r "$$file" ] && continue
+          echo "Alertmanager cannot read $$file. Mount it into alertmanager and check-alertmanager, readable by the user 65534." >&2
+          exit 1
+        done || exit
         sh -fec "$$START" >/alertmanager/log 2>&1 &
         for _ in $$(seq 120); do
           # It reads its certificate after it has opened the port.

@@ -5,6 +5,7 @@ import re
 import pytest
 from conftest import SITE
 from docker_hosts import NODE, DockerHost, images_of
+from programs import eventually
 
 INIT = "docker run --rm --user 0:0 --volume $PWD:/mnt --workdir /mnt quorum-exporter init"
 THREE = f"{INIT} a.example b.example c.example --docker --notify https://hooks.example/pager"
@@ -29,6 +30,14 @@ def with_alertmanager(additions):
     return f"echo 'alertmanager: {additions}' >>setup/setup.yml; {INIT} --update"
 
 
+def with_override(services):
+    return f"printf 'services:\\n{services}\\n' >setup/a/compose.override.yaml"
+
+
+def with_webhook(settings):
+    return with_alertmanager(f"{{receivers: [{{name: pager, webhook_configs: [{settings}]}}]}}")
+
+
 def printed_commands(steps):
     return re.search(r"stops at a failure:\n((?:     .*\n)+)", steps)[1]
 
@@ -43,7 +52,9 @@ def printed_commands(steps):
     ("echo ADDRESS=a.example >setup/a/.env", "is not an IP address"),
     ("echo ADDRESS=127.0.1.1 >setup/a/.env", "cannot be reached by the other machines"),
     ("cp setup/b/.env setup/a/", "ADDRESS=10.77.0.12 in .env is not an address of this machine"),
-], ids=["flag", "ca_file", "key", "targets", "no address", "name", "loopback", "another machine"])
+    (with_webhook("{url_file: /run/pager url}"), "cannot read /run/pager url."),
+    (with_override("  node:\n    cpus: 1\n\n    dns: [10.77.0.1]"), "Move them to the service dns"),
+], ids=["flag", "ca_file", "key", "targets", "no address", "name", "loopback", "another machine", "url_file", "dns key"])
 def test_the_check_fails_with_the_cause(host, edit, cause):
     host.sh(f"{THREE}; {edit}")
     assert cause in host.refuse(CHECK)
@@ -53,7 +64,9 @@ def test_the_check_fails_with_the_cause(host, edit, cause):
     with_alertmanager("{flags: [--enable-feature=classic-mode, --log.level=error]}"),
     "echo 'ADDRESS=[fd77:0::11]' >setup/a/.env",
     "printf 'ADDRESS=10.77.0.1\\nBEHIND_NAT=true\\n' >setup/a/.env",
-], ids=["feature", "ipv6", "nat"])
+    "echo https://hooks.example/ >setup/pager.url; " + with_webhook("{url_file: /etc/prometheus/pager.url}"),
+    with_override("  node:\n    cpus: 1 # dns: below\n  dns:\n    dns: [10.77.0.1]"),
+], ids=["feature", "ipv6", "nat", "url_file", "dns key"])
 def test_the_check_accepts(host, edit):
     assert "All checks have passed" in host.sh(f"{THREE}; {edit}; {CHECK}")
 
@@ -83,6 +96,27 @@ def test_the_printed_steps_start_and_change_a_single_machine(host, lan):
     host.restart_docker()
     host.wait_for_targets({"a.example:22": "up"}, port=8080)
     assert sorted(host.sh("docker ps --format '{{.Names}}'").split()) == ["quorum-alertmanager", "quorum-dns", "quorum-node"]
+
+
+def test_a_restart_of_the_node_follows_a_link_that_points_at_another_resolv_conf(host, cleanup):
+    cleanup.callback(host.sh, "mv /etc/resolv.first /etc/resolv.conf")
+    host.sh("mv /etc/resolv.conf /etc/resolv.first; ln -s resolv.first /etc/resolv.conf")
+    host.sh(printed_commands(host.sh(f"{INIT} a.example --docker --notify https://hooks.example/pager")))
+    # Otherwise the restart of quorum-dns after its first run could read the new file.
+    eventually(lambda: host.sh("test -s a/dns/seen"), pause=1)
+    host.sh("docker restart quorum-dns")
+    eventually(lambda: host.sh("docker top quorum-dns -o pid,comm | grep sleep"), pause=1)
+    host.sh("printf 'nameserver 10.77.0.1\\nsearch example\\n' >/etc/resolv.second; ln -sf resolv.second /etc/resolv.conf")
+    host.sh("docker restart quorum-node")
+    eventually(lambda: host.sh(f"{NODE} probe hooks:443"), pause=1)
+
+
+def test_a_changed_dns_key_takes_effect_on_a_machine_without_a_name_server(host, cleanup):
+    cleanup.callback(host.sh, "echo nameserver 10.77.0.1 >/etc/resolv.conf")
+    host.sh(f"{INIT} a.example --docker --notify https://hooks.example/pager; : >/etc/resolv.conf")
+    for server in ["10.77.0.11", "10.77.0.1"]:
+        host.sh(with_override(f"  dns: {{dns: [{server}]}}") + "; cd setup/a; docker compose up --detach --wait node")
+    eventually(lambda: host.sh(f"{NODE} probe hooks.example:443"), pause=1)
 
 
 def test_a_machine_gets_no_alertmanager_if_the_user_has_one(host):
