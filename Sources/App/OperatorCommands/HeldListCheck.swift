@@ -18,12 +18,12 @@ package enum HeldListCheck {
                 let own = state.memberID
             else { return nil }
             let files: WatchFiles = WatchFiles(patterns: configuration.watch.files, modules: modules)
-            let (reading, roster): (WatchedServers, Roster) = (try files.read(), state.view.roster)
+            let (reading, targetSet): (WatchedServers, TargetSet) = (try files.read(), state.view.targetSet)
             var known: KnownContents = KnownContents(storagePath: configuration.storagePath)
-            guard roster.isStale(reading.list.digest, of: own),
-                !roster.supersedes(reading.list.digest, formerReadings: known.record(reading, accepted: roster.files[own]), of: own)
+            guard targetSet.isStale(reading.list.digest, of: own),
+                !targetSet.supersedes(reading.list.digest, formerReadings: known.record(reading, accepted: targetSet.files[own]), of: own)
             else { return nil }
-            let held: HeldListDocument = HeldListDocument(files: files.paths(), wouldRemove: roster.countMissing(in: reading.list))
+            let held: HeldListDocument = HeldListDocument(files: files.paths(), wouldRemove: targetSet.countMissing(in: reading.list))
             return Finding(.listHeld, cause: "the target list is held. " + held.explanation)
         } catch is RecoveryError {
             // The store of a node that has not joined yet has no data.

@@ -6,13 +6,13 @@ import StatusDocuments
 extension SavedState {
     /// Rows for an operator who chooses between copies.
     var summary: [[String]] {
-        let maintained = view.roster.maintained.count {
+        let maintained = view.targetSet.maintained.count {
             $0.maintenance?.holds(at: view.clusterTime ?? ClusterTime(milliseconds: 0)) == true
         }
         return [
             ["cluster", clusterName.printable], ["identity", view.membership.map { "\($0.clusterID)" } ?? "none"],
             ["copy of", memberName.printable], ["data", age], ["log index", "\(position.index)"],
-            ["targets", "\(Words.number(view.roster.targets.count)), \(Words.number(maintained)) in maintenance"],
+            ["targets", "\(Words.number(view.targetSet.targets.count)), \(Words.number(maintained)) in maintenance"],
         ]
     }
 

@@ -40,10 +40,10 @@ extension WatchCommand {
 
         private func export() throws {
             let (state, settings): (SavedState, ListSettingsDocument?) = try source()
-            guard state.view.roster.list != nil else {
+            guard state.view.targetSet.list != nil else {
                 throw NoTargetList(description: "\(backup == nil ? "this node" : "this backup") knows no target list")
             }
-            let targets: [Target] = state.view.roster.listedTargets
+            let targets: [Target] = state.view.targetSet.listedTargets
             let export: ListExport = ListExport(targets, modules: settings?.listModules ?? .allInFile)
             if let name = export.inexact.first {
                 WatchCommand.warn("a file cannot describe \(export.inexact.count) of the targets exactly, such as \(name)")
@@ -88,8 +88,10 @@ extension WatchCommand {
             let deadline: Double = SystemCalls.monotonicSeconds() + limit.timeout
             var state: SavedState? = first
             while let known = state, SystemCalls.monotonicSeconds() < deadline {
-                let roster: Roster = known.view.roster
-                if let active = roster.list?.digest, known.memberID.flatMap({ roster.files[$0] })?.differs(from: active) == false { return }
+                let targetSet: TargetSet = known.view.targetSet
+                if let active = targetSet.list?.digest, known.memberID.flatMap({ targetSet.files[$0] })?.differs(from: active) == false {
+                    return
+                }
                 usleep(500_000)
                 state = try SavedState(of: try options.node(), within: limit.timeout)
             }

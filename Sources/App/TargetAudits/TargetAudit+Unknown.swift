@@ -7,13 +7,13 @@ package import TargetProbes
 extension TargetAudit {
     /// One finding for each cause of unknown targets. Targets with too few probers are left out, because they have alerts of their own.
     package static func unknownTargets(_ view: ClusterHealthView, measurements: ProbeMeasurements?) -> [Finding?] {
-        let roster: Roster = view.roster
-        guard let time = view.clusterTime, !roster.isBlind, case let overview = RosterOverview(roster, at: time),
+        let targetSet: TargetSet = view.targetSet
+        guard let time = view.clusterTime, !targetSet.isBlind, case let overview = TargetSetOverview(targetSet, at: time),
             overview.count(.unknown) > 0, let measurements
         else { return [] }
         let withoutProbers: Set<Int> = Set(view.proberLosses.flatMap(\.positions))
         var found: [UnknownCause: Finding] = [:]
-        for (position, row) in roster.rows.enumerated()
+        for (position, row) in targetSet.rows.enumerated()
         where overview.states[position] == .unknown && !row.isMissing && !withoutProbers.contains(position) {
             guard let result = measurements.result(of: row.id), let timing = measurements.timing(of: row.id) else { continue }
             let haveAllProbed: Bool = .milliseconds(time.millisecondsSince(row.since)) > timing.interval * 2 + timing.timeout
@@ -21,7 +21,7 @@ extension TargetAudit {
             var finding: Finding =
                 found[cause] ?? Finding(.targetsUnknown, of: cause.rawValue, count: 0, cause: result.obstacle?.description)
             finding.count += 1
-            if finding.names.count < 3 { finding.names.append(roster.targets[position].name) }
+            if finding.names.count < 3 { finding.names.append(targetSet.targets[position].name) }
             found[cause] = finding
         }
         return UnknownCause.allCases.map { found[$0] }

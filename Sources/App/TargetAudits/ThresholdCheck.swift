@@ -6,14 +6,14 @@ import WatchList
 
 /// Finds targets whose probes time out before they count as slow. A response time that the user accepts would then be an outage.
 package struct ThresholdCheck: Sendable {
-    let timing: RosterTiming
+    let timing: TargetSetTiming
     let thresholds: WarningThresholds
     /// The node's holds, with which `TargetAudit` compares those of the targets.
     private(set) var holds: PageHolds = PageHolds()
 
     private static let maximumLines: Int = 20
 
-    package init(timing: RosterTiming = .standard, thresholds: WarningThresholds = WarningThresholds()) {
+    package init(timing: TargetSetTiming = .standard, thresholds: WarningThresholds = WarningThresholds()) {
         (self.timing, self.thresholds) = (timing, thresholds)
     }
 
@@ -50,7 +50,7 @@ package struct ThresholdCheck: Sendable {
 extension ThresholdCheck {
     package init(_ configuration: NodeConfiguration) throws(HealthConfigurationError) {
         let watch: NodeConfiguration.Watch = configuration.watch
-        self.init(timing: try RosterTiming(interval: watch.interval, timeout: watch.timeout), thresholds: watch.thresholds)
+        self.init(timing: try TargetSetTiming(interval: watch.interval, timeout: watch.timeout), thresholds: watch.thresholds)
         holds = configuration.holds
     }
 }

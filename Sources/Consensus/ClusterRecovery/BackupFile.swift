@@ -14,7 +14,7 @@ public enum BackupFile {
 
     public static func encode(_ state: SavedState) -> [UInt8] {
         let head = [
-            signature, "\(state.view.roster.requiredLevel)", state.clusterName, state.memberName, "\(state.position.index)",
+            signature, "\(state.view.targetSet.requiredLevel)", state.clusterName, state.memberName, "\(state.position.index)",
             "\(state.position.term)",
         ]
         let content = Array((head.joined(separator: "\n") + "\n").utf8) + SnapshotCoding.encode(state.view)

@@ -30,7 +30,7 @@ final class ListCoder: @unchecked Sendable {
     init(executor: LoopExecutor) { self.executor = executor }
 
     static func isLong(_ frame: Frame) -> Bool {
-        guard case .operatorRequest(let request) = frame, case .changeRoster(let command) = request.command else { return false }
+        guard case .operatorRequest(let request) = frame, case .changeTargetSet(let command) = request.command else { return false }
         return command.list?.size ?? 0 > longBytes
     }
 

@@ -38,7 +38,7 @@ enum Committed: Equatable, Sendable {
         guard case .entry(let entry) = self else { return true }
         guard case .command(let bytes) = entry.content else { return false }
         do {
-            return try HealthRoundCoding.decode(bytes).roster.map { $0.change != nil || $0.verdicts.count > limit } ?? false
+            return try HealthRoundCoding.decode(bytes).targetSet.map { $0.change != nil || $0.verdicts.count > limit } ?? false
         } catch {
             // The decoding error is reported when the entry is applied.
             return false

@@ -11,7 +11,7 @@ public struct Job: Equatable, Sendable {
 
     enum Work: Equatable, Sendable {
         case apply(Committed, to: ClusterHealthView)
-        case draft(RosterDraft.Request)
+        case draft(TargetSetDraft.Request)
         case compare(position: Int, SourcePoll, by: NodeID, ClusterHealthView)
     }
 
@@ -28,7 +28,7 @@ public struct Job: Equatable, Sendable {
 
     enum Value: Sendable {
         case applied(Committed.Result, ClusterHealthView)
-        case drafted(RosterDraft)
+        case drafted(TargetSetDraft)
         /// `flaw` is nil for a valid report. Otherwise it says why the leader would be unable to decode the report.
         case compared(position: Int, SourceReport, flaw: String?)
     }
@@ -49,9 +49,9 @@ public struct Job: Equatable, Sendable {
         case .apply(let committed, var view):
             let result: Committed.Result = committed.apply(to: &view)
             return Outcome(kind: kind, value: .applied(result, view))
-        case .draft(let request): return Outcome(kind: kind, value: .drafted(RosterDraft(request)))
+        case .draft(let request): return Outcome(kind: kind, value: .drafted(TargetSetDraft(request)))
         case .compare(let position, let poll, let node, let view):
-            let report: SourceReport = SourceReport(poll, by: node, roster: view.roster, members: view.membership)
+            let report: SourceReport = SourceReport(poll, by: node, targetSet: view.targetSet, members: view.membership)
             return Outcome(kind: kind, value: .compared(position: position, report, flaw: report.flaw))
         }
     }
@@ -68,7 +68,7 @@ extension Replica {
 
     /// Whether work on the active targets and on `list` is large enough to run as a `Job`.
     func isLong(_ list: TargetList?) -> Bool {
-        view.roster.rows.count + (list?.targets.count ?? 0) > configuration.inlineTargets || list?.size ?? 0 > Replica.inlineBytes
+        view.targetSet.rows.count + (list?.targets.count ?? 0) > configuration.inlineTargets || list?.size ?? 0 > Replica.inlineBytes
     }
 
     /// The largest list, entry or snapshot that is handled inline, without a job.

@@ -65,10 +65,10 @@ extension Replica {
         // After a start, the node replays old entries. Do not report their events a second time.
         let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
-        if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .rosterEvent($0) } }
+        if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .targetSetEvent($0) } }
         let instant = now
-        if round.roster != nil { rosterPlanner?.rosterChanged(at: instant) }
-        if round.roster?.change != nil { targetsOrMembersChanged() }
+        if round.targetSet != nil { verdictPlanner?.targetSetChanged(at: instant) }
+        if round.targetSet?.change != nil { targetsOrMembersChanged() }
         // Set the cluster clock from the round. Skip the round that this node proposed last, because the clock already counts from that
         // proposal. That round is recognised by its log position, because another node's round may have the same cluster time.
         if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }

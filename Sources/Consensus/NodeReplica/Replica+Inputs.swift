@@ -24,7 +24,7 @@ extension Replica {
     /// version does not report it.
     var tolerance: FailureTolerance? {
         guard let reach = raft.quorumReach else { return toldTolerance }
-        return FailureTolerance(ofQuorum: reach.tolerance, ofTargets: rosterPlanner?.tolerance, faults: reach.faults)
+        return FailureTolerance(ofQuorum: reach.tolerance, ofTargets: verdictPlanner?.tolerance, faults: reach.faults)
     }
 
     private mutating func note(_ health: HealthAttachment?, of member: NodeID) {
@@ -37,7 +37,7 @@ extension Replica {
                 raft.reported(by: member, hears: seen == .reaching, member: other, now: instant)
             }
         }
-        if let report = health?.targets, report.observer == member { rosterPlanner?.received(report, at: instant) }
+        if let report = health?.targets, report.observer == member { verdictPlanner?.received(report, at: instant) }
     }
 
     /// Whether a node is a member. Contact times and health reports are kept only for members. Anybody can connect under any number of IDs,

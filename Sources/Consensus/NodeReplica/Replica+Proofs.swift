@@ -126,7 +126,7 @@ extension Replica {
         snapshot.waitingToHeal = observer.waitingToHeal
         snapshot.firstRoundOfTerm = firstRoundOfTerm
         if raft.isLeader { snapshot.serveLimit = pace.serveLimit(usual: configuration.serveLimit) }
-        if let rosterPlanner, !view.roster.rows.isEmpty { snapshot.targetReports = rosterPlanner.reports(at: now) }
+        if let verdictPlanner, !view.targetSet.rows.isEmpty { snapshot.targetReports = verdictPlanner.reports(at: now) }
         return snapshot
     }
 }

@@ -5,7 +5,7 @@ public import RaftCore
 public enum RequestOutcome: Equatable, Sendable {
     /// The change is committed, at this index.
     case committed(LogIndex)
-    /// A command to end maintenance (`RosterCommand.end`) is committed at this index. The summary says which maintenance it has ended.
+    /// A command to end maintenance (`TargetSetCommand.end`) is committed at this index. The summary says which maintenance it has ended.
     case ended(LogIndex, MaintenanceEnding.Summary)
     /// This node has told another voter to take over, and has stepped down. `LeadershipTransfer` determines whether that voter won.
     case transferred
@@ -16,7 +16,7 @@ public enum RequestOutcome: Equatable, Sendable {
     /// The command changes nothing, because the target set is already in the requested state, or because the leader ignores this poll or
     /// these maintenance windows.
     case unchanged
-    case rosterRefused(RosterRefusal)
+    case targetSetRefused(TargetSetRefusal)
     /// The chosen voter did not take over within an election timeout.
     case transferFailed
     /// This node stopped leading before the outcome was known: the change may or may not come about.
@@ -109,7 +109,7 @@ extension Replica {
         for ticket in requests.takeTransfers() {
             effects.append(.answerRequest(ticket: ticket, reason == .transferred ? .transferred : .leadershipLost))
         }
-        for ticket in wishes.takeAll() { effects.append(.answerRequest(ticket: ticket, .rosterRefused(.notLeader))) }
+        for ticket in wishes.takeAll() { effects.append(.answerRequest(ticket: ticket, .targetSetRefused(.notLeader))) }
         guard reason != .removed else { return }
         for ticket in requests.takeChanges() { effects.append(.answerRequest(ticket: ticket, .leadershipLost)) }
     }

@@ -28,7 +28,7 @@ extension Replica {
 
     private mutating func startLeading() {
         planner = RoundPlanner(configuration: configuration.rounds, settings: configuration.verdict, leadingSince: now)
-        rosterPlanner = RosterPlanner(timing: configuration.roster, leadingSince: now, lastView: lastView?.at)
+        verdictPlanner = TargetVerdictPlanner(timing: configuration.targetSet, leadingSince: now, lastView: lastView?.at)
         sourcePlanner = SourcePlanner(leadingSince: now)
         maintenancePlanner = MaintenancePlanner()
         (roundInFlight, pace) = (nil, CommitPace())
@@ -39,7 +39,7 @@ extension Replica {
 
     private mutating func stopLeading() {
         planner = nil
-        rosterPlanner = nil
+        verdictPlanner = nil
         sourcePlanner = nil
         maintenancePlanner = nil
         roundInFlight = nil
@@ -91,34 +91,34 @@ extension Replica {
         planner?.note(observer.report(observer: id), at: instant)
         let time = clock.time(at: instant, wall: moment.wall)
         // Handle planned maintenance before verdicts. Otherwise a view could show a target as down after its maintenance should have begun.
-        let roster = planMaintenance(at: time).map { PlannedRoster(part: $0) } ?? (mayPlan ? planRoster(at: time) : nil)
+        let targetSet = planMaintenance(at: time).map { PlannedTargetSet(part: $0) } ?? (mayPlan ? planTargetSet(at: time) : nil)
         guard mayPlan else { return }
-        guard var round = planner?.plan(view: view, clusterTime: time, at: instant, wall: moment.wall, isPressed: roster != nil) else {
+        guard var round = planner?.plan(view: view, clusterTime: time, at: instant, wall: moment.wall, isPressed: targetSet != nil) else {
             return
         }
         planner?.proposed(round, at: instant)
-        round.roster = roster?.part
+        round.targetSet = targetSet?.part
         // If the round carries a requested change, such as a new target list, it may already fill a whole entry. Then plan its outages
         // without the probers' reports, to keep that part small.
-        let reports: [TargetReport] = roster?.encoded == nil ? rosterPlanner?.agedReports(at: instant) ?? [] : []
+        let reports: [TargetReport] = targetSet?.encoded == nil ? verdictPlanner?.agedReports(at: instant) ?? [] : []
         round.planOutages(after: view, holds: configuration.holds, reports: reports)
         round.unwatched = timeWithoutView()
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
         if view.uptime == nil, view.clusterTime == nil { round.uptime = UptimeHistory() }
         countElection(in: &round)
-        let command = HealthRoundCoding.encode(round, roster: roster?.encoded)
+        let command = HealthRoundCoding.encode(round, targetSet: targetSet?.encoded)
         do {
             let index = try raft.propose(command, now: instant)
             clock.proposed(round.clusterTime, at: instant)
             (roundInFlight, ownRound) = ((index, instant), LogPosition(index: index, term: raft.currentTerm))
-            if let wish = roster?.wish {
+            if let wish = targetSet?.wish {
                 wishes.removeFirst()
                 requests.proposed(wish.ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: wish.ending?.summary)
             }
         } catch {
             // The Raft core has already counted the refusal. The round is planned again at the next deadline.
-            if let roster { rosterNotProposed(error, roster.wish) }
+            if let targetSet { targetSetNotProposed(error, targetSet.wish) }
         }
     }
 

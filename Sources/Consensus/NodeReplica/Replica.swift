@@ -24,10 +24,10 @@ public struct Replica: Sendable {
     /// Collects evidence and plans rounds; present while this node leads.
     var planner: RoundPlanner?
     /// Collects the probers' reports and plans the targets' verdicts. Present while this node leads.
-    var rosterPlanner: RosterPlanner?
+    var verdictPlanner: TargetVerdictPlanner?
     var sourcePlanner: SourcePlanner?
     var maintenancePlanner: MaintenancePlanner?
-    var wishes = RosterWishes()
+    var wishes = TargetSetWishes()
     /// The round that this node has proposed and not yet applied, with the time of the proposal. There is at most one, because each round
     /// is derived from the view that the previous one produced.
     var roundInFlight: (index: LogIndex, at: MonotonicInstant)?
@@ -159,7 +159,7 @@ public struct Replica: Sendable {
         case .join(let newcomer, let ticket): join(newcomer, ticket: ticket)
         case .transferLeadership(let target, let ticket): transferLeadership(to: target, ticket: ticket)
         case .targetsObserved(let report): observed(report)
-        case .changeRoster(let command, let ticket): changeRoster(command, ticket: ticket)
+        case .changeTargetSet(let command, let ticket): changeTargetSet(command, ticket: ticket)
         case .requestAbandoned(let ticket):
             requests.abandon(ticket)
             wishes.abandon(ticket)

@@ -8,20 +8,20 @@ public struct ReplicaConfiguration: Equatable, Sendable {
     public let rounds: RoundPlanner.Configuration
     public let verdict: VerdictSettings
     /// The timing of the targets' probes and verdicts.
-    public let roster: RosterTiming
+    public let targetSet: TargetSetTiming
     /// Work on up to this many targets takes a few milliseconds, and is done without a `Job`. Only the simulator lowers the number.
     public var inlineTargets: Int = 500
     public var holds: PageHolds = PageHolds()
 
     public init(
         raft: RaftConfiguration, observer: ObserverConfiguration, rounds: RoundPlanner.Configuration, verdict: VerdictSettings,
-        roster: RosterTiming = .standard
+        targetSet: TargetSetTiming = .standard
     ) {
         self.raft = raft
         self.observer = observer
         self.rounds = rounds
         self.verdict = verdict
-        self.roster = roster
+        self.targetSet = targetSet
     }
 
     /// A leader serves the view only while its last applied round is at most this old. Slow commits raise the limit (see `CommitPace`).

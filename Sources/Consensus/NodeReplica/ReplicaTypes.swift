@@ -51,7 +51,7 @@ public enum ReplicaInput: Sendable {
     /// The newest report of this node's prober about the targets.
     case targetsObserved(TargetReport)
     /// A node or an operator wants the target set changed. The response is `ReplicaEffect.answerRequest`.
-    case changeRoster(RosterCommand, ticket: UInt64)
+    case changeTargetSet(TargetSetCommand, ticket: UInt64)
     /// The caller has stopped waiting for the response to its request.
     case requestAbandoned(ticket: UInt64)
     /// The snapshot that `ReplicaEffect.encodeSnapshot` asked for.
@@ -97,7 +97,7 @@ public enum ReplicaEffect: Equatable, Sendable {
     /// The cluster had no view for a while. Entries that are replayed after a start do not cause this effect.
     case unwatched(Unwatched)
     /// An event concerning targets. Entries that are replayed after a start do not cause this effect.
-    case rosterEvent(RosterEvent)
+    case targetSetEvent(TargetSetEvent)
     /// The announcement of this node's deliberate stop has been sent to the leader, so the shutdown need not wait any longer.
     case stopAnnounced
     /// This leader was told to stop, and could not start a leadership transfer.

@@ -49,7 +49,7 @@ func wireOperatorRequest(_ request: OperatorRequest) -> WireOperatorRequest {
     case .transferLeadership(let target):
         wire.transferLeadership = WireTransferLeadership()
         if let target { wire.transferLeadership.target = target.rawValue }
-    case .changeRoster(let command): wire.roster = wireRosterCommand(command)
+    case .changeTargetSet(let command): wire.roster = wireTargetSetCommand(command)
     }
     return wire
 }
@@ -61,7 +61,7 @@ func readOperatorRequest(_ wire: WireOperatorRequest) throws(WireFormatError) ->
     case .transferLeadership(let transfer):
         let target = transfer.hasTarget ? NodeID(transfer.target) : nil
         return OperatorRequest(sequence: wire.sequence, command: .transferLeadership(target))
-    case .roster(let command): return OperatorRequest(sequence: wire.sequence, command: .changeRoster(try readRosterCommand(command)))
+    case .roster(let command): return OperatorRequest(sequence: wire.sequence, command: .changeTargetSet(try readTargetSetCommand(command)))
     case nil: throw .unknownKind(what: "operator_request")
     }
 }

@@ -52,7 +52,7 @@ public struct OperatorRequest: Equatable, Sendable {
         /// Transfers leadership to this voter. Nil chooses the most up-to-date voter.
         case transferLeadership(NodeID?)
         /// Changes the target set, or its maintenance plans or notices.
-        case changeRoster(RosterCommand)
+        case changeTargetSet(TargetSetCommand)
     }
 
     public init(sequence: UInt64, command: Command) {
@@ -70,7 +70,7 @@ public struct OperatorReply: Equatable, Sendable {
     public var index: LogIndex
     /// Whether the command was refused because no node can decide right now. Older versions always send false.
     public var isUnavailable: Bool
-    /// For a `RosterCommand.end`, which maintenance the command has ended or cancelled.
+    /// For a `TargetSetCommand.end`, which maintenance the command has ended or cancelled.
     public var ended: MaintenanceEnding.Summary?
     /// The refusal's code, or nil without a refusal. A leader up to 0.5.0 sends no code other than `listNeeded`.
     public var code: RefusalCode?

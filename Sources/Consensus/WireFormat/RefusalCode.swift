@@ -9,7 +9,7 @@ public enum RefusalCode: UInt32, CaseIterable, Sendable {
     case alreadyMember = 2
     /// There is no planned maintenance to cancel.
     case noPlanWaiting = 3
-    /// A follower has sent only the digest of its target list (`RosterCommand.offer`), and the leader needs the list itself. The follower
-    /// must upload it.
+    /// A follower has sent only the digest of its target list (`TargetSetCommand.offer`), and the leader needs the list itself. The
+    /// follower must upload it.
     case listNeeded = 4
 }

@@ -45,16 +45,16 @@ func wireListing(_ listing: TargetListing, of target: TargetID) -> WireTargetLis
     return wire
 }
 
-func readListings(_ wire: [WireTargetListing], _ field: String) throws(WireFormatError) -> [RosterChange.Listed] {
+func readListings(_ wire: [WireTargetListing], _ field: String) throws(WireFormatError) -> [TargetSetChange.Listed] {
     try checkTargets(wire.map(\.target), field, pairedWith: [])
-    var items: [RosterChange.Listed] = []
+    var items: [TargetSetChange.Listed] = []
     for item in wire {
         guard let sources = UInt8(exactly: item.sources), let polls = UInt8(exactly: item.missedPolls) else {
             throw .outOfRange(field: field, value: UInt64(max(item.sources, item.missedPolls)))
         }
         let since = item.hasMissingSinceMilliseconds ? try checkedTime(item.missingSinceMilliseconds, field) : nil
         let listing = TargetListing(sources: sources, missingSince: since, missedPolls: polls)
-        items.append(RosterChange.Listed(target: TargetID(item.target), listing: listing))
+        items.append(TargetSetChange.Listed(target: TargetID(item.target), listing: listing))
     }
     return items
 }

@@ -7,7 +7,7 @@ extension AlertAnnotator {
     /// the alert was made.
     func position(of alert: Alert) -> Int? {
         let closed: ClosedPage? = alert.name == .serverDown ? closedPage(of: alert) : nil
-        return closed.flatMap { view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: $0.owner))) } ?? firingPosition(of: alert)
+        return closed.flatMap { view.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: $0.owner))) } ?? firingPosition(of: alert)
     }
 
     /// The position of the target of an alert that is still firing.
@@ -15,7 +15,7 @@ extension AlertAnnotator {
         position(named: alert.subject.member) ?? (alert.name == .serverDown ? renamedPosition(of: alert.subject.member) : nil)
     }
 
-    func position(named name: String) -> Int? { byName.position(of: name) { view.roster.targets[$0].name }.map { byName[$0] } }
+    func position(named name: String) -> Int? { byName.position(of: name) { view.targetSet.targets[$0].name }.map { byName[$0] } }
 
     /// The position of the renamed target whose alert still fires under the former name `member`.
     func renamedPosition(of member: String) -> Int? { renamed.position(of: member, by: \.member).map { renamed[$0].position } }

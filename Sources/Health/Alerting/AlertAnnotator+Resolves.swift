@@ -94,9 +94,9 @@ extension AlertAnnotator {
     private func ending(ofTarget alert: Alert) -> Ending {
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return ending(ofUnlisted: alert) }
-        let (row, start): (TargetRow, WallTime?) = (view.roster.rows[position], alert.startWall)
+        let (row, start): (TargetRow, WallTime?) = (view.targetSet.rows[position], alert.startWall)
         let (present, history): (Outage.Details?, [Outage]) = (outages.details(at: position), view.outages(ofTargetAt: position))
-        let hasData: Bool = row.isUp != nil && !row.hasNoData && !view.roster.isBlind
+        let hasData: Bool = row.isUp != nil && !row.hasNoData && !view.targetSet.isBlind
         if present == nil, hasData ? row.isUp == true : history.first?.end != nil {
             var end: Ending = Ending(recoveryOf: name, from: start, history: history, upSince: row.sinceWall, in: view)
             if hasFailedRepeatedly(row, history) { end.text += " (it has failed repeatedly, so its next page may wait five minutes)" }
@@ -154,7 +154,7 @@ extension AlertAnnotator {
         guard let relief = row.relief, let kind = TargetWarnings.kinds.first(where: { $0.label == row.kind })?.kind else { return nil }
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return ending(ofUnlisted: alert) }
-        let isRaised: Bool = view.roster.warnings.item(of: view.roster.rows[position].id)?.kinds.contains(kind) ?? false
+        let isRaised: Bool = view.targetSet.warnings.item(of: view.targetSet.rows[position].id)?.kinds.contains(kind) ?? false
         return switch states[position] {
         case .up, .flapping: isRaised || !view.knownWarnings.contains(kind) ? nil : Ending(.recovered, "\(name) \(relief)")
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")

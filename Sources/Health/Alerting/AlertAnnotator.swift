@@ -32,27 +32,27 @@ struct AlertAnnotator: Sendable {
     private var blamesGroups: Bool = false
 
     /// - Complexity: O(targets + labels of those that are down), unless the list or the closed pages have changed.
-    mutating func observe(_ new: ClusterHealthView, _ overview: RosterOverview, _ open: OpenOutages, titles: [String]) {
-        let targets: [Target] = new.roster.targets
+    mutating func observe(_ new: ClusterHealthView, _ overview: TargetSetOverview, _ open: OpenOutages, titles: [String]) {
+        let targets: [Target] = new.targetSet.targets
         // Arrays that share their storage compare in constant time.
-        if targets != view.roster.targets { (byName, groups) = (targets.indices.sorted { targets[$0].name < targets[$1].name }, nil) }
+        if targets != view.targetSet.targets { (byName, groups) = (targets.indices.sorted { targets[$0].name < targets[$1].name }, nil) }
         if case let closed = new.uptime?.targets.closedPages ?? [], closed != view.uptime?.targets.closedPages {
             let names: [String] = closed.map(\.name)
             closedByName = closed.indices.sorted { names[$0] < names[$1] }
         }
-        (view, states, self.titles, outages, waiting) = (new, overview.states, titles, open, open.waiting(in: new.roster))
+        (view, states, self.titles, outages, waiting) = (new, overview.states, titles, open, open.waiting(in: new.targetSet))
         renamed = open.targets.compactMap { item in
             item.details.page.flatMap { $0.subject.name == targets[item.position].name ? nil : ($0.subject.name, item.position) }
         }.sorted { $0.member < $1.member }
     }
 
-    mutating func blameGroups(_ overview: RosterOverview, firing: [Alert]) {
+    mutating func blameGroups(_ overview: TargetSetOverview, firing: [Alert]) {
         // While most targets are down, do not name a group, such as a rack, as the cause. Most targets of every rack are then down too.
         blamesGroups =
             !firing.isEmpty && overview.count(.down) >= FailedGroups.fewest
             && !firing.contains { $0.subject.name == Alert.Name.mostServersDown.rawValue }
         guard blamesGroups else { return }
-        if groups == nil { groups = FailedGroups(view.roster.targets) }
+        if groups == nil { groups = FailedGroups(view.targetSet.targets) }
         groups?.count(states)
     }
 
@@ -62,11 +62,11 @@ struct AlertAnnotator: Sendable {
         guard alert.subject.name == Alert.Name.serverDown.rawValue, let position = firingPosition(of: alert),
             let index = outages.index(of: position)
         else { return alert }
-        let (outage, target): (Outage.Details, Target) = (outages.targets[index].details, view.roster.targets[position])
-        let own: OwnProbes? = probes(view.roster.rows[position].id, target)
+        let (outage, target): (Outage.Details, Target) = (outages.targets[index].details, view.targetSet.targets[position])
+        let own: OwnProbes? = probes(view.targetSet.rows[position].id, target)
         // If the outage has no `lastReason`, take the cause from the target's `TargetRow`. The target's address may have been edited, and
         // only the row says why the new address fails.
-        let first: String? = outage.lastReason == nil ? view.roster.rows[position].problem?.label : nil
+        let first: String? = outage.lastReason == nil ? view.targetSet.rows[position].problem?.label : nil
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: own?.cause)
         let caused: Alert = withCause(
             alert, of: target, first: first ?? alert.labels["reason"], present, certificateExpiry: own?.certificateExpiry)
@@ -111,7 +111,7 @@ struct AlertAnnotator: Sendable {
 
     /// The summary of a target's alert. For a removed target, the address comes from the alert's label.
     func summary(of alert: Alert, cause: String) -> String {
-        let address: String = position(of: alert).map { view.roster.targets[$0].address } ?? alert.labels["address"]
+        let address: String = position(of: alert).map { view.targetSet.targets[$0].address } ?? alert.labels["address"]
         return DueAlert.summary(alert.annotations.value(of: "title") ?? title(of: alert), at: address, cause: cause).plain
     }
 

@@ -45,11 +45,11 @@ public struct AlertRules: Sendable {
         probes: @escaping OwnProbes.Lookup = { _, _ in nil }
     ) {
         guard let time = view.clusterTime else { return entries = [] }
-        let (overview, former): (RosterOverview, [Alert]) = (RosterOverview(view.roster, at: time), firing)
+        let (overview, former): (TargetSetOverview, [Alert]) = (TargetSetOverview(view.targetSet, at: time), firing)
         annotator.observe(view, overview, OpenOutages(view, holds: PageHolds(usual: sender.hold)), titles: titles)
         let due: DueList = DueList(
             view, overview, annotator.outages, titles: titles,
-            isProbed: { probes(view.roster.rows[$0].id, view.roster.targets[$0]) != nil },
+            isProbed: { probes(view.targetSet.rows[$0].id, view.targetSet.targets[$0]) != nil },
             firesAlready: { held($0, $1, about: $2) != nil }, listsWaitingPages: sender.isImmediate)
         var all: [Entry] = members(due, view, standing) + targets(due, view, overview)
         all += warnings.evaluate(due, view, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
@@ -118,11 +118,11 @@ public struct AlertRules: Sendable {
             }
     }
 
-    private func targets(_ due: DueList, _ view: ClusterHealthView, _ overview: RosterOverview) -> [Entry] {
+    private func targets(_ due: DueList, _ view: ClusterHealthView, _ overview: TargetSetOverview) -> [Entry] {
         let alerting: [(item: OpenOutages.Item, entry: Entry)] = due.targets.map { down in
             let outage: Outage.Details = down.item.details
             let page: Outage.Page = down.page
-            let target: Target = view.roster.targets[down.item.position]
+            let target: Target = view.targetSet.targets[down.item.position]
             let source: (Target, String, WallTime, Target) = (
                 target, down.title, outage.isAssumed ? outage.since : page.dueAt, page.subject
             )
@@ -140,7 +140,7 @@ public struct AlertRules: Sendable {
     /// The current mass failure, which normally comes from the history. It is computed again from `alerting` if `sender.isImmediate` is
     /// set, or if an outage's details were reconstructed (`isAssumed`). In those cases, this node's alerts may differ from the ones that
     /// the history records as due.
-    private func massFailure(_ view: ClusterHealthView, _ overview: RosterOverview, alerting: [OpenOutages.Item]) -> MassFailure? {
+    private func massFailure(_ view: ClusterHealthView, _ overview: TargetSetOverview, alerting: [OpenOutages.Item]) -> MassFailure? {
         let stored: MassFailure? = view.uptime?.massFailure
         guard sender.isImmediate || alerting.contains(where: \.details.isAssumed) else { return stored }
         let held: WallTime? = entry(.mostServersDown).flatMap { WallTime(alertLabel: $0.alert.labels["incident"]) }

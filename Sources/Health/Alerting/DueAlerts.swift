@@ -21,7 +21,7 @@ public struct DueAlerts: Sendable {
         var immediate: AlertSender = sender
         immediate.isImmediate = true
         var rules: AlertRules = AlertRules(immediate)
-        rules.evaluate(view, titles: view.roster.targets.map(\.name))
+        rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
         let ofView: [Alert] = rules.firing.map { alert in
             guard alert.name == nil, let posting = alert.warning?.posting ?? alert.finding.flatMap(DueAlert.init)?.posting else {
                 return alert
@@ -52,7 +52,7 @@ public struct DueAlerts: Sendable {
 
     /// The present name of the target or member that an alert is about.
     public func presentName(of member: String) -> String {
-        annotator.renamedPosition(of: member).map { annotator.view.roster.targets[$0].name } ?? member
+        annotator.renamedPosition(of: member).map { annotator.view.targetSet.targets[$0].name } ?? member
     }
 
     /// Whether `time` is a possible value of the label `since` or `incident` for the outage that `alert` is about. The Prometheus rules and

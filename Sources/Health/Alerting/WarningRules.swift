@@ -90,13 +90,13 @@ struct WarningRules: Sendable {
     }
 
     private func unwatched(_ due: DueAlert, at moment: Moment) -> Result {
-        let roster: Roster = moment.view.roster
+        let targetSet: TargetSet = moment.view.targetSet
         var finding: Finding = finding(due.name, "", at: moment)
         // If too few probers are ready (`isBlind`), count the wait from when that began, so that a change of leader does not postpone the
         // alert. Skip this if every target has the label `quorum_probers`, because `QuorumProbersMissing` may then already have alerted for
         // that period.
-        if roster.isBlind, roster.proberGroups.contains(where: { $0.names == nil }),
-            let event = roster.events.last(where: { $0.kind == .blind })
+        if targetSet.isBlind, targetSet.proberGroups.contains(where: { $0.names == nil }),
+            let event = targetSet.events.last(where: { $0.kind == .blind })
         {
             finding.since = min(finding.since, event.clusterTime)
         }
@@ -105,7 +105,7 @@ struct WarningRules: Sendable {
     }
 
     private func target(_ warning: DueList.Warning, at moment: Moment) -> Result {
-        let id: TargetID = moment.view.roster.rows[warning.position].id
+        let id: TargetID = moment.view.targetSet.rows[warning.position].id
         let target: Target = warning.target
         var finding: Finding = finding(warning.row.alert, target.name, at: moment)
         guard warning.row.standsInForPage || isDue(finding, after: targetWait, at: moment) else { return (finding, nil) }
@@ -113,7 +113,7 @@ struct WarningRules: Sendable {
         if let held, let source = finding.source, source == (target, warning.title, warning.parent, minute) { return (finding, held) }
         finding.source = (target, warning.title, warning.parent, minute)
         // The view records only when a target's newest warning was raised. If this node saw this warning earlier, use that earlier time.
-        let raisedAt: ClusterTime = min(finding.since, moment.view.roster.warnings.item(of: id)?.raisedAt ?? finding.since)
+        let raisedAt: ClusterTime = min(finding.since, moment.view.targetSet.warnings.item(of: id)?.raisedAt ?? finding.since)
         let age: Int64 = Int64(clamping: moment.time.millisecondsSince(raisedAt))
         let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(
             raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target),

@@ -55,10 +55,10 @@ extension AlertSender {
     func serversUnwatched(_ due: DueAlert, _ view: ClusterHealthView) -> Alert {
         let probers: [String] = view.rows.compactMap { node, row in
             guard row.role == .voter else { return nil }
-            return (row.isUp == false ? "down" : view.roster.warnings.probers[node]?.words).map { "\(row.name) is \($0)" }
+            return (row.isUp == false ? "down" : view.targetSet.warnings.probers[node]?.words).map { "\(row.name) is \($0)" }
         }
         let cause: String =
-            view.roster.isBlind
+            view.targetSet.isBlind
             ? "Too few probers are ready" + (probers.isEmpty ? "." : ": \(probers.sorted().joined(separator: ", ")).")
             : "Most targets are unknown, because too few probers get a result. The log of each node says why."
         return alert(

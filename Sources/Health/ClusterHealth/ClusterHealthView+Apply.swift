@@ -11,7 +11,7 @@ extension ClusterHealthView {
         /// The view adopts the round's decisions in any case. A process that diverges has a bug or corrupt memory, and must stop.
         public var divergence: String?
         /// What the round did to targets.
-        public var events: [RosterEvent] = []
+        public var events: [TargetSetEvent] = []
 
         public init(transitions: [Transition] = [], divergence: String? = nil) {
             self.transitions = transitions
@@ -31,7 +31,7 @@ extension ClusterHealthView {
         rows = kept
         links = linksBetweenMembers(links)
         floors.keep { member, _ in membership.member(member) != nil }
-        roster.keepNodes(of: membership)
+        targetSet.keepNodes(of: membership)
     }
 
     /// Applies a round: its samples, its reports of who reaches whom, and its decisions.
@@ -47,7 +47,7 @@ extension ClusterHealthView {
         var changes: [Transition] = []
         let previous = clusterTime
         let hasNewHistory = advanceUptime(to: round)
-        let succession = round.roster?.change.map { Succession(roster, $0, at: time) } ?? Succession()
+        let succession = round.targetSet?.change.map { Succession(targetSet, $0, at: time) } ?? Succession()
         rows.updateEach { member, row in
             if previous == nil { row.enter(at: time, wallTime: round.wallTime) }
             if let sample = round.samples[member] { row.sample = sample }
@@ -72,14 +72,14 @@ extension ClusterHealthView {
         transitions.append(contentsOf: changes)
         transitions.removeFirst(max(0, transitions.count - ClusterHealthView.maximumTransitions))
         var outcome = ApplyOutcome(transitions: changes, divergence: divergence)
-        if let part = round.roster {
-            let news = roster.apply(part, members: membership, history: uptime?.targets, at: time, wallTime: round.wallTime)
+        if let part = round.targetSet {
+            let news = targetSet.apply(part, members: membership, history: uptime?.targets, at: time, wallTime: round.wallTime)
             // The round may mention the target file of a node that has been removed since the round was planned.
-            if let membership { roster.keepNodes(of: membership) }
+            if let membership { targetSet.keepNodes(of: membership) }
             outcome.events = news.events
             outcome.divergence = outcome.divergence ?? news.divergence
         }
-        if !roster.warnings.targets.isEmpty { roster.warnings.keep(knownWarnings) }
+        if !targetSet.warnings.targets.isEmpty { targetSet.warnings.keep(knownWarnings) }
         recordUptime(after: round, succession, isNew: hasNewHistory, previous: previous)
         return outcome
     }

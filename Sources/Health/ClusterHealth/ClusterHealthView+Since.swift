@@ -14,9 +14,9 @@ extension ClusterHealthView {
     /// When the last gap in the targets' data ended. In such a gap, no view existed or too few probers were ready. Nil if no gap is
     /// recorded.
     ///
-    /// - Complexity: O(`Roster.maximumEvents`)
+    /// - Complexity: O(`TargetSet.maximumEvents`)
     public var targetsResumedAt: WallTime? {
-        [resumedAt, roster.events.last { $0.kind == .sighted && isPast($0.wallTime) }?.wallTime].compactMap { $0 }.max()
+        [resumedAt, targetSet.events.last { $0.kind == .sighted && isPast($0.wallTime) }?.wallTime].compactMap { $0 }.max()
     }
 
     private var resumedAt: WallTime? { unwatched.last { isPast($0.to) }?.to }

@@ -26,7 +26,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     /// How many leaders were elected without a leadership transfer, not counting the cluster's first leader.
     public internal(set) var unplannedElections: UInt64 = 0
     /// The targets and their states.
-    public internal(set) var roster = Roster()
+    public internal(set) var targetSet = TargetSet()
     /// The uptime history of members and targets. Nil before the first round.
     public internal(set) var uptime: UptimeHistory?
 
@@ -57,7 +57,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     public init(
         membership: Membership?, rows: NodeMap<MemberRow>, clusterTime: ClusterTime?, wallTime: WallTime?, transitions: [Transition],
         links: NodeMap<ObserverReport> = NodeMap(), unwatched: [Unwatched] = [], unwatchedMilliseconds: UInt64 = 0,
-        floors: NodeMap<StoreFloor> = NodeMap(), roster: Roster = Roster(), uptime: UptimeHistory? = nil, handovers: UInt64 = 0,
+        floors: NodeMap<StoreFloor> = NodeMap(), targetSet: TargetSet = TargetSet(), uptime: UptimeHistory? = nil, handovers: UInt64 = 0,
         unplannedElections: UInt64 = 0
     ) {
         self.rows = rows
@@ -68,7 +68,7 @@ public struct ClusterHealthView: Equatable, Sendable {
         self.unwatched = Array(unwatched.suffix(ClusterHealthView.maximumUnwatched))
         self.unwatchedMilliseconds = unwatchedMilliseconds
         self.floors = floors
-        self.roster = roster
+        self.targetSet = targetSet
         self.uptime = uptime
         self.handovers = handovers
         self.unplannedElections = unplannedElections

@@ -57,7 +57,7 @@ public enum FeatureLevel {
     public static let own: UInt32 = ownHolds
 }
 
-extension RosterCommand {
+extension TargetSetCommand {
     /// The least `FeatureLevel` that understands the command and the change that it makes.
     public var requiredLevel: UInt32 {
         switch self {
@@ -81,22 +81,22 @@ extension ClusterHealthView {
     /// Members that have never sent a sample are ignored, because such a member is refused when it connects if its program is too old. The
     /// result is also nil for a level that is already in use, because all programs below that level are refused.
     public func member(below level: UInt32) -> String? {
-        guard level > roster.requiredLevel else { return nil }
+        guard level > targetSet.requiredLevel else { return nil }
         return rows.values.first { ($0.sample?.featureLevel ?? level) < level }?.name
     }
 
     /// Whether the member has reported `level` or a higher one.
     public func member(_ id: NodeID, hasLevel level: UInt32) -> Bool { rows[id]?.sample?.featureLevel ?? 0 >= level }
 
-    /// The level to which the leader should raise `Roster.requiredLevel`, so that labels which targets already have take effect. These are
-    /// the labels of `Target.Check`, and `quorum_probers`. Nil if no such label is inactive, or if a member's program is still too old.
+    /// The level to which the leader should raise `TargetSet.requiredLevel`, so that labels which targets already have take effect. These
+    /// are the labels of `Target.Check`, and `quorum_probers`. Nil if no such label is inactive, or if a member's program is still too old.
     public var dueLevel: UInt32? {
-        [(roster.hasWaitingChecks, FeatureLevel.checks), (roster.hasWaitingProbers, FeatureLevel.probers)]
+        [(targetSet.hasWaitingChecks, FeatureLevel.checks), (targetSet.hasWaitingProbers, FeatureLevel.probers)]
             .first { $0.0 && member(below: $0.1) == nil }?.1
     }
 
     /// The refusal for a command that some member's program would not understand. Nil if all members would understand it.
-    public func levelRefusal(of command: RosterCommand) -> RosterRefusal? {
+    public func levelRefusal(of command: TargetSetCommand) -> TargetSetRefusal? {
         member(below: command.requiredLevel).map {
             if case .notice = command { return .notice(.memberTooOld($0)) }
             return switch command.requiredLevel {

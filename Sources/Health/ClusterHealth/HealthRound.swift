@@ -29,7 +29,7 @@ public struct HealthRound: Equatable, Sendable {
     /// How many leaders were elected without a leadership transfer, not counting the cluster's first leader. Each round repeats the count.
     public var unplannedElections: UInt64 = 0
     /// The part of the round about targets. Nil if nothing about them changes.
-    public var roster: RosterRound?
+    public var targetSet: TargetSetRound?
     /// The part of the round about outages. Nil while any member is below `FeatureLevel.outages`.
     public var outages: OutageRound?
     /// An uptime history as of the previous round. Version 0.1.0 starts keeping a history only when a round carries one, so a cluster's

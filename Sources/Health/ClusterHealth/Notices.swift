@@ -55,7 +55,7 @@ public struct Notices: Equatable, Sendable {
         all.filter { wall.milliseconds &- ($0.end ?? wall).milliseconds < UptimeWindow.quarter.milliseconds }
     }
 
-    func applying(_ command: Command, at wall: WallTime) throws(RosterRefusal) -> Notices {
+    func applying(_ command: Command, at wall: WallTime) throws(TargetSetRefusal) -> Notices {
         var next: Notices = self
         let active: [Int] = all.indices.filter { all[$0].isActive(at: wall) }
         switch command {

@@ -13,9 +13,9 @@ public struct EventQuery: Codable, Equatable, Sendable {
     public init() {}
 
     /// The names of the subjects that the query selects. Nil if it selects all events.
-    public func names(in roster: Roster) -> Set<String>? {
+    public func names(in targetSet: TargetSet) -> Set<String>? {
         guard !labels.isEmpty else { return subject.map { [RecordedEvent.key($0)] } }
         let selector: TargetSelector = TargetSelector(labels.map { Target.Label(name: $0.first ?? "", value: $0.last ?? "") })
-        return Set(roster.targets.filter { selector.matches($0) && $0.name == subject ?? $0.name }.map { RecordedEvent.key($0.name) })
+        return Set(targetSet.targets.filter { selector.matches($0) && $0.name == subject ?? $0.name }.map { RecordedEvent.key($0.name) })
     }
 }

@@ -15,7 +15,7 @@ struct PageWaits: Sendable {
         let open: OpenOutages = OpenOutages(undecided: view)
         for item in open.targets {
             guard let reason = item.details.wait else { continue }
-            let id: TargetID = view.roster.rows[item.position].id
+            let id: TargetID = view.targetSet.rows[item.position].id
             switch reason {
             case .flapping, .duplicate: waits[id] = Wait(reason: reason)
             case .dependency:
@@ -23,7 +23,7 @@ struct PageWaits: Sendable {
                 // parent, or of the target itself after the parent has recovered.
                 guard let parent = open.awaitedParent(of: item.position, in: view) else { continue }
                 waits[id] = Wait(
-                    reason: reason, parent: view.roster.rows[parent.position].id, isParentInMaintenance: parent.isInMaintenance)
+                    reason: reason, parent: view.targetSet.rows[parent.position].id, isParentInMaintenance: parent.isInMaintenance)
             case .hold, .maintenance, .noData, .recovering, .stopped: break
             }
         }
@@ -33,7 +33,7 @@ struct PageWaits: Sendable {
     ///
     /// - Parameter view: the view from which these waits were made.
     func events(since former: PageWaits, in view: ClusterHealthView, at time: Int64) -> [RecordedEvent] {
-        func name(_ id: TargetID) -> String { view.roster.position(of: id).map { view.roster.targets[$0].name } ?? "" }
+        func name(_ id: TargetID) -> String { view.targetSet.position(of: id).map { view.targetSet.targets[$0].name } ?? "" }
         return waits.filter { former.waits[$0.key] != $0.value }.sorted { $0.key < $1.key }.map { id, wait in
             let own: String = wait.reason == .flapping ? "a flapping target waits at least five minutes" : "the former name alerts"
             let state: String = wait.isParentInMaintenance ? "in maintenance" : "down"

@@ -15,14 +15,16 @@ public struct Parents: Sendable {
     /// Marks the events of parents, and moves them to the front.
     ///
     /// - Complexity: O(events), unless the list has changed.
-    public mutating func marking(_ events: [RecordedEvent], in roster: Roster) -> [RecordedEvent] {
+    public mutating func marking(_ events: [RecordedEvent], in targetSet: TargetSet) -> [RecordedEvent] {
         // This comparison takes constant time while the list is unchanged, because both arrays then share their storage.
-        if targets != roster.targets {
-            let parents: Set<Int> = Set(roster.targets.indices.compactMap(roster.dependencies.parent(of:)))
-            let named: [(String, Int)] = parents.map { (RecordedEvent.key(roster.targets[$0].name), roster.dependencies.depth(of: $0)) }
+        if targets != targetSet.targets {
+            let parents: Set<Int> = Set(targetSet.targets.indices.compactMap(targetSet.dependencies.parent(of:)))
+            let named: [(String, Int)] = parents.map {
+                (RecordedEvent.key(targetSet.targets[$0].name), targetSet.dependencies.depth(of: $0))
+            }
             depths = Dictionary(named, uniquingKeysWith: min)
         }
-        targets = roster.targets
+        targets = targetSet.targets
         guard !depths.isEmpty else { return events }
         let marked: [(depth: Int?, event: RecordedEvent)] = events.map { event in
             guard event.count == 1, Self.kinds.contains(event.kind), let depth = depths[event.subjects[0]] else { return (nil, event) }

@@ -15,7 +15,7 @@ struct ViewChanges {
 
     private static let ofMember: [String: String?] = ["of": "member"]
 
-    /// - Complexity: O(targets) if the roster or a history has changed, and otherwise O(targets in maintenance).
+    /// - Complexity: O(targets) if the target set or a history has changed, and otherwise O(targets in maintenance).
     init(from old: ClusterHealthView, to new: ClusterHealthView, movedWhileDown: Set<TargetID>) {
         (self.old, self.new, self.movedWhileDown, time) = (old, new, movedWhileDown, new.wallTime?.milliseconds ?? 0)
         if let gap = new.unwatched.last, gap != old.unwatched.last {
@@ -24,9 +24,9 @@ struct ViewChanges {
         }
         compareMembers()
         compareMemberStates()
-        let isRevised: Bool = old.roster.revision != new.roster.revision
+        let isRevised: Bool = old.targetSet.revision != new.targetSet.revision
         // Comparing the lists takes constant time if the list is unchanged, because both arrays then share their storage.
-        if isRevised, old.roster.targets != new.roster.targets { compareLists() }
+        if isRevised, old.targetSet.targets != new.targetSet.targets { compareLists() }
         compareMaintenance()
         var told: Set<TargetID> = []
         for (number, outage) in Self.outages(from: old.uptime?.targets, to: new.uptime?.targets) {
@@ -90,18 +90,18 @@ struct ViewChanges {
     }
 
     private mutating func compareLists() {
-        let (before, after): ([Target], [Target]) = (old.roster.targets, new.roster.targets)
+        let (before, after): ([Target], [Target]) = (old.targetSet.targets, new.targetSet.targets)
         var left: [String: Int] = Dictionary(before.indices.lazy.map { (before[$0].name, $0) }) { first, _ in first }
         let twins: [Int: Int] = Dictionary(new.twins(since: old).map { ($0.new, $0.old) }) { first, _ in first }
         var (changes, heirs): ([String: [String]], [(new: Int, old: Int)]) = ([:], [])
-        let author: String? = new.roster.list.map { $0.isByHand ? "watch apply" : "the files of \($0.source)" }
+        let author: String? = new.targetSet.list.map { $0.isByHand ? "watch apply" : "the files of \($0.source)" }
         func summary(_ verb: String, _ target: Target) -> String {
             "\(verb) by \(target.source.isEmpty ? author ?? "a list" : "Prometheus")"
         }
         for (position, target) in after.enumerated() {
             let namesake: Int? = left.removeValue(forKey: target.name)
-            if let former = namesake ?? twins[position], wasDown(old.roster.rows[former]) {
-                movedWhileDown.insert(new.roster.rows[position].id)
+            if let former = namesake ?? twins[position], wasDown(old.targetSet.rows[former]) {
+                movedWhileDown.insert(new.targetSet.rows[position].id)
             }
             if namesake == nil, let twin = twins[position] {
                 heirs.append((position, twin))
@@ -126,18 +126,19 @@ struct ViewChanges {
 
     /// Adds events for the verdicts that neither open nor close an outage.
     private mutating func compareStates(except told: Set<TargetID>) {
-        if old.roster.isBlind != new.roster.isBlind {
-            let summary: String = new.roster.isBlind ? "no target has data, for lack of probers" : "the targets have data again"
+        if old.targetSet.isBlind != new.targetSet.isBlind {
+            let summary: String = new.targetSet.isBlind ? "no target has data, for lack of probers" : "the targets have data again"
             events.append(RecordedEvent(.gap, summary, at: time))
         }
-        for position in new.roster.rows.indices {
-            let row: TargetRow = new.roster.rows[position]
-            guard let former = old.roster.position(of: row.id).map({ old.roster.rows[$0] }), former != row, !told.contains(row.id) else {
+        for position in new.targetSet.rows.indices {
+            let row: TargetRow = new.targetSet.rows[position]
+            guard let former = old.targetSet.position(of: row.id).map({ old.targetSet.rows[$0] }), former != row, !told.contains(row.id)
+            else {
                 continue
             }
-            let name: String = new.roster.targets[position].name
+            let name: String = new.targetSet.targets[position].name
             let hasOutage: Bool = new.uptime?.targets.outages(of: UInt64(row.id.rawValue)).first.map { $0.end == nil } ?? false
-            let isInMaintenance: Bool = new.clusterTime.flatMap { new.roster.maintenance(of: row.id, at: $0) } != nil
+            let isInMaintenance: Bool = new.clusterTime.flatMap { new.targetSet.maintenance(of: row.id, at: $0) } != nil
             if let reason = row.problem?.label, isInMaintenance, !hasOutage, !wasDown(former) {
                 add(.down, [name], "down: \(Words.failure(reason)), during maintenance", fields: ["reason": reason, "maintenance": "true"])
             } else if row.isUp == true, !hasOutage, wasDown(former) {
@@ -146,11 +147,11 @@ struct ViewChanges {
                 add(.state, [name], row.hasNoData ? "without data" : "no longer without data")
             }
         }
-        movedWhileDown = movedWhileDown.filter { id in new.roster.position(of: id).map { new.roster.rows[$0].isUp == nil } ?? false }
+        movedWhileDown = movedWhileDown.filter { id in new.targetSet.position(of: id).map { new.targetSet.rows[$0].isUp == nil } ?? false }
     }
 
     private mutating func compareWarnings() {
-        let (before, after): (ClusterWarnings, ClusterWarnings) = (old.roster.warnings, new.roster.warnings)
+        let (before, after): (ClusterWarnings, ClusterWarnings) = (old.targetSet.warnings, new.targetSet.warnings)
         guard before.targets != after.targets else { return }
         for id in Set((before.targets + after.targets).map(\.target)).sorted() {
             let (had, has): (TargetWarnings, TargetWarnings) = (before.item(of: id)?.kinds ?? [], after.item(of: id)?.kinds ?? [])
@@ -162,19 +163,21 @@ struct ViewChanges {
     }
 
     /// Adds events for targets that enter or leave maintenance. This runs for every entry, because a maintenance can expire without a
-    /// change of the roster.
+    /// change of the target set.
     private mutating func compareMaintenance() {
         guard let then = old.clusterTime, let now = new.clusterTime else { return }
-        let before: [TargetID] = old.roster.targetsInMaintenance(at: then)
-        let after: [TargetID] = new.roster.targetsInMaintenance(at: now)
-        guard before != after || old.roster.maintained != new.roster.maintained else { return }
-        add(.maintenance, names(of: before.filter { new.roster.maintenance(of: $0, at: now) == nil }), "out of maintenance")
+        let before: [TargetID] = old.targetSet.targetsInMaintenance(at: then)
+        let after: [TargetID] = new.targetSet.targetsInMaintenance(at: now)
+        guard before != after || old.targetSet.maintained != new.targetSet.maintained else { return }
+        add(.maintenance, names(of: before.filter { new.targetSet.maintenance(of: $0, at: now) == nil }), "out of maintenance")
         let begun: [TargetID] = after.filter {
-            old.roster.maintenance(of: $0, at: then)?.reason != new.roster.maintenance(of: $0, at: now)?.reason
+            old.targetSet.maintenance(of: $0, at: then)?.reason != new.targetSet.maintenance(of: $0, at: now)?.reason
         }
-        let byReason: [String: [TargetID]] = Dictionary(grouping: begun) { new.roster.maintenance(of: $0, at: now)?.reason ?? "" }
+        let byReason: [String: [TargetID]] = Dictionary(grouping: begun) { new.targetSet.maintenance(of: $0, at: now)?.reason ?? "" }
         for (reason, ids) in byReason.sorted(by: { $0.key < $1.key }) { add(.maintenance, names(of: ids), "in maintenance: \"\(reason)\"") }
     }
 
-    private func names(of ids: [TargetID]) -> [String] { ids.compactMap(new.roster.position(of:)).map { new.roster.targets[$0].name } }
+    private func names(of ids: [TargetID]) -> [String] {
+        ids.compactMap(new.targetSet.position(of:)).map { new.targetSet.targets[$0].name }
+    }
 }

@@ -14,7 +14,7 @@ public import StatusDocuments
 public struct DueList: Sendable {
     /// The members that are down, sorted by name.
     public private(set) var members: [MemberDown] = []
-    /// The targets that are down. This array and `warnings` are in the order of the roster.
+    /// The targets that are down. This array and `warnings` are in the order of the target set.
     public private(set) var targets: [TargetDown] = []
     public private(set) var losses: [DueAlert] = []
     /// The alert `QuorumServersUnwatched`, if it is due.
@@ -57,7 +57,7 @@ public struct DueList: Sendable {
     ///   - listsWaitingPages: whether to also list the outages whose alerts are not due yet.
     /// - Complexity: O(targets), with a small constant for the healthy ones.
     public init(
-        _ view: ClusterHealthView, _ overview: RosterOverview, _ open: OpenOutages, titles: [String], isProbed: (Int) -> Bool,
+        _ view: ClusterHealthView, _ overview: TargetSetOverview, _ open: OpenOutages, titles: [String], isProbed: (Int) -> Bool,
         firesAlready: OutageTest = { _, _, _ in false }, listsWaitingPages: Bool = false
     ) {
         for (id, row) in view.rows where row.state != .maintenance {
@@ -71,7 +71,7 @@ public struct DueList: Sendable {
         var paging: [Int] = []
         for item in open.targets where overview.states[item.position] != .maintenance {
             let outage: Outage.Details = item.details
-            let target: Target = view.roster.targets[item.position]
+            let target: Target = view.targetSet.targets[item.position]
             let pages: Bool = outage.page != nil || firesAlready(DueAlert.serverDown, target.name, outage)
             if pages { paging.append(item.position) }
             guard pages || listsWaitingPages else { continue }
@@ -89,12 +89,12 @@ public struct DueList: Sendable {
     public func alerts(in view: ClusterHealthView) -> [DueAlert] {
         let outages: [DueAlert] =
             members.map { DueAlert(member: $0.member.name, $0.outage, isBack: $0.isBack) }
-            + targets.map { DueAlert(view.roster.targets[$0.item.position], $0.title, $0.item.details, $0.page) }
+            + targets.map { DueAlert(view.targetSet.targets[$0.item.position], $0.title, $0.item.details, $0.page) }
         return outages + losses + (unwatched.map { [$0] } ?? []) + warnings.map(DueAlert.init)
     }
 
     private static func warnings(
-        _ view: ClusterHealthView, _ overview: RosterOverview, _ open: OpenOutages, titles: [String], pages: (Int) -> Bool
+        _ view: ClusterHealthView, _ overview: TargetSetOverview, _ open: OpenOutages, titles: [String], pages: (Int) -> Bool
     ) -> [Warning] {
         guard let time = view.clusterTime else { return [] }
         var found: [Warning] = []
@@ -102,11 +102,11 @@ public struct DueList: Sendable {
         let raised: [TargetWarnings] = overview.warnings
         for position in states.indices where states[position] != .maintenance && (states[position] != .up || !raised[position].isEmpty) {
             func add(_ row: WarningRow, parent: String? = nil) {
-                let target: Target = view.roster.targets[position]
+                let target: Target = view.targetSet.targets[position]
                 found.append(Warning(row: row, position: position, target: target, title: titles[position], parent: parent))
             }
             if !pages(position) {
-                if view.roster.rows[position].isFlapping(at: time) { add(.flapping) }
+                if view.targetSet.rows[position].isFlapping(at: time) { add(.flapping) }
                 if open.details(at: position)?.hasWaitedLong == true { add(.waiting, parent: parent(of: position, view, open, titles)) }
             }
             if !raised[position].isEmpty { for row in raised[position].labels.compactMap(WarningRow.of) { add(row) } }
@@ -118,7 +118,7 @@ public struct DueList: Sendable {
     /// title.
     private static func parent(of position: Int, _ view: ClusterHealthView, _ open: OpenOutages, _ titles: [String]) -> String {
         guard let awaited = open.awaitedParent(of: position, in: view) else {
-            return view.roster.dependencies.parent(of: position).map { titles[$0] } ?? "its former parent"
+            return view.targetSet.dependencies.parent(of: position).map { titles[$0] } ?? "its former parent"
         }
         return "\(titles[awaited.position]), which is \(awaited.isInMaintenance ? "in maintenance" : "down too")"
     }

@@ -12,15 +12,16 @@ extension ClusterHealthView {
     ///   - isProbed: whether a probe of the target at a position has ended. The caller must say so, because the view does not know before
     ///     the target's first verdict.
     /// - Complexity: O(targets × log targets) while most targets are unknown.
-    func lacksMostData(_ overview: RosterOverview, besides losses: [ProberLoss], isDown: (Int) -> Bool, isProbed: (Int) -> Bool) -> Bool {
-        guard !roster.rows.isEmpty else { return false }
-        if roster.isBlind { return losses.isEmpty || losses.reduce(0) { $0 + $1.positions.count } < overview.count(.unknown) }
-        let half: Int = (roster.rows.count - overview.count(.maintenance)) / 2
+    func lacksMostData(_ overview: TargetSetOverview, besides losses: [ProberLoss], isDown: (Int) -> Bool, isProbed: (Int) -> Bool) -> Bool
+    {
+        guard !targetSet.rows.isEmpty else { return false }
+        if targetSet.isBlind { return losses.isEmpty || losses.reduce(0) { $0 + $1.positions.count } < overview.count(.unknown) }
+        let half: Int = (targetSet.rows.count - overview.count(.maintenance)) / 2
         guard overview.count(.unknown) > half else { return false }
         let withoutProbers: [Int] = losses.flatMap(\.positions).sorted()
         var withoutData: Int = 0
         for (position, state) in overview.states.enumerated() where state == .unknown && withoutProbers.position(of: position) == nil {
-            if !isDown(position), roster.rows[position].hasNoData || isProbed(position) { withoutData += 1 }
+            if !isDown(position), targetSet.rows[position].hasNoData || isProbed(position) { withoutData += 1 }
         }
         return withoutData > half + targetsWithoutToken
     }

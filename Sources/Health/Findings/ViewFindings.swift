@@ -28,7 +28,7 @@ extension ClusterHealthView {
             if row.state == .unknown { found.append(Finding(.memberUnknown, of: row.name)) }
             if row.state == .degraded { found.append(Finding(.memberDegraded, of: row.name)) }
             if row.flapping { found.append(Finding(.memberFlapping, of: row.name)) }
-            guard let trouble = roster.warnings.probers[id] else { continue }
+            guard let trouble = targetSet.warnings.probers[id] else { continue }
             let (state, cause): (String, String) =
                 switch trouble {
                 case .isolated: ("isolated", "It reaches almost no targets, or almost none of a private network")
@@ -56,8 +56,8 @@ extension ClusterHealthView {
 
     private var waitingLabels: [Finding] {
         let labels: [String] =
-            (roster.hasWaitingProbers ? [Target.probersLabel] : []) + (roster.hasWaitingChecks ? [Target.Check.status.rawValue] : [])
-            + (roster.ownHolds.isEmpty || appliesOwnHolds ? [] : [OwnHolds.label])
+            (targetSet.hasWaitingProbers ? [Target.probersLabel] : []) + (targetSet.hasWaitingChecks ? [Target.Check.status.rawValue] : [])
+            + (targetSet.ownHolds.isEmpty || appliesOwnHolds ? [] : [OwnHolds.label])
         return labels.isEmpty ? [] : [Finding(.labelsWaiting, names: labels)]
     }
 }

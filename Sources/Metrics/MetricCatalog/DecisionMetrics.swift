@@ -29,7 +29,7 @@ extension Catalog {
                     open.members[member.id]?.wait.map { [member.name, "", $0.rawValue] }
                 }
                 let targets: [[String]] = open.targets.compactMap { item in
-                    let name: String = view.facts.view.roster.targets[item.position].name
+                    let name: String = view.facts.view.targetSet.targets[item.position].name
                     guard let wait = item.details.wait, !view.members.contains(where: { $0.name == name }) else { return nil }
                     return [name, "target", wait.rawValue]
                 }
@@ -53,11 +53,12 @@ extension ScrapedView {
 
     fileprivate var dueAlerts: [DueAlert] {
         let view: ClusterHealthView = facts.view
-        let roster: Roster = facts.view.roster
+        let targetSet: TargetSet = facts.view.targetSet
         guard let time = view.clusterTime else { return [] }
-        let titles: [String] = facts.targetTitles.count == roster.targets.count ? facts.targetTitles : roster.targets.indices.map(title)
+        let titles: [String] =
+            facts.targetTitles.count == targetSet.targets.count ? facts.targetTitles : targetSet.targets.indices.map(title)
         let due: DueList = DueList(
-            view, RosterOverview(roster, at: time), openOutages, titles: titles, isProbed: { facts.isProbed(roster.rows[$0].id) })
+            view, TargetSetOverview(targetSet, at: time), openOutages, titles: titles, isProbed: { facts.isProbed(targetSet.rows[$0].id) })
         return due.alerts(in: view) + facts.decisions.dueFindings.compactMap(DueAlert.init)
     }
 

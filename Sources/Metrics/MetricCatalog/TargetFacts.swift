@@ -67,14 +67,14 @@ public struct TargetsState: Equatable, Sendable {
     public init(_ facts: ViewFacts) {
         let view = facts.view
         let time = view.clusterTime ?? ClusterTime(milliseconds: 0)
-        revision = view.roster.revision
-        maintained = view.roster.maintained.compactMap { item in
+        revision = view.targetSet.revision
+        maintained = view.targetSet.maintained.compactMap { item in
             guard let maintenance = item.maintenance, maintenance.holds(at: time) else { return nil }
             return Maintenance(target: item.target, reason: maintenance.reason, end: view.end(of: maintenance))
         }
-        flapping = view.roster.rows.filter { $0.isFlapping(at: time) }.map(\.id)
+        flapping = view.targetSet.rows.filter { $0.isFlapping(at: time) }.map(\.id)
         certificates = facts.targetCertificates.sorted { $0.target < $1.target }
-        members = view.roster.rows.isEmpty ? [] : view.rows.map { $0.value.name }
+        members = view.targetSet.rows.isEmpty ? [] : view.rows.map { $0.value.name }
         resumedAt = view.targetsResumedAt
     }
 
@@ -83,26 +83,26 @@ public struct TargetsState: Equatable, Sendable {
     /// - Parameter facts: the facts from which this state was created.
     /// - Complexity: O(targets × members)
     public func targets(in facts: ViewFacts) -> [TargetFacts] {
-        let roster = facts.view.roster
+        let targetSet = facts.view.targetSet
         var (nextMaintained, nextFlapping, nextCertificate) = (0, 0, 0)
         var targets: [TargetFacts] = []
-        targets.reserveCapacity(roster.rows.count)
-        for (position, row) in roster.rows.enumerated() {
+        targets.reserveCapacity(targetSet.rows.count)
+        for (position, row) in targetSet.rows.enumerated() {
             // The rows and the three lists are all sorted by target ID, so one pass matches them.
             while nextMaintained < maintained.count, maintained[nextMaintained].target < row.id { nextMaintained += 1 }
             while nextFlapping < flapping.count, flapping[nextFlapping] < row.id { nextFlapping += 1 }
             while nextCertificate < certificates.count, certificates[nextCertificate].target < row.id { nextCertificate += 1 }
             let isMaintained = nextMaintained < maintained.count && maintained[nextMaintained].target == row.id
             let hasCertificate = nextCertificate < certificates.count && certificates[nextCertificate].target == row.id
-            let target = roster.targets[position]
+            let target = targetSet.targets[position]
             if members.contains(where: { $0.utf8.count == target.name.utf8.count && $0 == target.name }) { continue }
             targets.append(
                 TargetFacts(
-                    target, row, isBlind: roster.isBlind || row.hasNoData,
+                    target, row, isBlind: targetSet.isBlind || row.hasNoData,
                     isFlapping: nextFlapping < flapping.count && flapping[nextFlapping] == row.id,
                     isMaintained ? maintained[nextMaintained] : nil,
                     certificateExpiry: hasCertificate ? certificates[nextCertificate].expiry : nil, resumedAt: resumedAt))
-            if !isMaintained, let item = roster.warnings.item(of: row.id) { targets[targets.count - 1].warnings = item.kinds }
+            if !isMaintained, let item = targetSet.warnings.item(of: row.id) { targets[targets.count - 1].warnings = item.kinds }
             if position < facts.targetTitles.count, facts.targetTitles[position] != target.name {
                 targets[targets.count - 1].title = facts.targetTitles[position]
             }

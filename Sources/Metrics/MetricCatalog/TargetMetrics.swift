@@ -14,7 +14,7 @@ extension Catalog {
             }),
         .gauge(
             "quorum_targets_blind", help: "Whether too few probers are ready, so that the state of every target is unknown",
-            .value { !$0.hasTargetSet ? nil : $0.facts.view.roster.isBlind }),
+            .value { !$0.hasTargetSet ? nil : $0.facts.view.targetSet.isBlind }),
         .info(
             "quorum_target_list_info",
             help: "A constant 1 labelled by the active target list, its source node, and whether it was set by file or by hand",
@@ -41,15 +41,16 @@ extension Catalog {
             "quorum_prober_warning", help: "1 while a running voter cannot probe properly: isolated, overloaded or not_ready",
             Series(labels: ["member", "kind"]) { view in
                 view.members.compactMap { member in
-                    let trouble: ProberTrouble? = member.row.isUp == false ? nil : view.facts.view.roster.warnings.probers[member.id]
+                    let trouble: ProberTrouble? = member.row.isUp == false ? nil : view.facts.view.targetSet.warnings.probers[member.id]
                     return trouble.map { Sample(member.labels.adding("kind", $0.label), .unsigned(1)) }
                 }
             }),
         .gauge(
             "quorum_targets_with_named_probers", help: "Targets with the label quorum_probers; absent while there are none",
             .value { view -> Int? in
-                let roster: Roster = view.facts.view.roster
-                return roster.hasNamedProbers ? roster.proberGroups.reduce(0) { $0 + ($1.names == nil ? 0 : $1.positions.count) } : nil
+                let targetSet: TargetSet = view.facts.view.targetSet
+                return targetSet.hasNamedProbers
+                    ? targetSet.proberGroups.reduce(0) { $0 + ($1.names == nil ? 0 : $1.positions.count) } : nil
             }),
         .gauge(
             "quorum_targets_without_probers",
@@ -81,11 +82,11 @@ extension Catalog {
 }
 
 extension ScrapedView {
-    fileprivate var list: RosterChange.ListMark? { facts.view.roster.list }
-    fileprivate var hasTargetSet: Bool { list != nil || !facts.view.roster.sources.isEmpty }
+    fileprivate var list: TargetSetChange.ListMark? { facts.view.targetSet.list }
+    fileprivate var hasTargetSet: Bool { list != nil || !facts.view.targetSet.sources.isEmpty }
 
     func title(at position: Int) -> String {
-        position < facts.targetTitles.count ? facts.targetTitles[position] : facts.view.roster.targets[position].name
+        position < facts.targetTitles.count ? facts.targetTitles[position] : facts.view.targetSet.targets[position].name
     }
 }
 

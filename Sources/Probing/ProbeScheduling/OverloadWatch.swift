@@ -3,11 +3,11 @@ import RaftCore
 
 /// Tells a lasting overload from single pauses of the process.
 struct OverloadWatch: Sendable {
-    private let timing: RosterTiming
+    private let timing: TargetSetTiming
     /// The first and the last sign of the latest overload, and the number of signs. Signs within one second count as one.
     private var signs: (first: MonotonicInstant, last: MonotonicInstant, count: Int)?
 
-    init(timing: RosterTiming) { self.timing = timing }
+    init(timing: TargetSetTiming) { self.timing = timing }
 
     mutating func noteSign(at now: MonotonicInstant) {
         guard let signs, isRecent(signs.last, at: now) else { return self.signs = (now, now, 1) }

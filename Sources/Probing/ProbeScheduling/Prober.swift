@@ -4,7 +4,7 @@ public import RaftCore
 /// Decides when one prober probes each target, and says what the results mean.
 ///
 ///     var prober = Prober(timing: .standard, startedAt: now)
-///     prober.watch(roster.rows.map(\.id), knownThrough: roster.lastID, turn: 0, of: 3, at: now, wall: wall)
+///     prober.watch(targetSet.rows.map(\.id), knownThrough: targetSet.lastID, turn: 0, of: 3, at: now, wall: wall)
 ///     for target in prober.takeDue(at: now, wall: wall) { … }  // begin a probe of each
 ///     prober.ended(target, nil, at: later)                      // it has answered
 ///     let report = prober.report(observer: node, at: later)
@@ -18,7 +18,7 @@ public import RaftCore
 /// its start, a miss of its own deadlines by half the default interval, and a time in which it reached almost no target. During and right
 /// after such a time, its report is provisional. That time concerns only the targets of one `Sight`.
 public struct Prober: Sendable {
-    public let timing: RosterTiming
+    public let timing: TargetSetTiming
     /// The most probes that may be in flight at once. Further probes wait, and become late.
     public let maximumAtOnce: Int
     /// Rises when the report has changed in more than its times.
@@ -64,7 +64,7 @@ public struct Prober: Sendable {
     /// The most probes that begin together. The host handles events before it begins more.
     public static let maximumPerTurn = 256
 
-    public init(timing: RosterTiming, startedAt: MonotonicInstant, maximumAtOnce: Int = Prober.standardMaximumAtOnce) {
+    public init(timing: TargetSetTiming, startedAt: MonotonicInstant, maximumAtOnce: Int = Prober.standardMaximumAtOnce) {
         self.timing = timing
         self.maximumAtOnce = max(1, maximumAtOnce)
         interval = timing.interval.wholeNanoseconds

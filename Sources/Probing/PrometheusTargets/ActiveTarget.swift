@@ -72,7 +72,7 @@ struct ActiveTarget {
     /// Parses a duration, and clamps it to the range that the probers support. A missing duration gives 0.
     private static func milliseconds(_ node: ListNode?) -> UInt32 {
         guard let text = node?.text, !text.isEmpty else { return 0 }
-        let range = RosterTiming.range
+        let range = TargetSetTiming.range
         let duration = min(max(DurationText.parse(text) ?? range.upperBound, range.lowerBound), range.upperBound)
         return UInt32((duration / .milliseconds(1)).rounded())
     }

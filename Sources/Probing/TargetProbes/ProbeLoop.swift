@@ -10,7 +10,7 @@ import Synchronization
 ///
 ///     let probes = ProbeLoop(ProbeLoop.Settings(observer: node)) { report in … } notice: { notice in … }
 ///     try probes.start()
-///     probes.watch(targets, knownThrough: roster.lastID, turn: 0, of: 3)
+///     probes.watch(targets, knownThrough: targetSet.lastID, turn: 0, of: 3)
 ///     probes.stop()
 ///
 /// `Prober` decides when a target is probed and what the results mean. `ProbeScheduler` hosts it on one thread, and
@@ -19,7 +19,7 @@ public final class ProbeLoop: Sendable {
     /// How this prober probes.
     public struct Settings: Sendable {
         public var observer: NodeID
-        public var timing: RosterTiming
+        public var timing: TargetSetTiming
         public var probes: ProbeSettings
         public var thresholds: @Sendable (Target) -> WarningThresholds = { _ in WarningThresholds() }
         /// Gets a target's first failure, each change of its cause, and the first success afterwards. It must not block.
@@ -28,7 +28,7 @@ public final class ProbeLoop: Sendable {
         public var wayChanged: (@Sendable (Target, FallbackSurvey.Way, ProbeResult) -> Void)?
 
         public init(
-            observer: NodeID, timing: RosterTiming = .standard, userAgent: String = "quorum-exporter", authorities: String? = nil,
+            observer: NodeID, timing: TargetSetTiming = .standard, userAgent: String = "quorum-exporter", authorities: String? = nil,
             nameServer: String? = nil
         ) {
             self.observer = observer
@@ -103,7 +103,7 @@ public final class ProbeLoop: Sendable {
     ///   - targets: ascending by ID.
     ///   - maintained: the targets in maintenance, ascending.
     ///   - share: the prober sets by which the targets were chosen.
-    ///   - knownThrough: `Roster.lastID` of the target set that the targets come from.
+    ///   - knownThrough: `TargetSet.lastID` of the target set that the targets come from.
     ///   - turn: the position of this node among the voters, from 0.
     ///   - places: how many voters there are.
     public func watch(

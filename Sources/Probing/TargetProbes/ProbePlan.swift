@@ -9,7 +9,7 @@ struct ProbePlan {
     let isLight: Bool
     let usesTCP: Bool
 
-    init(_ target: Target, modules: inout TargetModules, defaults: RosterTiming, isScheduled: Bool) {
+    init(_ target: Target, modules: inout TargetModules, defaults: TargetSetTiming, isScheduled: Bool) {
         switch modules.module(for: target) {
         case .success(let module):
             timing = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: defaults)
@@ -33,7 +33,7 @@ struct ProbePlan {
 
 extension OneOffProbes {
     /// Probes a target once, with its module and timeouts. A module that cannot be run gives `ProbeObstacle.module`.
-    public func run(_ target: Target, modules: ModuleSet, defaults: RosterTiming = .standard) async -> ProbeResult {
+    public func run(_ target: Target, modules: ModuleSet, defaults: TargetSetTiming = .standard) async -> ProbeResult {
         var checked: TargetModules = TargetModules(modules)
         let request: ProbeRequest = ProbePlan(target, modules: &checked, defaults: defaults, isScheduled: false).request
         let result: ProbeResult = await run(request)

@@ -65,7 +65,7 @@ final class ProbeScheduler {
         }
         (order, ids) = (new, new.targets.map { $0.0 })
         let timings = plans.map { $0.timing }
-        startSpacing = timings.contains { $0.interval < RosterTiming.standard.interval } ? Self.shortSpacing : Self.longSpacing
+        startSpacing = timings.contains { $0.interval < TargetSetTiming.standard.interval } ? Self.shortSpacing : Self.longSpacing
         // Rebuild the table outside the lock, because the node's event loop may wait for that lock.
         var measurements = owner.measurements
         measurements.keep(ids, timings: timings)

@@ -30,7 +30,7 @@ struct GroupProbe {
     init(_ texts: inout [String: LabelText], _ context: ListContext, notes: inout FileNotes) {
         readModule(&texts, context, &notes)
         if usesModuleFile { readParameters(texts, &notes) } else { readURLParts(texts, &notes) }
-        intervalMilliseconds = Self.milliseconds(Self.timingLabels[0], from: RosterTiming.range.lowerBound, texts, &notes)
+        intervalMilliseconds = Self.milliseconds(Self.timingLabels[0], from: TargetSetTiming.range.lowerBound, texts, &notes)
         timeoutMilliseconds = Self.milliseconds(Self.timingLabels[1], from: .milliseconds(10), texts, &notes)
         for (name, label) in texts.filter({ $0.key.hasPrefix("__watch") }).sorted(by: { $0.key < $1.key }) {
             guard !Self.timingLabels.contains(name) else { continue }
@@ -126,7 +126,7 @@ struct GroupProbe {
     private static func milliseconds(_ name: String, from least: Duration, _ texts: [String: LabelText], _ notes: inout FileNotes) -> UInt32
     {
         guard let label = texts[name] else { return 0 }
-        let most = RosterTiming.range.upperBound
+        let most = TargetSetTiming.range.upperBound
         guard let duration = DurationText.parse(label.text), (least...most).contains(duration) else {
             let range = "from \(DurationText.format(least)) to \(DurationText.format(most))"
             notes.refuse(label.place, "\(name) \(label.text.quoted) is not usable; allowed: a duration such as 30s, \(range)")

@@ -2,7 +2,7 @@ public import ClusterHealth
 
 /// A target file that reads back as the given targets.
 ///
-///     let export = ListExport(roster.listedTargets, modules: .builtIn)
+///     let export = ListExport(targetSet.listedTargets, modules: .builtIn)
 ///     print(export.yaml)
 public struct ListExport: Sendable {
     /// The names of the targets that no file can describe exactly. Only the API and earlier versions make such targets.

@@ -12,22 +12,22 @@ package final class VerdictIndex: Sendable {
     /// with checks does match, because its checks come from the job that sends the request.
     ///
     /// - Returns: nil when no such target has a verdict that is kept current.
-    package func verdict(on wanted: Target, in roster: Roster, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
-        guard !roster.isBlind else { return nil }
-        let same: [Int] = positions(of: wanted.address, in: roster).filter {
-            roster.targets[$0].isProbed(like: wanted) && (roster.rows[$0].isImported || !roster.targets[$0].hasChecks)
+    package func verdict(on wanted: Target, in targetSet: TargetSet, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
+        guard !targetSet.isBlind else { return nil }
+        let same: [Int] = positions(of: wanted.address, in: targetSet).filter {
+            targetSet.targets[$0].isProbed(like: wanted) && (targetSet.rows[$0].isImported || !targetSet.targets[$0].hasChecks)
         }
-        let own: [Int] = same.filter { roster.isProbed(at: $0, by: member) }
-        for row in (own.isEmpty ? same : own).map({ roster.rows[$0] }) where !row.hasNoData && !row.isMissing {
+        let own: [Int] = same.filter { targetSet.isProbed(at: $0, by: member) }
+        for row in (own.isEmpty ? same : own).map({ targetSet.rows[$0] }) where !row.hasNoData && !row.isMissing {
             if let isUp = row.isUp { return (row.id, isUp, !own.isEmpty) }
         }
         return nil
     }
 
     /// Returns `wanted` with the checks of the matching imported target, so that the probe's result is the same with and without a verdict.
-    package func addingImportedChecks(to wanted: Target, in roster: Roster) -> Target {
-        let same: [Target] = positions(of: wanted.address, in: roster).map { roster.targets[$0] }
-        guard !roster.hasWaitingChecks, let imported = same.first(where: { $0.isProbed(like: wanted) && !$0.source.isEmpty }) else {
+    package func addingImportedChecks(to wanted: Target, in targetSet: TargetSet) -> Target {
+        let same: [Target] = positions(of: wanted.address, in: targetSet).map { targetSet.targets[$0] }
+        guard !targetSet.hasWaitingChecks, let imported = same.first(where: { $0.isProbed(like: wanted) && !$0.source.isEmpty }) else {
             return wanted
         }
         var checked: Target = wanted
@@ -37,20 +37,20 @@ package final class VerdictIndex: Sendable {
 
     /// Whether the label `quorum_probers` keeps a node from sending this probe. If no target matches the probe exactly, all targets with
     /// its address decide.
-    package func excludes(_ member: String, from wanted: Target, in roster: Roster) -> Bool {
-        guard roster.hasNamedProbers else { return false }
-        let all: [Int] = positions(of: wanted.address, in: roster)
-        let same: [Int] = all.filter { roster.targets[$0].isProbed(like: wanted) }
-        return !all.isEmpty && !(same.isEmpty ? all : same).contains { roster.isProbed(at: $0, by: member) }
+    package func excludes(_ member: String, from wanted: Target, in targetSet: TargetSet) -> Bool {
+        guard targetSet.hasNamedProbers else { return false }
+        let all: [Int] = positions(of: wanted.address, in: targetSet)
+        let same: [Int] = all.filter { targetSet.targets[$0].isProbed(like: wanted) }
+        return !all.isEmpty && !(same.isEmpty ? all : same).contains { targetSet.isProbed(at: $0, by: member) }
     }
 
-    private func positions(of address: String, in roster: Roster) -> [Int] {
+    private func positions(of address: String, in targetSet: TargetSet) -> [Int] {
         state.withLock { state in
             // Arrays that share their storage compare in constant time.
-            if state.targets != roster.targets {
-                state.byAddress = Dictionary(grouping: roster.targets.indices) { roster.targets[$0].address }
+            if state.targets != targetSet.targets {
+                state.byAddress = Dictionary(grouping: targetSet.targets.indices) { targetSet.targets[$0].address }
             }
-            state.targets = roster.targets
+            state.targets = targetSet.targets
             return state.byAddress[address] ?? []
         }
     }

@@ -8,29 +8,29 @@ extension Documents {
     package func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?)
         -> TargetDetailDocument
     {
-        let overview = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
-        let titles: TargetTitles = titleCache.titles(of: view.roster)
+        let overview = TargetSetOverview(view.targetSet, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
+        let titles: TargetTitles = titleCache.titles(of: view.targetSet)
         var detail = TargetDetailDocument(
             kind: "target",
             target: document(at: position, overview, view, view.targetsResumedAt, titles, view.proberLosses, dependents(in: view)))
         detail.module = detail.target.module
-        detail.history = history(of: UInt64(view.roster.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
-        detail.planned = nextPlan(in: view) { $0.covers(view.roster.targets[position]) }
+        detail.history = history(of: UInt64(view.targetSet.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
+        detail.planned = nextPlan(in: view) { $0.covers(view.targetSet.targets[position]) }
         detail.hold = view.hold(ofTargetAt: position)
-        let target: Target = view.roster.targets[position]
+        let target: Target = view.targetSet.targets[position]
         if target.hasChecks {
             detail.checks = target.checkLabels.map { "\($0.name): \($0.value)" }
             detail.hint =
-                view.roster.hasWaitingChecks
+                view.targetSet.hasWaitingChecks
                 ? "Its checks have no effect until every member is upgraded." : explainer?.ignoredChecks(of: target)
         }
         guard let measurements else { return detail }
         let voters = view.rows.filter { $1.role == .voter }
-        detail.probers = (view.roster.proberNames(at: position) ?? voters.map(\.value.name).sorted()).map { name in
+        detail.probers = (view.targetSet.proberNames(at: position) ?? voters.map(\.value.name).sorted()).map { name in
             voters.first { $1.name == name }.map { ProberDocument(name: name, measurements[$0.id]) }
                 ?? ProberDocument(name: name, result: "not_a_voter")
         }
-        if !view.roster.hasWaitingProbers, detail.hint == nil { detail.suggestProbers() }
+        if !view.targetSet.hasWaitingProbers, detail.hint == nil { detail.suggestProbers() }
         let estimating: [TargetMeasurement] = measurements.map(\.value).filter { $0.requestsPerDay > 0 }
         detail.traffic = TrafficDocument(estimating.map { ($0.requestsPerDay, $0.bytesPerDay) }, of: detail.probers.count)
         detail.certificateExpires = detail.probers.compactMap(\.certificateExpires).min()

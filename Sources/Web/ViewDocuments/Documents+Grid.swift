@@ -5,11 +5,11 @@ extension Documents {
     package func grid(_ view: ClusterHealthView, _ question: TargetsQuestion) -> TargetGridDocument {
         var document = TargetGridDocument()
         guard let time = view.clusterTime else { return document }
-        let (targets, overview) = (view.roster.targets, RosterOverview(view.roster, at: time))
+        let (targets, overview) = (view.targetSet.targets, TargetSetOverview(view.targetSet, at: time))
         let positions = overview.positions(matching: question.filter).sorted { targets[$0].name < targets[$1].name }
         let groups = Dictionary(grouping: positions) { question.group.map(targets[$0].value(ofLabel:)) ?? "" }
-        let titles: TargetTitles = titleCache.titles(of: view.roster)
-        document.revision = view.roster.revision
+        let titles: TargetTitles = titleCache.titles(of: view.targetSet)
+        document.revision = view.targetSet.revision
         document.total = positions.count
         document.labels = Set(targets.lazy.flatMap(\.labels).map(\.name)).sorted()
         document.groups = groups.sorted { !$0.key.isEmpty && ($1.key.isEmpty || $0.key < $1.key) }.map { value, members in

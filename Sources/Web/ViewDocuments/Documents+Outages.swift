@@ -6,15 +6,15 @@ import StatusDocuments
 extension Documents {
     /// Maps the position of each alerting target to the positions of the dependent targets that wait behind its alert.
     func dependents(in view: ClusterHealthView) -> [Int: [Int]] {
-        guard !view.roster.dependencies.isEmpty else { return [:] }
+        guard !view.targetSet.dependencies.isEmpty else { return [:] }
         let open: OpenOutages = OpenOutages(undecided: view)
-        return Dictionary(uniqueKeysWithValues: zip(open.targets.map(\.position), open.waiting(in: view.roster)).filter { !$1.isEmpty })
+        return Dictionary(uniqueKeysWithValues: zip(open.targets.map(\.position), open.waiting(in: view.targetSet)).filter { !$1.isEmpty })
     }
 
     func page(ofTargetAt position: Int, _ view: ClusterHealthView, _ titles: TargetTitles, dependents: Int? = nil) -> PageDocument? {
         var document: PageDocument? = page(
-            of: view.outage(ofTargetAt: position), parent: view.roster.dependencies.parent(of: position).map { titles.all[$0] },
-            ownHold: view.roster.rows[position].isUp == true ? nil : view.activeOwnHolds.text(at: position))
+            of: view.outage(ofTargetAt: position), parent: view.targetSet.dependencies.parent(of: position).map { titles.all[$0] },
+            ownHold: view.targetSet.rows[position].isUp == true ? nil : view.activeOwnHolds.text(at: position))
         guard let dependents else { return document }
         document?.waitingTargets = dependents
         document?.text = "\(Words.number(dependents)) \(dependents == 1 ? "target waits" : "targets wait") behind it."
@@ -53,19 +53,19 @@ extension OwnHolds {
 extension ClusterHealthView {
     /// The hold that a target gets by its label `quorum_alert_for`, in words. Nil without the label.
     func hold(ofTargetAt position: Int) -> String? {
-        guard roster.targets[position].label(OwnHolds.label) != nil else { return nil }
-        guard let own = roster.ownHolds.text(at: position) else { return "--alert.for, because the label \(OwnHolds.label) is invalid" }
+        guard targetSet.targets[position].label(OwnHolds.label) != nil else { return nil }
+        guard let own = targetSet.ownHolds.text(at: position) else { return "--alert.for, because the label \(OwnHolds.label) is invalid" }
         return appliesOwnHolds ? "\(own) before it pages" : "--alert.for until every member is upgraded, and then \(own)"
     }
 
     /// The start and the first cause of a target that is down. One that has failed in maintenance has no outage, and only its row.
     func failure(ofTargetAt position: Int) -> (since: WallTime, reason: String)? {
-        guard let problem = roster.rows[position].problem else { return nil }
-        return outage(ofTargetAt: position).map { ($0.since, $0.reason) } ?? (roster.rows[position].sinceWall, problem.label)
+        guard let problem = targetSet.rows[position].problem else { return nil }
+        return outage(ofTargetAt: position).map { ($0.since, $0.reason) } ?? (targetSet.rows[position].sinceWall, problem.label)
     }
 
     func presentCause(ofTargetAt position: Int, own: PresentCause?) -> PresentCause? {
-        let isInMaintenance: Bool = clusterTime.flatMap { roster.maintenance(of: roster.rows[position].id, at: $0) } != nil
+        let isInMaintenance: Bool = clusterTime.flatMap { targetSet.maintenance(of: targetSet.rows[position].id, at: $0) } != nil
         let outage: Outage.Details? = isInMaintenance ? nil : outage(ofTargetAt: position)
         return PresentCause(agreed: outage?.lastReason, respondsAgain: outage?.respondsAgain ?? false, own: own)
     }

@@ -5,13 +5,13 @@ import StatusDocuments
 extension Documents {
     /// The planned maintenance within the scope; nil if nothing is planned.
     func plannedMaintenance(_ view: ClusterHealthView, _ scope: TargetScope?) -> [PlannedMaintenanceDocument]? {
-        let all: [PlannedMaintenanceDocument] = view.roster.schedule.plans
-            .filter { $0.start < $0.end && scope?.includes($0, in: view.roster) != false }.map { document($0, view) }
+        let all: [PlannedMaintenanceDocument] = view.targetSet.schedule.plans
+            .filter { $0.start < $0.end && scope?.includes($0, in: view.targetSet) != false }.map { document($0, view) }
         return all.isEmpty ? nil : all
     }
 
     func nextPlan(in view: ClusterHealthView, where covers: (MaintenancePlan) -> Bool) -> PlannedMaintenanceDocument? {
-        view.roster.schedule.plans.first { $0.start < $0.end && $0.given == nil && covers($0) }.map { document($0, view) }
+        view.targetSet.schedule.plans.first { $0.start < $0.end && $0.given == nil && covers($0) }.map { document($0, view) }
     }
 
     func document(_ plan: MaintenancePlan, _ view: ClusterHealthView) -> PlannedMaintenanceDocument {
@@ -23,7 +23,7 @@ extension Documents {
             item.title = view.membership?.member(id)?.name ?? id.description
             item.member = item.title
         case .target(let name):
-            (item.title, item.target) = (titleCache.titles(of: view.roster).title(of: name), name)
+            (item.title, item.target) = (titleCache.titles(of: view.targetSet).title(of: name), name)
         case .labels(let labels):
             item.title = Self.title(of: labels)
             item.labels = LabelsDocument(labels.map { ($0.name, $0.value) })

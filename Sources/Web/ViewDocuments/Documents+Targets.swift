@@ -8,28 +8,28 @@ extension Documents {
     ///
     /// - Complexity: O(targets), with a small constant.
     func targetsSummary(_ view: ClusterHealthView, _ scope: TargetScope? = nil) -> TargetsSummaryDocument? {
-        guard view.roster.hasHadTargets, let time = view.clusterTime else { return nil }
-        let scope: TargetScope = scope ?? TargetScope([], in: view.roster)
-        let overview = RosterOverview(view.roster, at: time)
+        guard view.targetSet.hasHadTargets, let time = view.clusterTime else { return nil }
+        let scope: TargetScope = scope ?? TargetScope([], in: view.targetSet)
+        let overview = TargetSetOverview(view.targetSet, at: time)
         let limit = TargetsSummaryDocument.maximumItems
         func count(_ state: TargetState) -> Int {
             scope.labels.isEmpty ? overview.count(state) : scope.positions.count(where: { overview.states[$0] == state })
         }
         let down = count(.down) == 0 ? [] : overview.positions(matching: TargetFilter(states: [.down], labels: scope.labels)).prefix(limit)
-        let titles: TargetTitles = titleCache.titles(of: view.roster)
+        let titles: TargetTitles = titleCache.titles(of: view.targetSet)
         var summary: TargetsSummaryDocument = TargetsSummaryDocument(
-            counts: counts(count), isBlind: view.roster.isBlind, down: down.map { view.roster.targets[$0].name },
+            counts: counts(count), isBlind: view.targetSet.isBlind, down: down.map { view.targetSet.targets[$0].name },
             groups: scope.explanation(overview).prefix(limit).map { document($0, view) },
-            list: view.roster.list.map { list in
+            list: view.targetSet.list.map { list in
                 TargetListMarkDocument(
                     digest: list.digest.checksum.hexadecimal, source: list.source, isByHand: list.isByHand, at: timestamp(list.wallTime))
             },
-            revision: view.roster.revision)
+            revision: view.targetSet.revision)
         summary.scope = scope.words
         if down.contains(where: { titles.title(at: $0) != nil }) { summary.downTitles = down.map { titles.all[$0] } }
         if overview.isMost(overview.count(.down)) { summary.isMostDown = true }
         summary.namedProbers = NamedProbersDocument(view, scope, titles: titles.all)
-        if view.roster.hasWaitingChecks { summary.hasWaitingChecks = true }
+        if view.targetSet.hasWaitingChecks { summary.hasWaitingChecks = true }
         let warned: [Int] = scope.positions.filter { !overview.warnings[$0].isEmpty }
         guard !warned.isEmpty else { return summary }
         summary.counts.warning = warned.count
@@ -48,15 +48,16 @@ extension Documents {
         -> TargetsDocument
     {
         var document = TargetsDocument(
-            ageSeconds: age.map { $0 / .seconds(1) }, isStale: freshness.isStale(age, serveLimit: serveLimit), isBlind: view.roster.isBlind,
+            ageSeconds: age.map { $0 / .seconds(1) }, isStale: freshness.isStale(age, serveLimit: serveLimit),
+            isBlind: view.targetSet.isBlind,
             total: 0,
             targets: [])
         guard let time = view.clusterTime else { return document }
-        let overview = RosterOverview(view.roster, at: time)
+        let overview = TargetSetOverview(view.targetSet, at: time)
         var positions = overview.positions(matching: question.filter)
         let dependents: [Int: [Int]] = dependents(in: view)
         if let parent = question.behind {
-            positions = positions.filter(Set(dependents.first { view.roster.targets[$0.key].name == parent }?.value ?? []).contains)
+            positions = positions.filter(Set(dependents.first { view.targetSet.targets[$0.key].name == parent }?.value ?? []).contains)
         }
         document.total = positions.count
         if let name = question.group {
@@ -77,7 +78,7 @@ extension Documents {
             document.groups = Array(outages) + others
         }
         let resumedAt = view.targetsResumedAt
-        let titles: TargetTitles = titleCache.titles(of: view.roster)
+        let titles: TargetTitles = titleCache.titles(of: view.targetSet)
         let losses: [ProberLoss] = view.proberLosses
         document.targets = positions.prefix(question.limit).map {
             var item: TargetDocument = self.document(at: $0, overview, view, resumedAt, titles, losses, dependents)
@@ -91,10 +92,10 @@ extension Documents {
         return document
     }
 
-    func targetEvents(_ roster: Roster) -> [TargetEventDocument]? {
-        guard roster.hasHadTargets else { return nil }
-        let titles: TargetTitles = titleCache.titles(of: roster)
-        return roster.events.map { event in
+    func targetEvents(_ targetSet: TargetSet) -> [TargetEventDocument]? {
+        guard targetSet.hasHadTargets else { return nil }
+        let titles: TargetTitles = titleCache.titles(of: targetSet)
+        return targetSet.events.map { event in
             var item: TargetEventDocument = TargetEventDocument(
                 event: event.kind.label, count: Int(event.count), names: event.names, labels: document(event.labels),
                 reason: event.problem?.label, at: timestamp(event.wallTime))
@@ -110,12 +111,12 @@ extension Documents {
     }
 
     func document(
-        at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?, _ titles: TargetTitles,
+        at position: Int, _ overview: TargetSetOverview, _ view: ClusterHealthView, _ resumed: WallTime?, _ titles: TargetTitles,
         _ losses: [ProberLoss], _ dependents: [Int: [Int]] = [:]
     ) -> TargetDocument {
-        let (row, target, state) = (view.roster.rows[position], view.roster.targets[position], overview.states[position])
-        let isUp = view.roster.isBlind || row.hasNoData ? nil : row.isUp
-        let maintenance = view.clusterTime.flatMap { view.roster.maintenance(of: row.id, at: $0) }
+        let (row, target, state) = (view.targetSet.rows[position], view.targetSet.targets[position], overview.states[position])
+        let isUp = view.targetSet.isBlind || row.hasNoData ? nil : row.isUp
+        let maintenance = view.clusterTime.flatMap { view.targetSet.maintenance(of: row.id, at: $0) }
         let failure: (since: WallTime, reason: String)? = isUp == false ? view.failure(ofTargetAt: position) : nil
         var item = TargetDocument(
             name: target.name, address: Redaction.text(target.address), probe: target.probe.label, labels: document(target.labels),
@@ -134,7 +135,7 @@ extension Documents {
             item.warnings = warnings.labels
             item.warningText = view.wallTime.flatMap { explainer?.text(of: warnings, target, id: row.id, at: $0) }
         }
-        explainer?.explain(&item, target, id: row.id, isProbedHere: view.roster.isProbed(at: position, by: own.name))
+        explainer?.explain(&item, target, id: row.id, isProbedHere: view.targetSet.isProbed(at: position, by: own.name))
         if isUp == nil, let loss = losses.first(where: { $0.positions.position(of: position) != nil }) {
             (item.detail, item.phases) = ("too few probers: \(loss.missing)", nil)
         }
@@ -142,14 +143,14 @@ extension Documents {
     }
 
     /// Takes the targets that went down together out of `positions`, and returns their groups.
-    private func foldOutages(_ positions: inout [Int], _ overview: RosterOverview, _ view: ClusterHealthView, apart: Set<Int>)
+    private func foldOutages(_ positions: inout [Int], _ overview: TargetSetOverview, _ view: ClusterHealthView, apart: Set<Int>)
         -> [TargetGroupDocument]
     {
-        let (roster, groups) = (overview.roster, overview.explanation)
+        let (targetSet, groups) = (overview.targetSet, overview.explanation)
         guard let name = groups.first?.label.name else { return [] }
         let down = Dictionary(grouping: overview.states.indices.filter { overview.states[$0] == .down && !apart.contains($0) }) {
             position in
-            roster.targets[position].label(name)
+            targetSet.targets[position].label(name)
         }
         var listed = Set(positions)
         defer { positions = positions.filter(listed.contains) }
@@ -162,12 +163,14 @@ extension Documents {
             if outage.positions.count < item.counts.down { item.together = outage.positions.count }
             if outage.reasons.count > 1 { item.reasons = outage.reasons }
             if let first = item.reason, let cause = explainer?.causes() {
-                let seen: [PresentCause] = outage.positions.compactMap { view.presentCause(ofTargetAt: $0, own: cause(roster.rows[$0].id)) }
+                let seen: [PresentCause] = outage.positions.compactMap {
+                    view.presentCause(ofTargetAt: $0, own: cause(targetSet.rows[$0].id))
+                }
                 let common: PresentCause? = seen.allSatisfy { $0 == seen.first } ? seen.first : nil
                 let present: PresentCause? = PresentCause(among: seen.map(\.reason), first: first, own: common)
                 item.cause = present?.text(first: first)
             }
-            let titles: TargetTitles = titleCache.titles(of: roster)
+            let titles: TargetTitles = titleCache.titles(of: targetSet)
             let pages: [PageDocument?] = outage.positions.map { page(ofTargetAt: $0, view, titles) }
             if pages.allSatisfy({ $0?.reason != nil && $0 == pages[0] }) { item.page = pages[0] }
             return item
@@ -176,9 +179,9 @@ extension Documents {
 
     /// The maintenance that all targets with a label have in common.
     private func maintenance(of label: Target.Label, _ view: ClusterHealthView) -> MaintenanceDocument? {
-        let roster = view.roster
-        let all = roster.maintained.filter { item in
-            roster.position(of: item.target).map { roster.targets[$0].labels.contains(label) } ?? false
+        let targetSet = view.targetSet
+        let all = targetSet.maintained.filter { item in
+            targetSet.position(of: item.target).map { targetSet.targets[$0].labels.contains(label) } ?? false
         }
         guard let first = all.first?.maintenance, all.allSatisfy({ $0.maintenance == first }) else { return nil }
         return document(first, view)
@@ -282,7 +285,7 @@ extension TargetState {
     }
 }
 
-extension RosterEvent.Kind {
+extension TargetSetEvent.Kind {
     fileprivate var label: String {
         switch self {
         case .up: "up"

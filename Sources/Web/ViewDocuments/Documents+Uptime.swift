@@ -9,9 +9,9 @@ extension Documents {
         listsOutages: Bool = false
     ) -> UptimeDocument? {
         guard let history = view.uptime, let time = view.clusterTime, let wall = view.wallTime else { return nil }
-        let (roster, ages): (Roster, Range<Int64>) = (view.roster, period.ages(at: wall))
-        let positions = RosterOverview(roster, at: time).positions(matching: question.filter)
-        let titles: TargetTitles = titleCache.titles(of: roster)
+        let (targetSet, ages): (TargetSet, Range<Int64>) = (view.targetSet, period.ages(at: wall))
+        let positions = TargetSetOverview(targetSet, at: time).positions(matching: question.filter)
+        let titles: TargetTitles = titleCache.titles(of: targetSet)
         let latency: ((TargetID) -> Duration?)? = explainer?.latencies()
         var all = UptimeTotals()
         var covered: Int64 = 0
@@ -19,7 +19,7 @@ extension Documents {
         var targets: [Sum] = []
         var outages: LongestOutages = LongestOutages(ages: ages, wall: wall)
         for position in positions {
-            let id: TargetID = roster.rows[position].id
+            let id: TargetID = targetSet.rows[position].id
             let totals = history.targets.totals(of: UInt64(id.rawValue), ages: ages)
             all += totals
             if listsOutages, totals.down > 0 {
@@ -27,10 +27,10 @@ extension Documents {
             }
             covered = max(covered, totals.length)
             if let label = question.group {
-                let value: String = roster.targets[position].value(ofLabel: label)
+                let value: String = targetSet.targets[position].value(ofLabel: label)
                 groups[value, default: Sum(name: value)].add(totals)
             } else {
-                let name: String = roster.targets[position].name
+                let name: String = targetSet.targets[position].name
                 targets.append(
                     Sum(name: name, totals: totals, title: titles.title(at: position), latency: latency?(id), position: position))
             }

@@ -98,7 +98,7 @@ package struct Documents: Sendable {
                     reason: transition.reason?.label, at: timestamp(transition.wallTime))
             },
             unwatched: snapshot.view.unwatched.map { UnwatchedDocument(from: timestamp($0.from), to: timestamp($0.to)) },
-            targets: targetEvents(snapshot.view.roster))
+            targets: targetEvents(snapshot.view.targetSet))
     }
 
     package func error(_ failure: ProofFailure, _ snapshot: ReplicaSnapshot) -> ErrorDocument {
@@ -158,7 +158,7 @@ package struct Documents: Sendable {
             sample: row.isUp == false ? nil : row.sample.map(document), matchIndex: row.isUp == false ? nil : matchIndex(of: id, status),
             maintenance: view.maintenance(of: row).flatMap { document($0, view) })
         member.page = page(of: view.outage(ofMember: id))
-        member.proberTrouble = row.isUp == false ? nil : view.roster.warnings.probers[id]?.label
+        member.proberTrouble = row.isUp == false ? nil : view.targetSet.warnings.probers[id]?.label
         member.respondsAgain = row.respondsAgain ? true : nil
         if id == status.id, status.role == .leader { (member.lagEntries, member.lagSeconds) = (0, 0) }
         if let replication = status.progress[id].map({ Replication(of: id, $0, in: view) }) {

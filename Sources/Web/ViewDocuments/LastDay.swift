@@ -7,7 +7,7 @@ extension LastDayDocument {
     /// Describes the target's last 24 hours. Returns nil while the view has no history.
     init?(ofTargetAt position: Int, _ view: ClusterHealthView) {
         guard let ledger = view.uptime?.targets else { return nil }
-        let id: UInt64 = UInt64(view.roster.rows[position].id.rawValue)
+        let id: UInt64 = UInt64(view.targetSet.rows[position].id.rawValue)
         let day: UptimeTotals = ledger.totals(of: id, last: UptimeWindow.day.milliseconds)
         let slots: String = Self.slots(0..<UptimeWindow.day.milliseconds / Self.slotMilliseconds, day) { slots in
             ledger.totals(of: id, ages: slots.lowerBound * Self.slotMilliseconds..<slots.upperBound * Self.slotMilliseconds)

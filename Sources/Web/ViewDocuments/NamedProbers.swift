@@ -9,9 +9,9 @@ extension NamedProbersDocument {
     /// Returns nil if no target has the label `quorum_probers`. `scope` filters only the losses of probers, because the failure tolerance
     /// applies to the whole cluster.
     init?(_ view: ClusterHealthView, _ scope: TargetScope, titles: [String]) {
-        guard view.roster.hasNamedProbers || view.roster.hasWaitingProbers else { return nil }
+        guard view.targetSet.hasNamedProbers || view.targetSet.hasWaitingProbers else { return nil }
         self.init()
-        isWaiting = view.roster.hasWaitingProbers
+        isWaiting = view.targetSet.hasWaitingProbers
         let named: [ProberCoverage] = view.proberCoverage.filter { $0.group.names != nil }
         for coverage in named where !coverage.isLacking {
             let healthy: [String] = coverage.present.filter { !coverage.troubled.contains($0) }

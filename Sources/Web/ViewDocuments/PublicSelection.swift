@@ -45,12 +45,12 @@ package struct PublicSelection {
         guard let time = view.clusterTime, let wall = view.wallTime else {
             return PublicDocument(updatedAt: nil, isStale: true, staleAfter: staleAfter, targets: [])
         }
-        let roster: Roster = view.roster
-        let overview: RosterOverview = RosterOverview(roster, at: time)
-        let plans: [MaintenancePlan] = roster.schedule.upcoming
+        let targetSet: TargetSet = view.targetSet
+        let overview: TargetSetOverview = TargetSetOverview(targetSet, at: time)
+        let plans: [MaintenancePlan] = targetSet.schedule.upcoming
         let targets: [PublicDocument.Target] = listed.map { group, title, position in
             let (id, own, state): (TargetID, Target, TargetState) = (
-                roster.rows[position].id, roster.targets[position], overview.states[position]
+                targetSet.rows[position].id, targetSet.targets[position], overview.states[position]
             )
             var target: PublicDocument.Target = PublicDocument.Target(title: title.text, group: group.text, state: Self.state(state))
             target.key = own.label("quorum_key").flatMap { $0.isEmpty ? nil : Redaction.text($0) }
@@ -58,8 +58,8 @@ package struct PublicSelection {
                 target.isDegraded =
                     state == .flapping || (state == .up && !overview.warnings[position].isDisjoint(with: [.unreliable, .slow]))
             }
-            target.maintenanceUntil = roster.maintenance(of: id, at: time).flatMap { view.end(of: $0) }.map {
-                Self.timestamp(Self.end(ofMaintenanceUntil: $0, of: own, in: roster.schedule))
+            target.maintenanceUntil = targetSet.maintenance(of: id, at: time).flatMap { view.end(of: $0) }.map {
+                Self.timestamp(Self.end(ofMaintenanceUntil: $0, of: own, in: targetSet.schedule))
             }
             target.plannedMaintenance = plans.lazy.filter { $0.covers(own) }.prefix(Self.maximumPlans).map {
                 PublicDocument.Planned(start: Self.timestamp($0.start), end: Self.timestamp($0.end))
@@ -69,7 +69,7 @@ package struct PublicSelection {
         }
         var document: PublicDocument = PublicDocument(
             updatedAt: Self.timestamp(wall), isStale: isStale, staleAfter: staleAfter, targets: targets)
-        document.notices = roster.notices.kept(at: wall).reversed().map { notice in
+        document.notices = targetSet.notices.kept(at: wall).reversed().map { notice in
             PublicDocument.Notice(
                 text: notice.text, title: notice.target.isEmpty ? nil : notice.target,
                 start: Self.timestamp(notice.start), end: notice.end.map(Self.timestamp), isActive: notice.isActive(at: wall))

@@ -16,11 +16,11 @@ struct SharedOutage {
 
     /// Finds the largest shared outage among targets that are down; nil when too few have anything in common.
     init?(among down: [Int], in view: ClusterHealthView) {
-        let roster: Roster = view.roster
+        let targetSet: TargetSet = view.targetSet
         let byCause = Dictionary(grouping: down) { position in
-            roster.rows[position].problem.flatMap { Self.noResponse.contains($0.kind) ? nil : $0.label } ?? ""
+            targetSet.rows[position].problem.flatMap { Self.noResponse.contains($0.kind) ? nil : $0.label } ?? ""
         }
-        let candidates = byCause.sorted { $0.key < $1.key }.map { Self.aroundMedian($0.value, roster) }
+        let candidates = byCause.sorted { $0.key < $1.key }.map { Self.aroundMedian($0.value, targetSet) }
         guard let largest = candidates.max(by: { $0.count < $1.count }), largest.count >= Self.fewest,
             let middle = view.failure(ofTargetAt: largest[largest.count / 2])
         else { return nil }
@@ -30,13 +30,13 @@ struct SharedOutage {
         reasons = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map(\.key)
     }
 
-    private static func aroundMedian(_ positions: [Int], _ roster: Roster) -> [Int] {
-        let sorted = positions.sorted { roster.rows[$0].since < roster.rows[$1].since }
+    private static func aroundMedian(_ positions: [Int], _ targetSet: TargetSet) -> [Int] {
+        let sorted = positions.sorted { targetSet.rows[$0].since < targetSet.rows[$1].since }
         let middle = sorted[sorted.count / 2]
-        let (median, spread) = (roster.rows[middle].since.milliseconds, roster.targets[middle].intervalMilliseconds)
+        let (median, spread) = (targetSet.rows[middle].since.milliseconds, targetSet.targets[middle].intervalMilliseconds)
         return sorted.filter { position in
-            let time = roster.rows[position].since.milliseconds
-            let allowed = max(spreadMilliseconds, spread, roster.targets[position].intervalMilliseconds)
+            let time = targetSet.rows[position].since.milliseconds
+            let allowed = max(spreadMilliseconds, spread, targetSet.targets[position].intervalMilliseconds)
             return max(time, median) - min(time, median) <= UInt64(allowed)
         }
     }

@@ -6,10 +6,11 @@ package struct TargetScope {
     /// The positions of the scope's targets in the target set, in ascending order.
     let positions: [Int]
 
-    package init(_ labels: [Target.Label], in roster: Roster) {
+    package init(_ labels: [Target.Label], in targetSet: TargetSet) {
         let selector: TargetSelector = TargetSelector(labels)
         self.labels = labels
-        positions = labels.isEmpty ? Array(roster.targets.indices) : roster.targets.indices.filter { selector.matches(roster.targets[$0]) }
+        positions =
+            labels.isEmpty ? Array(targetSet.targets.indices) : targetSet.targets.indices.filter { selector.matches(targetSet.targets[$0]) }
     }
 
     /// The scope's labels as text, such as `env=prod, team=db`; nil for all targets.
@@ -19,17 +20,17 @@ package struct TargetScope {
 
     /// The names of the scope's targets and of all members; nil if the scope has no labels, and so includes everything.
     package func names(in view: ClusterHealthView) -> Set<String>? {
-        labels.isEmpty ? nil : Set(positions.map { view.roster.targets[$0].name } + view.rows.map { $1.name })
+        labels.isEmpty ? nil : Set(positions.map { view.targetSet.targets[$0].name } + view.rows.map { $1.name })
     }
 
     /// Whether a maintenance plan concerns this scope. A member's maintenance concerns every scope.
-    func includes(_ plan: MaintenancePlan, in roster: Roster) -> Bool {
+    func includes(_ plan: MaintenancePlan, in targetSet: TargetSet) -> Bool {
         if case .member = plan.subject { return true }
-        return labels.isEmpty || positions.contains { plan.covers(roster.targets[$0]) }
+        return labels.isEmpty || positions.contains { plan.covers(targetSet.targets[$0]) }
     }
 
     /// The label groups that explain which targets of the scope are down. Each group counts only targets within the scope.
-    func explanation(_ overview: RosterOverview) -> [TargetGroup] {
+    func explanation(_ overview: TargetSetOverview) -> [TargetGroup] {
         let all: [TargetGroup] = overview.explanation
         guard !labels.isEmpty, let name = all.first?.label.name else { return all }
         let explaining: Set<String> = Set(all.map(\.label.value))

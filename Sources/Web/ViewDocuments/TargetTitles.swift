@@ -70,7 +70,7 @@ package struct TargetTitles: Sendable {
         }.map(\.position)
         guard renamed.isEmpty else { return renamed }
         guard meant.isEmpty, let closed = view.uptime?.targets.closedPages.last(where: { fits($0.details) }) else { return meant }
-        return view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: closed.owner))).map { [$0] } ?? []
+        return view.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: closed.owner))).map { [$0] } ?? []
     }
 
     /// The error message for a text that matches several targets; nil for fewer than two matches.
@@ -114,11 +114,11 @@ package struct TargetTitles: Sendable {
 package final class TitleCache: Sendable {
     private let latest: Mutex<TargetTitles> = Mutex(TargetTitles([]))
 
-    package func titles(of roster: Roster) -> TargetTitles {
+    package func titles(of targetSet: TargetSet) -> TargetTitles {
         latest.withLock { titles in
             // Arrays that share their storage compare in constant time.
-            if titles.targets != roster.targets { titles = TargetTitles(roster.targets) }
-            titles.targets = roster.targets
+            if titles.targets != targetSet.targets { titles = TargetTitles(targetSet.targets) }
+            titles.targets = targetSet.targets
             return titles
         }
     }

@@ -19,15 +19,15 @@ import Testing
                 id: TargetID($0), isUp: nil, problem: nil, since: start, sinceWall: WallTime(milliseconds: 1), timesUp: 0, timesDown: 0,
                 changeWeight: 0, changedAt: start)
         }
-        let stored: Roster? = Roster(
+        let stored: TargetSet? = TargetSet(
             rows: rows, targets: targets, lastID: TargetID(40), list: nil, files: NodeMap(), maintained: [], isBlind: false, events: [],
             revision: 0, chain: 0)
-        let roster: Roster = try #require(stored)
-        let change = try roster.change(
+        let targetSet: TargetSet = try #require(stored)
+        let change = try targetSet.change(
             for: .apply(list, at: "a"), members: nil, at: ClusterTime(milliseconds: 0), wallTime: WallTime(milliseconds: 0))
-        let changes = TargetChangesDocument(change, of: roster)
+        let changes = TargetChangesDocument(change, of: targetSet)
         #expect(changes.words == "adds 1, removes 38, changes 1" && changes.names?.added == ["new"] && changes.names?.changed == ["t1"])
-        #expect(TargetChangesDocument(nil, of: roster).isEmpty)
+        #expect(TargetChangesDocument(nil, of: targetSet).isEmpty)
         for wrong in [body.replacing("icmp", with: "udp"), "[]", ""] {
             #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.list(Array(wrong.utf8)).get() }
         }

@@ -153,9 +153,9 @@ import WireFormat
             try await eventually("a leader") { driver.snapshot.status.role == .leader && driver.snapshot.caughtUp }
             for count in [2, 1, 0, 1] {
                 let servers = (0..<count).map { Target(name: "s\($0)", address: "127.0.0.1:1", probe: .tcp) }
-                let outcome = await driver.request(.changeRoster(.apply(TargetList(servers), at: "a")), within: .seconds(30))
+                let outcome = await driver.request(.changeTargetSet(.apply(TargetList(servers), at: "a")), within: .seconds(30))
                 guard case .done = outcome else { return #expect(Bool(false), "\(outcome)") }
-                let ids = driver.snapshot.view.roster.rows.map(\.id)
+                let ids = driver.snapshot.view.targetSet.rows.map(\.id)
                 #expect(ids.count == count)
                 try await eventually("probes of \(ids)") { probes.withLock({ $0?.measurements.ids }) == ids }
             }

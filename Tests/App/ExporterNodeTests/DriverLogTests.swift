@@ -90,17 +90,19 @@ import Testing
 
     @Test func eachEventOfWatchedServersIsOneLine() async throws {
         /// An event keeps the first names only, however many servers it is about.
-        func event(_ kind: RosterEvent.Kind, _ names: [String], _ labels: [String] = [], _ problem: TargetProblem? = nil) -> RosterEvent {
-            RosterEvent(
-                kind: kind, count: UInt32(names.count), names: Array(names.prefix(RosterEvent.maximumNames)),
+        func event(_ kind: TargetSetEvent.Kind, _ names: [String], _ labels: [String] = [], _ problem: TargetProblem? = nil)
+            -> TargetSetEvent
+        {
+            TargetSetEvent(
+                kind: kind, count: UInt32(names.count), names: Array(names.prefix(TargetSetEvent.maximumNames)),
                 labels: labels.map { .init(name: $0, value: "1") }, problem: problem,
                 clusterTime: ClusterTime(milliseconds: 0), wallTime: WallTime(milliseconds: 0))
         }
         let many = (1...1_000).map { "s\($0)" }
         let seven = Array(many.prefix(7))
         var mixed = event(.down, ["s1", "s2", "s3"], [], .refused)
-        mixed.causes = [RosterEvent.Cause(reason: "refused", count: 1), RosterEvent.Cause(reason: "silent", count: 2)]
-        let table: [(event: RosterEvent, line: String?)] = [
+        mixed.causes = [TargetSetEvent.Cause(reason: "refused", count: 1), TargetSetEvent.Cause(reason: "silent", count: 2)]
+        let table: [(event: TargetSetEvent, line: String?)] = [
             (mixed, "warning 3 targets are down (s1, s2, s3): timed out (2), refused (1)"),
             (event(.down, ["s1"], ["rack"], .silent), "warning s1 is down: timed out"), (event(.up, ["s1"]), "info s1 is up"),
             (

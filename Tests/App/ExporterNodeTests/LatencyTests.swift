@@ -11,7 +11,7 @@ import Testing
         target.intervalMilliseconds = 3_600_000
         var result = ProbeResult(outcome: .success)
         result.ended = MonotonicInstant(nanoseconds: result.ended.nanoseconds - minutes * 60_000_000_000)
-        let timing = TargetTiming(of: target, moduleTimeout: nil, defaults: try RosterTiming(interval: .seconds(5)))
+        let timing = TargetTiming(of: target, moduleTimeout: nil, defaults: try TargetSetTiming(interval: .seconds(5)))
         #expect(timing.isFresh(result) == isFresh)
     }
 }

@@ -19,11 +19,11 @@ import Testing
         _ targets: [UInt32] = [1], lastID: UInt32 = 1, probe: Target.Probe = .tcp, isUp: Bool? = nil
     ) throws -> WatchOrder {
         let rows = targets.map { row($0, isUp: isUp) }
-        let roster = try #require(
-            Roster(
+        let targetSet = try #require(
+            TargetSet(
                 rows: rows, targets: rows.map { _ in Target(name: "t", address: "127.0.0.1:9", probe: probe) }, lastID: TargetID(lastID),
                 list: nil, files: NodeMap(), maintained: [], isBlind: false, events: [], revision: 1, chain: 0))
-        return WatchOrder(roster: roster, turn: 0, places: 1)
+        return WatchOrder(targetSet: targetSet, turn: 0, places: 1)
     }
 
     private func row(_ target: UInt32, isUp: Bool?) -> TargetRow {
@@ -82,20 +82,20 @@ import Testing
         #expect(counts.count == 3 + TargetProblem.Kind.allCases.count)
         #expect(facts.late == 5 && facts.isFit == nil)
         #expect(facts.duration?.count == 6 && facts.duration?.sumNanoseconds == 12_000_000)
-        let ends = watcher.certificates(of: try order([1, 2, 3], lastID: 3, probe: .http).roster)
+        let ends = watcher.certificates(of: try order([1, 2, 3], lastID: 3, probe: .http).targetSet)
         #expect(ends.map(\.target) == [TargetID(1), TargetID(3)])
         #expect(ends.map(\.expiry) == [WallTime(milliseconds: 7_000), WallTime(milliseconds: 9_000)])
-        #expect(watcher.certificates(of: try order([1, 2, 3], lastID: 3).roster).count == 2, "any module may use TLS")
+        #expect(watcher.certificates(of: try order([1, 2, 3], lastID: 3).targetSet).count == 2, "any module may use TLS")
     }
 
     @Test func anObstacleIsNamedWhileItMayKeepAServerFromBeingJudged() throws {
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: NodeID(7)), logger: LogLines().logger) { _ in }
-        #expect(watcher.obstacle(in: try order(probe: .icmp).roster, of: "a") == nil)
+        #expect(watcher.obstacle(in: try order(probe: .icmp).targetSet, of: "a") == nil)
         for notice in [ProbeNotice.localTrouble("no memory"), .noAuthorities, .echoesNotPermitted] { watcher.received(notice) }
-        #expect(watcher.obstacle(in: try order(probe: .icmp).roster, of: "a") == ProbeNotice.echoesNotPermitted.description)
-        #expect(watcher.obstacle(in: try order(probe: .http).roster, of: "a") == ProbeNotice.noAuthorities.description)
-        #expect(watcher.obstacle(in: try order(probe: .tcp).roster, of: "a") == nil)
-        #expect(watcher.obstacle(in: try order(probe: .icmp, isUp: true).roster, of: "a") == nil, "it is judged")
+        #expect(watcher.obstacle(in: try order(probe: .icmp).targetSet, of: "a") == ProbeNotice.echoesNotPermitted.description)
+        #expect(watcher.obstacle(in: try order(probe: .http).targetSet, of: "a") == ProbeNotice.noAuthorities.description)
+        #expect(watcher.obstacle(in: try order(probe: .tcp).targetSet, of: "a") == nil)
+        #expect(watcher.obstacle(in: try order(probe: .icmp, isUp: true).targetSet, of: "a") == nil, "it is judged")
     }
 
     @Test func everyListReachesTheProbesAnEmptyOneToo() async throws {

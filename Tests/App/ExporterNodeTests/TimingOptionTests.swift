@@ -14,7 +14,7 @@ import Testing
         ("raft.election-timeout", "1s300ms", { $0.raft.electionTimeout }),
         ("health.interval", "900ms", { $0.rounds.interval }), ("health.down-after", "7s", { $0.observer.downAfter }),
         ("health.up-after", "5s", { .milliseconds(Int64($0.verdict.upAfterMilliseconds)) }),
-        ("watch.interval", "11s", { $0.roster.interval }), ("watch.timeout", "13s", { $0.roster.timeout ?? .zero }),
+        ("watch.interval", "11s", { $0.targetSet.interval }), ("watch.timeout", "13s", { $0.targetSet.timeout ?? .zero }),
         ("alert.stopped-for", "29s", { .milliseconds($0.holds.stoppedMilliseconds) }),
     ]
 

@@ -16,14 +16,14 @@ import Testing
         let row = TargetRow(
             id: id, isUp: nil, problem: nil, since: start, sinceWall: WallTime(milliseconds: 1), timesUp: 0, timesDown: 0, changeWeight: 0,
             changedAt: start)
-        let maintained = RosterChange.Maintained(target: id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
-        let stored: Roster? = Roster(
+        let maintained = TargetSetChange.Maintained(target: id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
+        let stored: TargetSet? = TargetSet(
             rows: [row], targets: [target], lastID: id, list: nil, files: NodeMap(), maintained: isInMaintenance ? [maintained] : [],
             isBlind: false, events: [], revision: 0, chain: 0)
-        let roster: Roster = try #require(stored)
+        let targetSet: TargetSet = try #require(stored)
         let view = ClusterHealthView(
             membership: nil, rows: NodeMap(), clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: 1),
-            transitions: [], roster: roster)
+            transitions: [], targetSet: targetSet)
         var measurements = ProbeMeasurements()
         measurements.keep([id], timings: [TargetTiming(of: target, defaults: .standard)])
         if let outcome { measurements.record(ProbeMeasurements.Latest(ProbeResult(outcome: outcome)), recent: RecentProbes(), of: id) }

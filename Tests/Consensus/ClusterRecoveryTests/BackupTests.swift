@@ -18,18 +18,19 @@ import WireFormat
     }
 
     private func expectWhole(_ view: ClusterHealthView) throws {
-        let (roster, now, history) = (view.roster, try #require(view.clusterTime), try #require(view.uptime))
-        let targets = zip(roster.targets, roster.rows).map { target, row in
+        let (targetSet, now, history) = (view.targetSet, try #require(view.clusterTime), try #require(view.uptime))
+        let targets = zip(targetSet.targets, targetSet.rows).map { target, row in
             let outages = history.targets.outages(of: UInt64(row.id.rawValue)).map { "\($0.reason) \($0.downMilliseconds / 1_000) s" }
-            return [target.name, target.module, row.problem?.label ?? "up", roster.maintenance(of: row.id, at: now)?.reason ?? ""] + outages
+            return [target.name, target.module, row.problem?.label ?? "up", targetSet.maintenance(of: row.id, at: now)?.reason ?? ""]
+                + outages
         }
         #expect(
             targets == [
                 ["dead", "", "refused", "", "refused 25 s"], ["returned", "", "up", "", "refused 7 s"], ["serviced", "", "up", "new disk"],
                 ["steady", "port", "up", ""], ["127.0.29.4:9000#port", "port", "up", ""],
             ])
-        #expect(roster.sources.map(\.name) == ["http://127.0.29.9:44787"])
-        let totals = history.targets.totals(of: UInt64(roster.rows[1].id.rawValue), last: UptimeWindow.day.milliseconds)
+        #expect(targetSet.sources.map(\.name) == ["http://127.0.29.9:44787"])
+        let totals = history.targets.totals(of: UInt64(targetSet.rows[1].id.rawValue), last: UptimeWindow.day.milliseconds)
         #expect(totals.down == 7_005 && totals.outages == 1 && totals.ratio.map { Int($0 * 100) } == 72)
     }
 
@@ -43,11 +44,11 @@ import WireFormat
     /// Commit 69e8d82 made it while a window and a plan were running.
     @Test func aReleasedBackupOpensWithItsPlansAndWindows() throws {
         let state = try BackupFile.decode(Self.fixture("backup-69e8d82.txt"))
-        let (roster, now) = (state.view.roster, try #require(state.view.clusterTime))
-        #expect(roster.schedule.plans.map(\.reason) == ["patching", "move", "patching", "upgrade", "new disk"])
-        #expect(roster.schedule.plans.map(\.isRecurring) == [true, false, true, false, false])
-        #expect(roster.schedule.upcoming.map(\.start.milliseconds) == [1_798_952_400_000, 1_803_866_400_000, 1_803_952_800_000])
-        #expect(roster.rows.map { roster.maintenance(of: $0.id, at: now)?.reason } == [nil, "move", "patching"])
+        let (targetSet, now) = (state.view.targetSet, try #require(state.view.clusterTime))
+        #expect(targetSet.schedule.plans.map(\.reason) == ["patching", "move", "patching", "upgrade", "new disk"])
+        #expect(targetSet.schedule.plans.map(\.isRecurring) == [true, false, true, false, false])
+        #expect(targetSet.schedule.upcoming.map(\.start.milliseconds) == [1_798_952_400_000, 1_803_866_400_000, 1_803_952_800_000])
+        #expect(targetSet.rows.map { targetSet.maintenance(of: $0.id, at: now)?.reason } == [nil, "move", "patching"])
         #expect(try BackupFile.decode(BackupFile.encode(state)) == state)
     }
 
@@ -55,25 +56,25 @@ import WireFormat
     @Test func aReleasedBackupOpensWithItsNoticeAndNamedProbersAndEncodesAsItWas() throws {
         let released = try Self.fixture("backup-f565eb9.txt")
         let state = try BackupFile.decode(released)
-        let roster = state.view.roster
+        let targetSet = state.view.targetSet
         #expect(state.clusterName == "bars" && state.memberName == "n0" && state.position.index == LogIndex(282))
-        #expect(roster.targets.count == 5 && roster.proberGroups.compactMap(\.names) == [["n0", "n1"]])
-        #expect(roster.schedule.plans.map(\.reason) == ["frozen plan"])
-        #expect(roster.notices.kept(at: try #require(state.view.wallTime)).map(\.text) == ["frozen notice"])
+        #expect(targetSet.targets.count == 5 && targetSet.proberGroups.compactMap(\.names) == [["n0", "n1"]])
+        #expect(targetSet.schedule.plans.map(\.reason) == ["frozen plan"])
+        #expect(targetSet.notices.kept(at: try #require(state.view.wallTime)).map(\.text) == ["frozen notice"])
         #expect(BackupFile.encode(state) == released)
     }
 
     /// Release 0.4.0 made it.
     @Test func aReleasedBackupOpensWithItsChecksAndCauses() throws {
         let view: ClusterHealthView = try BackupFile.decode(try Self.fixture("backup-93d83ac.txt")).view
-        #expect(view.roster.targets.flatMap(\.labels).map(\.name).sorted() == ["quorum_body", "quorum_status"])
-        #expect(view.roster.events.flatMap(\.causes).map(\.reason) == ["refused", "body mismatch"] && view.handovers == 1)
+        #expect(view.targetSet.targets.flatMap(\.labels).map(\.name).sorted() == ["quorum_body", "quorum_status"])
+        #expect(view.targetSet.events.flatMap(\.causes).map(\.reason) == ["refused", "body mismatch"] && view.handovers == 1)
     }
 
     /// The code of release 0.5.0 made it.
     @Test func aReleasedBackupOpensWithItsFailover() throws {
         let view: ClusterHealthView = try BackupFile.decode(try Self.fixture("backup-55dd5ec.txt")).view
-        #expect(view.roster.rows.map { $0.problem?.label ?? "up" }.sorted() == ["refused", "status 503", "up"])
+        #expect(view.targetSet.rows.map { $0.problem?.label ?? "up" }.sorted() == ["refused", "status 503", "up"])
         #expect(view.unplannedElections == 1 && view.electionCause(in: Term(3)) == .leaderExited && view.uptime != nil)
     }
 
@@ -81,7 +82,7 @@ import WireFormat
     @Test func aReleasedBackupOpensWithTheDetailsOfItsOutages() throws {
         let view: ClusterHealthView = try BackupFile.decode(try Self.fixture("backup-7f2a6357.txt")).view
         let outages: [String] = OpenOutages(undecided: view).targets.map {
-            "\(view.roster.targets[$0.position].name) \($0.details.wait?.rawValue ?? "pages"): \($0.details.lastReason ?? "")"
+            "\(view.targetSet.targets[$0.position].name) \($0.details.wait?.rawValue ?? "pages"): \($0.details.lastReason ?? "")"
         }
         #expect(outages.sorted() == ["behind dependency: refused", "changed pages: status 500", "gateway pages: refused"])
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
@@ -90,7 +91,7 @@ import WireFormat
     /// Release 0.7.0 made it.
     @Test func aReleasedBackupOpensWithTheProbesThatItsPagesWaitFor() throws {
         let view = try BackupFile.decode(try Self.fixture("backup-fd7d1fee.txt")).view
-        let wanted = view.wantedProbes.compactMap { view.roster.position(of: $0.target) }.map { view.roster.targets[$0].name }
+        let wanted = view.wantedProbes.compactMap { view.targetSet.position(of: $0.target) }.map { view.targetSet.targets[$0].name }
         #expect(wanted.sorted() == ["gateway", "hourly"] && OpenOutages(undecided: view).targets.count == 3)
     }
 
@@ -100,7 +101,7 @@ import WireFormat
         let view = state.view
         #expect(state.position.index == LogIndex(142) && view.handovers == 2)
         #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
-        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name } == ["dead"])
     }
 
     /// Release 1.1.0 made it.
@@ -108,7 +109,7 @@ import WireFormat
         let state = try BackupFile.decode(try Self.fixture("backup-abd95316.txt"))
         let view: ClusterHealthView = state.view
         #expect(state.position.index == LogIndex(126))
-        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name }.sorted() == ["blocked", "dead"])
+        #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name }.sorted() == ["blocked", "dead"])
     }
 
     /// Release 1.2.0 made it.
@@ -116,7 +117,7 @@ import WireFormat
         let state = try BackupFile.decode(try Self.fixture("backup-06b0a91f.txt"))
         let view: ClusterHealthView = state.view
         #expect(state.position.index == LogIndex(194))
-        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name } == ["dead"])
     }
 
     /// Release 1.3.0 made it with `backup --stored`.
@@ -124,7 +125,7 @@ import WireFormat
         let state = try BackupFile.decode(try Self.fixture("backup-5b0d5d96.txt"))
         let view: ClusterHealthView = state.view
         #expect(state.position.index == LogIndex(171))
-        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name } == ["dead"])
     }
 
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {

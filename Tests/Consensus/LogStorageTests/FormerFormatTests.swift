@@ -63,11 +63,11 @@ import Zlib
         let snapshot = try #require(recovered.state.snapshot)
         var view = try SnapshotCoding.decode(snapshot.bytes)
         func targets() throws -> [String] {
-            let (roster, now) = (view.roster, try #require(view.clusterTime))
-            return zip(roster.targets, roster.rows).map { target, row in
+            let (targetSet, now) = (view.targetSet, try #require(view.clusterTime))
+            return zip(targetSet.targets, targetSet.rows).map { target, row in
                 let state = row.isUp == true ? "up" : row.problem?.label ?? "unknown"
                 let labels = target.labels.map { "\($0.name)=\($0.value)" }.joined()
-                return "\(target.name) \(target.address) \(labels) \(state) \(roster.maintenance(of: row.id, at: now)?.reason ?? "-")"
+                return "\(target.name) \(target.address) \(labels) \(state) \(targetSet.maintenance(of: row.id, at: now)?.reason ?? "-")"
             }
         }
         let cache = "cache 127.83.0.3:1 rack=r2 refused new disk"
@@ -80,8 +80,9 @@ import Zlib
             try targets() == [
                 cache, "db 127.83.0.2:1 rack=r1 refused -", "web http://127.83.0.1:1/ rack=r1 up move", "late 127.83.0.1:1 rack=r2 up -",
             ])
-        #expect(TargetList(view.roster.targets).digest.checksum == view.roster.list?.digest.checksum, "a released list keeps its digest")
-        #expect(view.roster.list?.isByHand == true && view.roster.files[recovered.incarnation] != nil)
+        #expect(
+            TargetList(view.targetSet.targets).digest.checksum == view.targetSet.list?.digest.checksum, "a released list keeps its digest")
+        #expect(view.targetSet.list?.isByHand == true && view.targetSet.files[recovered.incarnation] != nil)
         try store.close()
     }
 
@@ -98,12 +99,12 @@ import Zlib
             guard case .command(let bytes) = entry.content else { continue }
             _ = view.apply(try HealthRoundCoding.decode(bytes))
         }
-        let targets = zip(view.roster.targets, view.roster.rows).map { target, row in
+        let targets = zip(view.targetSet.targets, view.targetSet.rows).map { target, row in
             "\(target.source)/\(target.module) \(target.intervalMilliseconds) \(row.isMissing ? "missing" : row.problem?.label ?? "-")"
         }
         #expect(targets == ["/strict 3000 body mismatch", "blog/page 2000 missing", "shop/page 2000 -"])
-        #expect(view.roster.sources.map(\.failure) == ["it responds with status 503"])
-        #expect(TargetList(view.roster.targets.filter(\.source.isEmpty)).digest.checksum == view.roster.list?.digest.checksum)
+        #expect(view.targetSet.sources.map(\.failure) == ["it responds with status 503"])
+        #expect(TargetList(view.targetSet.targets.filter(\.source.isEmpty)).digest.checksum == view.targetSet.list?.digest.checksum)
         try store.close()
     }
 
@@ -127,17 +128,17 @@ import Zlib
     @Test func aStoreWithHistoryOpensWithItsOutages() throws {
         let view = try lastView(in: "store-ace37b2.gz.txt")
         let history = try #require(view.uptime)
-        let outages = view.roster.rows.map { history.targets.outages(of: UInt64($0.id.rawValue)) }
-        #expect(view.roster.targets.map(\.name) == ["dead", "returned", "serviced", "steady", "127.0.29.4:9000#port"])
+        let outages = view.targetSet.rows.map { history.targets.outages(of: UInt64($0.id.rawValue)) }
+        #expect(view.targetSet.targets.map(\.name) == ["dead", "returned", "serviced", "steady", "127.0.29.4:9000#port"])
         #expect(outages.map(\.count) == [1, 1, 0, 0, 0] && outages[1].first?.downMilliseconds == 7_005)
     }
 
     /// Of format 5, with a backup likewise. A window and a plan were running. The plan for the member b came after the snapshot.
     @Test func aStoreWithPlansOpensWithThemAndItsWindows() throws {
         let view = try lastView(in: "store-69e8d82.gz.txt")
-        let (roster, now) = (view.roster, try #require(view.clusterTime))
-        let plans = roster.schedule.plans.map { plan in
-            let (minutes, covered) = ((plan.end.milliseconds - plan.start.milliseconds) / 60_000, roster.targets.filter(plan.covers))
+        let (targetSet, now) = (view.targetSet, try #require(view.clusterTime))
+        let plans = targetSet.schedule.plans.map { plan in
+            let (minutes, covered) = ((plan.end.milliseconds - plan.start.milliseconds) / 60_000, targetSet.targets.filter(plan.covers))
             return "\(plan.reason) \(minutes) \(plan.isRecurring ? "window" : "plan") \(covered.map(\.name).joined())"
         }
         #expect(
@@ -145,15 +146,15 @@ import Zlib
                 "patching 240 window patched", "move 60 plan moved", "patching 240 window patched", "upgrade 120 plan dead",
                 "new disk 30 plan ",
             ])
-        #expect(roster.schedule.plans.last?.subject == view.rows.first { $0.value.name == "b" }.map { .member($0.id) })
-        #expect(roster.rows.map { roster.maintenance(of: $0.id, at: now)?.reason } == [nil, "move", "patching"])
+        #expect(targetSet.schedule.plans.last?.subject == view.rows.first { $0.value.name == "b" }.map { .member($0.id) })
+        #expect(targetSet.rows.map { targetSet.maintenance(of: $0.id, at: now)?.reason } == [nil, "move", "patching"])
     }
 
     /// Of format 6, with a backup likewise. Release 0.3.0 was killed while it ran.
     @Test func aStoreWithNamedProbersOpensWithThemAndItsNotice() throws {
         let view = try lastView(in: "store-f565eb9.gz.txt", cluster: "bars", member: "n0")
-        let roster = view.roster
-        let targets = zip(roster.targets, roster.rows).map { target, row in
+        let targetSet = view.targetSet
+        let targets = zip(targetSet.targets, targetSet.rows).map { target, row in
             "\(target.name) \(row.isUp == true ? "up" : row.problem?.label ?? "unknown")"
         }
         #expect(
@@ -161,25 +162,25 @@ import Zlib
                 "127.0.0.1:8001 up", "127.0.0.1:8002 refused", "127.0.0.1:8004 refused", "127.0.0.1:8005 refused",
                 "http://127.0.0.1:8003/ refused",
             ])
-        #expect(roster.proberGroups.compactMap(\.names) == [["n0", "n1"]])
-        #expect(roster.schedule.plans.map(\.reason) == ["frozen plan"])
-        #expect(roster.notices.kept(at: try #require(view.wallTime)).map(\.text) == ["frozen notice"])
+        #expect(targetSet.proberGroups.compactMap(\.names) == [["n0", "n1"]])
+        #expect(targetSet.schedule.plans.map(\.reason) == ["frozen plan"])
+        #expect(targetSet.notices.kept(at: try #require(view.wallTime)).map(\.text) == ["frozen notice"])
     }
 
     /// Of format 7, with a backup likewise. Release 0.4.0 was killed while it ran.
     @Test func aStoreWithChecksOpensWithThemAndItsHandover() throws {
         let view: ClusterHealthView = try lastView(in: "store-93d83ac.gz.txt")
-        let targets: [String] = zip(view.roster.targets, view.roster.rows).map { target, row in
+        let targets: [String] = zip(view.targetSet.targets, view.targetSet.rows).map { target, row in
             ([target.name, row.problem?.label ?? "up"] + target.labels.map(\.value)).joined(separator: ", ")
         }
         #expect(targets.sorted() == ["checked, up, 404", "dead, refused", "wrong, body mismatch, never"])
-        #expect(view.handovers == 1 && view.roster.requiredLevel == FeatureLevel.checks && view.roster.events.last?.removed == 1)
+        #expect(view.handovers == 1 && view.targetSet.requiredLevel == FeatureLevel.checks && view.targetSet.events.last?.removed == 1)
     }
 
     /// With a backup likewise. The code of release 0.5.0 was killed twice, the first time while it led.
     @Test func aStoreWithAFailoverOpensWithItsCause() throws {
         let view: ClusterHealthView = try lastView(in: "store-55dd5ec.gz.txt", cluster: "bars", member: "n0")
-        #expect(view.roster.rows.map { $0.problem?.label ?? "up" }.sorted() == ["refused", "status 503", "up"])
+        #expect(view.targetSet.rows.map { $0.problem?.label ?? "up" }.sorted() == ["refused", "status 503", "up"])
         #expect(view.unplannedElections == 1 && view.electionCause(in: Term(3)) == .leaderExited && view.uptime != nil)
     }
 
@@ -188,7 +189,7 @@ import Zlib
         let view: ClusterHealthView = try lastView(in: "store-7f2a6357.gz.txt")
         let outages: [String] = OpenOutages(undecided: view).targets.map { item in
             let state: String = item.details.page == nil ? item.details.wait?.rawValue ?? "" : "pages"
-            return "\(view.roster.targets[item.position].name) \(state): \(item.details.reason), \(item.details.lastReason ?? "")"
+            return "\(view.targetSet.targets[item.position].name) \(state): \(item.details.reason), \(item.details.lastReason ?? "")"
         }
         #expect(view.keepsOutageDetails)
         #expect(
@@ -202,10 +203,10 @@ import Zlib
     @Test func aStoreWithAnInquiryOpensWithTheProbesThatItWants() throws {
         let view = try lastView(in: "store-fd7d1fee.gz.txt")
         let outages = OpenOutages(undecided: view).targets.map {
-            "\(view.roster.targets[$0.position].name) \($0.details.wait?.rawValue ?? "pages") \($0.details.awaitsProbes)"
+            "\(view.targetSet.targets[$0.position].name) \($0.details.wait?.rawValue ?? "pages") \($0.details.awaitsProbes)"
         }
         #expect(outages.contains("asking dependency true") && outages.contains("gateway pages false") && outages.count == 3)
-        let wanted = view.wantedProbes.compactMap { view.roster.position(of: $0.target) }.map { view.roster.targets[$0].name }
+        let wanted = view.wantedProbes.compactMap { view.targetSet.position(of: $0.target) }.map { view.targetSet.targets[$0].name }
         #expect(wanted.sorted() == ["gateway", "hourly"])
     }
 
@@ -214,7 +215,7 @@ import Zlib
         let view = try lastView(in: "store-17569685.gz.txt")
         #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
         #expect(view.handovers == 2 && view.unplannedElections == 0)
-        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name } == ["dead"])
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
@@ -222,7 +223,7 @@ import Zlib
     @Test func aStoreOpensWithTheOutagesThatSpanALostQuorum() throws {
         let view: ClusterHealthView = try lastView(in: "store-abd95316.gz.txt")
         #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
-        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name }.sorted() == ["blocked", "dead"])
+        #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name }.sorted() == ["blocked", "dead"])
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
@@ -230,7 +231,7 @@ import Zlib
     @Test func aStoreOpensAfterItHasHealed() throws {
         let view: ClusterHealthView = try lastView(in: "store-06b0a91f.gz.txt")
         #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
-        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name } == ["dead"])
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
@@ -249,7 +250,7 @@ import Zlib
     @Test func aStoreOpensAfterItHasHealedBesideALeader() throws {
         let view: ClusterHealthView = try lastView(in: "store-5b0d5d96.gz.txt")
         #expect(view.rows.filter { $0.value.state == .down }.map { $0.value.name } == ["c"])
-        #expect(OpenOutages(undecided: view).targets.map { view.roster.targets[$0.position].name } == ["dead"])
+        #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name } == ["dead"])
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 

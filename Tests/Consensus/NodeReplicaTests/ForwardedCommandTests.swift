@@ -176,7 +176,7 @@ import WireFormat
         let add: OperatorRequest.Command = .changeMembership(.add(TestedNode.own))
         let released: [(RequestOutcome, String, RefusalCode)] = [
             (.membershipRefused(.alreadyMember), "a is a member already", .alreadyMember),
-            (.rosterRefused(.noPlanWaiting), "no plan from --at is waiting", .noPlanWaiting),
+            (.targetSetRefused(.noPlanWaiting), "no plan from --at is waiting", .noPlanWaiting),
         ]
         for (refusal, words, code) in released {
             #expect(OperatorWords(membership: nil).outcome(refusal, of: add) == .refused(words, code: code))

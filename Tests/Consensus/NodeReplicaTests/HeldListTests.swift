@@ -13,7 +13,7 @@ import WireFormat
 
     private struct Lone {
         var tested: TestedNode
-        var active: TargetList { TargetList(tested.node.published.view.roster.targets) }
+        var active: TargetList { TargetList(tested.node.published.view.targetSet.targets) }
 
         init(protects: Bool = true) throws {
             tested = try TestedNode(
@@ -31,7 +31,7 @@ import WireFormat
         }
 
         mutating func apply(_ numbers: Range<Int>) {
-            tested.take(.command(.changeRoster(.apply(list(numbers), at: "a")), ticket: 1, within: .seconds(5)))
+            tested.take(.command(.changeTargetSet(.apply(list(numbers), at: "a")), ticket: 1, within: .seconds(5)))
             tested.pass(.seconds(7))
         }
     }
@@ -80,7 +80,7 @@ import WireFormat
         node.apply(0..<60)
         node.write(59..<61)
         #expect(node.active == Self.list(59..<61))
-        #expect(node.tested.node.published.view.roster.events.filter { $0.kind == .list }.map(\.removed) == [0, 0, 59])
+        #expect(node.tested.node.published.view.targetSet.events.filter { $0.kind == .list }.map(\.removed) == [0, 0, 59])
     }
 
     @Test(arguments: [true, false]) func aFollowerThatIsBehindKeepsItsListToItself(isBehind: Bool) throws {

@@ -18,11 +18,13 @@ import Testing
 
     private mutating func apply(_ names: Range<Int>, ticket: UInt64, at node: NodeID? = nil) {
         let list = TargetList(names.map { Target(name: "t\($0)", address: "t\($0):80") })
-        cluster.tell(node ?? leader, .changeRoster(.apply(list, at: "m1"), ticket: ticket))
+        cluster.tell(node ?? leader, .changeTargetSet(.apply(list, at: "m1"), ticket: ticket))
     }
 
     private mutating func allHave(_ count: Int, within seconds: Int) -> Bool {
-        cluster.run(for: .seconds(seconds)) { $0.nodes.values.allSatisfy { !$0.isRunning || $0.snapshot.view.roster.rows.count == count } }
+        cluster.run(for: .seconds(seconds)) {
+            $0.nodes.values.allSatisfy { !$0.isRunning || $0.snapshot.view.targetSet.rows.count == count }
+        }
     }
 
     @Test mutating func `only a long list waits for jobs, and it costs no election`() {
@@ -41,7 +43,7 @@ import Testing
         apply(500..<1_300, ticket: 3)
         let arrived = [600, 700, 800].map { allHave($0, within: 15) }
         #expect(arrived == [true, true, true] && cluster.divergences.isEmpty)
-        #expect(cluster.nodes[leader]?.snapshot.view.roster.targets.map(\.name).sorted() == (500..<1_300).map { "t\($0)" }.sorted())
+        #expect(cluster.nodes[leader]?.snapshot.view.targetSet.targets.map(\.name).sorted() == (500..<1_300).map { "t\($0)" }.sorted())
     }
 
     @Test mutating func `the draft of an abandoned list does not serve the next one`() {

@@ -57,8 +57,8 @@ import WireFormat
     }
 
     private static func list(_ count: Int) -> TargetList { TargetList((0..<count).map { Target(name: "t\($0)", address: "t\($0):80") }) }
-    private func offer(_ list: TargetList) -> OperatorRequest.Command { .changeRoster(.offer(list.digest, of: TestedNode.own.id)) }
-    private func upload(_ list: TargetList) -> OperatorRequest.Command { .changeRoster(.file(list, of: TestedNode.own.id, name: "a")) }
+    private func offer(_ list: TargetList) -> OperatorRequest.Command { .changeTargetSet(.offer(list.digest, of: TestedNode.own.id)) }
+    private func upload(_ list: TargetList) -> OperatorRequest.Command { .changeTargetSet(.file(list, of: TestedNode.own.id, name: "a")) }
 
     @Test func aShortListIsUploadedAsSoonAsTheLeaderAsks() throws {
         var follower: Follower = try Follower()

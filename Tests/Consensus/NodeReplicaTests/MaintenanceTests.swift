@@ -40,24 +40,25 @@ import Testing
     @Test(arguments: [true, false]) func offRightAfterOnEndsThatAndLeavesThePlan(isMember: Bool) throws {
         var cluster = try settled()
         let leader = try #require(cluster.leader)
-        cluster.tell(leader, .changeRoster(.apply(TargetList([Target(name: "db", address: "db:1")]), at: "m1"), ticket: 1))
+        cluster.tell(leader, .changeTargetSet(.apply(TargetList([Target(name: "db", address: "db:1")]), at: "m1"), ticket: 1))
         let subject: MaintenancePlan.Subject = isMember ? .member(leader) : .target("db")
         let plan = MaintenancePlan(
             subject: subject, start: WallTime(milliseconds: 1 << 50), end: WallTime(milliseconds: 1 << 51), reason: "r")
         let maintenance = Membership.Maintenance(endMilliseconds: 1 << 44, reason: "deploy")
-        cluster.tell(leader, .changeRoster(.plan(plan), ticket: 2))
+        cluster.tell(leader, .changeTargetSet(.plan(plan), ticket: 2))
         cluster.tell(
             leader,
             isMember
-                ? .changeMembership(.maintain(leader, maintenance), ticket: 3) : .changeRoster(.maintain(["db"], maintenance), ticket: 3))
+                ? .changeMembership(.maintain(leader, maintenance), ticket: 3) : .changeTargetSet(.maintain(["db"], maintenance), ticket: 3)
+        )
         func off(_ ticket: UInt64) -> MaintenanceEnding.Summary? {
-            cluster.tell(leader, .changeRoster(.end(subject, onlyPlans: false), ticket: ticket))
+            cluster.tell(leader, .changeTargetSet(.end(subject, onlyPlans: false), ticket: ticket))
             _ = cluster.run(for: .seconds(2)) { $0.nodes[leader]?.outcomes[ticket] != nil }
             return if case .ended(_, let summary) = cluster.nodes[leader]?.outcomes[ticket] { summary } else { nil }
         }
         #expect(off(4) == .released(count: 1, wasPlanned: false, next: plan.start))
         let view = try #require(cluster.nodes[leader]?.snapshot.view)
-        #expect(view.roster.schedule.plans == [plan] && view.roster.maintained.isEmpty && view.rows[leader]?.maintenance == nil)
+        #expect(view.targetSet.schedule.plans == [plan] && view.targetSet.maintained.isEmpty && view.rows[leader]?.maintenance == nil)
         #expect(off(5) == .cancelled(count: 1, first: plan.start))
         #expect(off(6) == nil)
     }
@@ -70,9 +71,9 @@ import Testing
             subject: .labels([]), start: WallTime(milliseconds: 1 << 50), end: WallTime(milliseconds: 1 << 51), reason: "r",
             isRecurring: true)
         for (ticket, node, expected) in [(1, follower, []), (2, leader, [window])] as [(UInt64, NodeID, [MaintenancePlan])] {
-            cluster.tell(leader, .changeRoster(.windows([window], of: node), ticket: ticket))
+            cluster.tell(leader, .changeTargetSet(.windows([window], of: node), ticket: ticket))
             #expect(cluster.run(for: .seconds(2)) { $0.nodes[leader]?.outcomes[ticket] != nil })
-            #expect(cluster.nodes[leader]?.snapshot.view.roster.schedule.plans == expected)
+            #expect(cluster.nodes[leader]?.snapshot.view.targetSet.schedule.plans == expected)
         }
     }
 

@@ -26,7 +26,7 @@ import WireFormat
 
     /// The names of the targets in each order.
     private func probed(_ effects: [NodeEffect]) -> [[String]] {
-        effects.compactMap { if case .watch(let order) = $0 { order.share.targets(of: order.roster).map(\.1.name) } else { nil } }
+        effects.compactMap { if case .watch(let order) = $0 { order.share.targets(of: order.targetSet).map(\.1.name) } else { nil } }
     }
 
     @Test func aNodeProbesWhatNamesItOrNobody() throws {
@@ -45,22 +45,22 @@ import WireFormat
         for refusal in [tested.node.ownListRefusal, tested.node.sourceRefusal] {
             #expect(refusal?.contains("member a is too old for the label quorum_probers") == true)
         }
-        #expect(tested.node.published.view.roster.isUnused)
+        #expect(tested.node.published.view.targetSet.isUnused)
         let effects: [NodeEffect] = install(FeatureLevel.probers, on: &tested)
-        #expect(probed(effects) == [["w"]] && tested.node.published.view.roster.requiredLevel == FeatureLevel.probers)
+        #expect(probed(effects) == [["w"]] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.probers)
     }
 
     @Test func aLabelThatAnOlderLeaderHasAcceptedTakesEffectAfterTheLastUpgrade() throws {
-        var change: RosterChange = RosterChange()
+        var change: TargetSetChange = TargetSetChange()
         change.added = list("b").targets
         var round: HealthRound = HealthRound(
             clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
-        round.roster = RosterRound(change: change)
+        round.targetSet = TargetSetRound(change: change)
         round.samples[TestedNode.own.id] = HealthSample(
             measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: FeatureLevel.plans)
         var tested: TestedNode = try node(level: FeatureLevel.plans, rounds: [round])
-        #expect(probed(tested.effects) == [["p", "w"]] && tested.node.published.view.roster.hasWaitingProbers)
+        #expect(probed(tested.effects) == [["p", "w"]] && tested.node.published.view.targetSet.hasWaitingProbers)
         let effects: [NodeEffect] = install(FeatureLevel.probers, on: &tested)
-        #expect(probed(effects) == [["w"]] && tested.node.published.view.roster.requiredLevel == FeatureLevel.probers)
+        #expect(probed(effects) == [["w"]] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.probers)
     }
 }

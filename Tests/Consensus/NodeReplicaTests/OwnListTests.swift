@@ -26,8 +26,8 @@ import WireFormat
     @Test func theListOfALeaderIsInForceAndItsServersAreProbed() throws {
         var tested = try loneNode()
         let effects = tested.take(.ownList(one)) + tested.pass(.seconds(1))
-        #expect(tested.node.published.view.roster.list?.digest == one.digest)
-        #expect(watched(effects).map(\.roster.targets) == [one.targets])
+        #expect(tested.node.published.view.targetSet.list?.digest == one.digest)
+        #expect(watched(effects).map(\.targetSet.targets) == [one.targets])
         #expect(watched(effects).first?.places == 1)
     }
 
@@ -36,9 +36,9 @@ import WireFormat
         tested.take(.ownList(one))
         tested.pass(.seconds(1))
         let end: UInt64 = try #require(tested.node.published.view.clusterTime).milliseconds + 5_000
-        let command: RosterCommand = .maintain(one.targets.map(\.name), Membership.Maintenance(endMilliseconds: end, reason: ""))
+        let command: TargetSetCommand = .maintain(one.targets.map(\.name), Membership.Maintenance(endMilliseconds: end, reason: ""))
         let effects: [NodeEffect] =
-            tested.take(.command(.changeRoster(command), ticket: 1, within: .seconds(5))) + tested.pass(.seconds(10))
+            tested.take(.command(.changeTargetSet(command), ticket: 1, within: .seconds(5))) + tested.pass(.seconds(10))
         #expect(watched(effects).map(\.maintained) == [[TargetID(1)], []])
     }
 
@@ -46,14 +46,14 @@ import WireFormat
         var tested = try loneNode()
         tested.take(.ownList(one))
         tested.pass(.seconds(20))
-        let revision = tested.node.published.view.roster.revision
+        let revision = tested.node.published.view.targetSet.revision
         tested.take(.ownList(one))
         tested.pass(.seconds(20))
-        #expect(tested.node.published.view.roster.revision == revision)
+        #expect(tested.node.published.view.targetSet.revision == revision)
         #expect(tested.node.ownList.confirmed == nil, "the leader was told of a list that it had already")
         let effects = tested.take(.ownList(two)) + tested.pass(.seconds(1))
-        #expect(tested.node.published.view.roster.targets == two.targets)
-        #expect(watched(effects).map(\.roster.rows.count) == [2])
+        #expect(tested.node.published.view.targetSet.targets == two.targets)
+        #expect(watched(effects).map(\.targetSet.rows.count) == [2])
     }
 
     @Test func aListThatIsRefusedIsNamedOnceAndTriedAgain() throws {
@@ -68,7 +68,7 @@ import WireFormat
         #expect(lines.first?.contains("the list has a target named a, which is the name of a member") == true)
         tested.take(.ownList(one))
         tested.pass(.seconds(1))
-        #expect(tested.node.published.view.roster.targets == one.targets)
+        #expect(tested.node.published.view.targetSet.targets == one.targets)
     }
 
     /// Such a leader ignores the command, so that the outcome would be unknown.
@@ -83,7 +83,7 @@ import WireFormat
         let append = AppendRequest(previousIndex: LogIndex(1), previousTerm: Term(1), entries: [entry], commit: LogIndex(2))
         tested.take(.network(.frame(.raft(Message(term: Term(2), body: .append(append)), nil), on: connection)))
         #expect(tested.node.published.status.leader == leader.id)
-        let effects = tested.take(.command(.changeRoster(.apply(one, at: "a")), ticket: 1, within: .seconds(60)))
+        let effects = tested.take(.command(.changeTargetSet(.apply(one, at: "a")), ticket: 1, within: .seconds(60)))
         let reason = "the program of member b is too old to probe targets. Install this version there first"
         #expect(effects == [.answerCommand(ticket: 1, .refused(reason))])
     }
@@ -97,15 +97,15 @@ import WireFormat
         var round = HealthRound(
             clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
         round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: level)
-        round.roster = RosterRound(change: RosterChange())
-        round.roster?.change?.file = RosterChange.File(node: TestedNode.own.id, digest: ListDigest(checksum: one.digest.checksum))
+        round.targetSet = TargetSetRound(change: TargetSetChange())
+        round.targetSet?.change?.file = TargetSetChange.File(node: TestedNode.own.id, digest: ListDigest(checksum: one.digest.checksum))
         let entry = LogEntry(index: LogIndex(2), term: Term(2), content: .command(HealthRoundCoding.encode(round)))
         let append = AppendRequest(previousIndex: LogIndex(1), previousTerm: Term(1), entries: [entry], commit: LogIndex(2))
         var (effects, told) = (tested.take(.ownList(one)), 0)
         for _ in 0..<100 {
             effects += tested.take(.network(.frame(.raft(Message(term: Term(2), body: .append(append)), nil), on: connection)))
             for case .send(.operatorRequest(let request), _) in effects {
-                #expect(request.command == .changeRoster(.offer(one.digest, of: TestedNode.own.id)))
+                #expect(request.command == .changeTargetSet(.offer(one.digest, of: TestedNode.own.id)))
                 told += 1
                 let reply = OperatorReply(sequence: request.sequence, refusal: nil, index: .zero)
                 tested.take(.network(.frame(.operatorReply(reply), on: connection)))
@@ -133,27 +133,27 @@ import WireFormat
 
     @Test func aFirstListBesideOneInForceIsSaidToHaveNoEffect() throws {
         var tested = try loneNode()
-        tested.take(.command(.changeRoster(.apply(one, at: "a")), ticket: 1, within: .seconds(5)))
+        tested.take(.command(.changeTargetSet(.apply(one, at: "a")), ticket: 1, within: .seconds(5)))
         tested.pass(.seconds(1))
         func warnings(_ effects: [NodeEffect]) -> Int {
             effects.count { if case .tell(.warning, let line) = $0 { line.contains("another one is active") } else { false } }
         }
         #expect(warnings(tested.take(.ownList(two)) + tested.pass(.seconds(60))) == 1)
-        #expect(tested.node.published.view.roster.targets == one.targets)
+        #expect(tested.node.published.view.targetSet.targets == one.targets)
         // Another content takes effect.
         let three = TargetList([Target(name: "t3", address: "t3:80")])
         #expect(warnings(tested.take(.ownList(three)) + tested.pass(.seconds(60))) == 0)
-        #expect(tested.node.published.view.roster.targets == three.targets)
+        #expect(tested.node.published.view.targetSet.targets == three.targets)
     }
 
     @Test func anOrderToProbeIsRepeatedOnlyWhenServersOrTurnsChange() throws {
         var tested = try loneNode()
         tested.take(.ownList(one))
         tested.pass(.seconds(1))
-        let roster = tested.node.published.view.roster
-        let order = WatchOrder(roster: roster, turn: 0, places: 1)
+        let targetSet = tested.node.published.view.targetSet
+        let order = WatchOrder(targetSet: targetSet, turn: 0, places: 1)
         #expect(order.isSame(as: order))
-        #expect(!order.isSame(as: WatchOrder(roster: Roster(), turn: 0, places: 1)))
-        #expect(!order.isSame(as: WatchOrder(roster: roster, turn: 1, places: 3)))
+        #expect(!order.isSame(as: WatchOrder(targetSet: TargetSet(), turn: 0, places: 1)))
+        #expect(!order.isSame(as: WatchOrder(targetSet: targetSet, turn: 1, places: 3)))
     }
 }

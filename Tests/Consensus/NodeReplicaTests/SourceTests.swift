@@ -8,10 +8,10 @@ import WireFormat
 /// A cluster of one, named `a`, that polls sources.
 private struct Importer {
     var tested: TestedNode
-    var roster: Roster { tested.node.published.view.roster }
+    var targetSet: TargetSet { tested.node.published.view.targetSet }
 
     /// The names of all targets. A missing one has a question mark.
-    var names: String { zip(roster.targets, roster.rows).map { $0.name + ($1.isMissing ? "?" : "") }.sorted().joined(separator: " ") }
+    var names: String { zip(targetSet.targets, targetSet.rows).map { $0.name + ($1.isMissing ? "?" : "") }.sorted().joined(separator: " ") }
 
     init(level: UInt32 = FeatureLevel.own) throws {
         tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])])
@@ -41,7 +41,7 @@ private struct Importer {
         let (verb, rest) = (String(words[0]), words.dropFirst())
         switch verb {
         case "file": tested.take(.ownList(Importer.list(rest, isImported: false)))
-        case "drop": tested.take(.command(.changeRoster(.dropSource(String(words[1]))), ticket: 1, within: .seconds(5)))
+        case "drop": tested.take(.command(.changeTargetSet(.dropSource(String(words[1]))), ticket: 1, within: .seconds(5)))
         case "wait": tested.pass(.seconds(Int(words[1]) ?? 0))
         default:
             let result: SourcePoll.Result = rest == ["fails"] ? .failed("status 503") : .listed(Importer.list(rest, label: verb))
@@ -53,7 +53,7 @@ private struct Importer {
     mutating func observe(lost: [UInt32]) {
         let problem = TargetProblem(reason: "body mismatch")
         let exceptions = lost.map { TargetException(target: TargetID($0), stage: .lost, problem: problem, silenceTenths: 200) }
-        let report = TargetReport(observer: TestedNode.own.id, isFit: true, knownThrough: roster.lastID, exceptions: exceptions)
+        let report = TargetReport(observer: TestedNode.own.id, isFit: true, knownThrough: targetSet.lastID, exceptions: exceptions)
         tested.take(.targetsObserved(report))
         tested.pass(.seconds(2))
     }
@@ -80,16 +80,16 @@ private struct Importer {
             node.perform(step)
             #expect(node.names == names, "after \(step)")
             let view = node.tested.node.published.view
-            #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster == view.roster)
+            #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)).targetSet == view.targetSet)
         }
     }
 
     @Test func aMissingJobStaysForTenMinutesAndWritesNothingMeanwhile() throws {
         var node = try Importer()
         for step in ["P d1 w1", "P w1"] { node.perform(step) }
-        let before = node.roster
+        let before = node.targetSet
         for _ in 1...19 { node.perform("P w1") }
-        #expect(node.roster == before && node.names == "d1? w1")
+        #expect(node.targetSet == before && node.names == "d1? w1")
         node.perform("P w1")
         #expect(node.names == "w1")
     }
@@ -97,24 +97,24 @@ private struct Importer {
     @Test func pollsInQuickSuccessionCountOnce() throws {
         var node = try Importer()
         for step in ["P w1 w2", "P w1", "P w1", "P w1", "P w1"] { node.perform(step, thenWait: 2) }
-        #expect(node.roster.rows.map(\.listing.missedPolls) == [0, 1])
+        #expect(node.targetSet.rows.map(\.listing.missedPolls) == [0, 1])
     }
 
     @Test func aPairThatDisagreesOnLabelsWritesNothing() throws {
         var node = try Importer()
         for step in ["P w1", "Q w1"] { node.perform(step) }
-        let before = node.roster
+        let before = node.targetSet
         for step in ["P w1", "Q w1"] { node.perform(step) }
-        #expect(node.roster == before)
+        #expect(node.targetSet == before)
     }
 
     @Test(arguments: [("P fails", "status 503"), ("P", "it lists no targets to import"), ("wait 40", "no node polls it")])
     func aSourceIsStaleUntilItsNextGoodList(step: String, reason: String) throws {
         var node = try Importer()
         for step in ["P w1", step] { node.perform(step) }
-        #expect(node.roster.sources.map(\.failure) == [reason] && node.names == "w1")
+        #expect(node.targetSet.sources.map(\.failure) == [reason] && node.names == "w1")
         node.perform("P w1")
-        #expect(node.roster.sources.map(\.failure) == [nil])
+        #expect(node.targetSet.sources.map(\.failure) == [nil])
     }
 
     @Test func aMissingTargetKeepsItsStateAndChurnMakesNoEvents() throws {
@@ -123,11 +123,11 @@ private struct Importer {
         node.observe(lost: [2])
         node.perform("P w1 w4", thenWait: 1)
         node.observe(lost: [2, 3])
-        #expect(node.roster.rows.map { $0.problem?.label } == [nil, "body mismatch", nil, nil])
-        #expect(node.roster.events.map(\.kind) == [.down])
+        #expect(node.targetSet.rows.map { $0.problem?.label } == [nil, "body mismatch", nil, nil])
+        #expect(node.targetSet.events.map(\.kind) == [.down])
         node.perform("P w1 w3 w4", thenWait: 1)
         node.observe(lost: [2, 3])
-        #expect(node.roster.rows.map(\.isUp) == [true, false, false, true])
+        #expect(node.targetSet.rows.map(\.isUp) == [true, false, false, true])
     }
 
     @Test func aVerdictDoesNotQueueBehindChangesOfTheList() throws {
@@ -136,7 +136,7 @@ private struct Importer {
         for source in ["P", "Q", "R", "S"] { node.perform("\(source) \(source)1", thenWait: 0) }
         node.observe(lost: [1])
         let views = node.tested.effects.compactMap { if case .publish(let state) = $0 { state.view } else { nil } }
-        #expect(views.first { $0.roster.rows.first?.isUp == false }?.roster.sources.count == 1)
+        #expect(views.first { $0.targetSet.rows.first?.isUp == false }?.targetSet.sources.count == 1)
     }
 
     @Test func aFullTargetSetSkipsNewImportsAndRefusesALongerFile() throws {
@@ -144,7 +144,7 @@ private struct Importer {
         node.perform("file f1", thenWait: 1)
         node.perform((1...TargetList.maximumTargets).reduce(into: "P") { $0 += " w\($1)" }, thenWait: 1)
         node.perform("file f1 f2", thenWait: 1)
-        #expect(node.roster.rows.count == TargetList.maximumTargets && node.roster.sources.map(\.skipped) == [1])
+        #expect(node.targetSet.rows.count == TargetList.maximumTargets && node.targetSet.sources.map(\.skipped) == [1])
         #expect(node.tested.node.ownListRefusal?.contains("there would be 20001 targets") == true)
     }
 
@@ -152,10 +152,10 @@ private struct Importer {
         var node = try Importer(level: FeatureLevel.watchedServers)
         for step in ["file f1", "P w1", "wait 60"] { node.perform(step) }
         for refusal in [node.tested.node.ownListRefusal, node.tested.node.sourceRefusal] {
-            #expect(refusal?.contains("member a is too old for modules") == true && node.roster.isUnused)
+            #expect(refusal?.contains("member a is too old for modules") == true && node.targetSet.isUnused)
         }
         node.install(FeatureLevel.modules)
-        #expect(node.names == "f1" && node.roster.requiredLevel == FeatureLevel.modules)
+        #expect(node.names == "f1" && node.targetSet.requiredLevel == FeatureLevel.modules)
         node.perform("P w1")
         #expect(node.names == "f1 w1" && node.tested.node.sourceRefusal == nil)
     }
@@ -166,13 +166,13 @@ private struct Importer {
         node.tested.take(.ownList(TargetList([target])))
         node.observe(lost: [])
         node.observe(lost: [1])
-        let rows = node.roster.rows
-        #expect(node.roster.requiredLevel == FeatureLevel.watchedServers)
+        let rows = node.targetSet.rows
+        #expect(node.targetSet.requiredLevel == FeatureLevel.watchedServers)
         for timing: (UInt32, UInt32) in [(60_000, 0), (60_000, 900), (0, 0)] {
             (target.intervalMilliseconds, target.timeoutMilliseconds) = timing
             let effects = node.tested.take(.ownList(TargetList([target]))) + node.tested.pass(.seconds(1))
-            let orders = effects.compactMap { if case .watch(let order) = $0 { order.roster.targets } else { nil } }
-            #expect(orders == [[target]] && node.roster.rows == rows)
+            let orders = effects.compactMap { if case .watch(let order) = $0 { order.targetSet.targets } else { nil } }
+            #expect(orders == [[target]] && node.targetSet.rows == rows)
         }
     }
 }

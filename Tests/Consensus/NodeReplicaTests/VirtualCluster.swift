@@ -267,7 +267,7 @@ struct VirtualCluster {
             case .answerRequest(let ticket, let outcome): nodes[id]?.outcomes[ticket] = outcome
             case .removed: nodes[id]?.isRemoved = true
             case .connect(let members): nodes[id]?.connected = members.map(\.id)
-            case .log, .unwatched, .rosterEvent, .stopAnnounced, .transferRefused, .divergenceSuspected: break
+            case .log, .unwatched, .targetSetEvent, .stopAnnounced, .transferRefused, .divergenceSuspected: break
             }
         }
     }

@@ -23,14 +23,14 @@ import WireFormat
 
     /// For each order, whether its targets have checks.
     private func checks(_ effects: [NodeEffect]) -> [[Bool]] {
-        effects.compactMap { if case .watch(let order) = $0 { order.share.targets(of: order.roster).map(\.1.hasChecks) } else { nil } }
+        effects.compactMap { if case .watch(let order) = $0 { order.share.targets(of: order.targetSet).map(\.1.hasChecks) } else { nil } }
     }
 
     @Test mutating func aListWaits() {
         tested.take(.ownList(TargetList([target])))
         tested.pass(.seconds(2))
         #expect(
-            tested.node.ownListRefusal?.contains("member a is too old for checks") == true && tested.node.published.view.roster.isUnused)
+            tested.node.ownListRefusal?.contains("member a is too old for checks") == true && tested.node.published.view.targetSet.isUnused)
         let effects: [NodeEffect] = install(FeatureLevel.checks)
         #expect(checks(effects) == [[true]])
     }
@@ -39,8 +39,8 @@ import WireFormat
         target.source = "job"
         let poll: SourcePoll = SourcePoll(source: "P", interval: .seconds(30), result: .listed(TargetList([target])))
         let before: [NodeEffect] = tested.take(.polled(poll)) + tested.pass(.seconds(2))
-        #expect(checks(before) == [[false]] && tested.node.published.view.roster.hasWaitingChecks)
+        #expect(checks(before) == [[false]] && tested.node.published.view.targetSet.hasWaitingChecks)
         let after: [NodeEffect] = install(FeatureLevel.checks)
-        #expect(checks(after) == [[true]] && tested.node.published.view.roster.requiredLevel == FeatureLevel.checks)
+        #expect(checks(after) == [[true]] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.checks)
     }
 }

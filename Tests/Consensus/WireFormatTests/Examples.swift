@@ -55,7 +55,7 @@ enum Examples {
             let flapping = position.isMultiple(of: 2)
             round.decisions[NodeID(UInt64(position))] = HealthRound.Decision(state: state, downReason: reason, flapping: flapping)
         }
-        round.roster = rosterRound
+        round.targetSet = targetSetRound
         return round
     }()
 
@@ -67,22 +67,22 @@ enum Examples {
 
     static let problems = TargetProblem.Kind.allCases.map { TargetProblem($0) } + [TargetProblem(status: 503), TargetProblem(status: .max)]
 
-    static let rosterRound: RosterRound = {
-        var change = RosterChange()
+    static let targetSetRound: TargetSetRound = {
+        var change = TargetSetChange()
         change.removed = [TargetID(1), TargetID(.max)]
-        change.relabelled = [RosterChange.Relabelled(target: TargetID(2), labels: targets[0].labels)]
+        change.relabelled = [TargetSetChange.Relabelled(target: TargetID(2), labels: targets[0].labels)]
         change.added = targets
-        change.list = RosterChange.ListMark(
+        change.list = TargetSetChange.ListMark(
             digest: ListDigest(checksum: .max), source: "a", isByHand: true, wallTime: WallTime(milliseconds: -1))
-        change.file = RosterChange.File(node: NodeID(.max), digest: TargetList(targets).digest)
+        change.file = TargetSetChange.File(node: NodeID(.max), digest: TargetList(targets).digest)
         change.maintained = [
-            RosterChange.Maintained(target: TargetID(4), maintenance: Membership.Maintenance(endMilliseconds: 9, reason: "disk")),
-            RosterChange.Maintained(target: TargetID(5), maintenance: nil),
+            TargetSetChange.Maintained(target: TargetID(4), maintenance: Membership.Maintenance(endMilliseconds: 9, reason: "disk")),
+            TargetSetChange.Maintained(target: TargetID(5), maintenance: nil),
         ]
         let verdicts = ([nil] + problems).enumerated().map { position, problem in
             TargetVerdict(target: TargetID(UInt32(position) * 100), problem: problem, places: UInt8(position))
         }
-        return RosterRound(change: change, isBlind: false, fit: 0b111, verdicts: verdicts)
+        return TargetSetRound(change: change, isBlind: false, fit: 0b111, verdicts: verdicts)
     }()
 
     static let targetReport = TargetReport(
@@ -96,16 +96,16 @@ enum Examples {
     static let view: ClusterHealthView = {
         var view = ClusterHealthView()
         view.apply(membership)
-        var first = rosterRound
+        var first = targetSetRound
         first.verdicts = []
-        var judged = RosterRound(isBlind: true, fit: 1)
+        var judged = TargetSetRound(isBlind: true, fit: 1)
         judged.verdicts = [
             TargetVerdict(target: TargetID(1), problem: TargetProblem(status: 503), places: 1),
             TargetVerdict(target: TargetID(2), problem: nil, places: 1),
         ]
         for part in [first, judged] {
             var next = round
-            next.roster = part
+            next.targetSet = part
             _ = view.apply(next)
         }
         return view
@@ -214,13 +214,14 @@ enum Examples {
         let commands =
             changes.map { OperatorRequest.Command.changeMembership($0) }
             + [
-                .transferLeadership(nil), .transferLeadership(NodeID(0)), .changeRoster(.apply(TargetList(targets), at: "a")),
-                .changeRoster(.offer(TargetList([]).digest, of: NodeID(9))),
-                .changeRoster(.file(TargetList([]), of: NodeID(9), name: "b")), .changeRoster(.maintain(["db1:5432"], maintenance)),
-                .changeRoster(.maintain(["db1:5432", "db2:5432"], nil)), .changeRoster(.plan(schedule.plans[0])),
-                .changeRoster(.cancel(schedule.plans)), .changeRoster(.windows(schedule.plans)), .changeRoster(.windows([])),
-                .changeRoster(.windows([], of: NodeID(0))), .changeRoster(.end(.member(NodeID(0)), onlyPlans: true)),
-                .changeRoster(.end(.target("db1"), onlyPlans: false)), .changeRoster(.end(.labels(targets[0].labels), onlyPlans: false)),
+                .transferLeadership(nil), .transferLeadership(NodeID(0)), .changeTargetSet(.apply(TargetList(targets), at: "a")),
+                .changeTargetSet(.offer(TargetList([]).digest, of: NodeID(9))),
+                .changeTargetSet(.file(TargetList([]), of: NodeID(9), name: "b")), .changeTargetSet(.maintain(["db1:5432"], maintenance)),
+                .changeTargetSet(.maintain(["db1:5432", "db2:5432"], nil)), .changeTargetSet(.plan(schedule.plans[0])),
+                .changeTargetSet(.cancel(schedule.plans)), .changeTargetSet(.windows(schedule.plans)), .changeTargetSet(.windows([])),
+                .changeTargetSet(.windows([], of: NodeID(0))), .changeTargetSet(.end(.member(NodeID(0)), onlyPlans: true)),
+                .changeTargetSet(.end(.target("db1"), onlyPlans: false)),
+                .changeTargetSet(.end(.labels(targets[0].labels), onlyPlans: false)),
             ]
         let zero = WallTime(milliseconds: 0)
         let summaries: [MaintenanceEnding.Summary] = [

@@ -23,10 +23,10 @@ import WireFormat
         var plans = Array(repeating: plan, count: 2 * MaintenanceSchedule.maximumWindows * MaintenanceSchedule.occurrencesAhead)
         plan.chosen = names
         plans += Array(repeating: plan, count: MaintenanceSchedule.maximumPlans)
-        var (change, round) = (RosterChange(), empty)
+        var (change, round) = (TargetSetChange(), empty)
         change.schedule = MaintenanceSchedule(plans: plans, exemptions: names.map { .init(name: $0, start: wall) })
         change.maintained = (0..<UInt32(names.count)).map { .init(target: TargetID($0 | 1 << 31), maintenance: given) }
-        round.roster = RosterRound(change: change)
+        round.targetSet = TargetSetRound(change: change)
         #expect(HealthRoundCoding.encode(round).count < RaftConfiguration.Limits().entryBytes)
     }
 

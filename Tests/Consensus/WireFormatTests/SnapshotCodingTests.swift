@@ -4,45 +4,45 @@ import Testing
 import WireFormat
 
 @Suite struct SnapshotCodingTests {
-    @Test func aRosterComesBackAsItWas() throws {
+    @Test func aTargetSetComesBackAsItWas() throws {
         let view = Examples.view
-        #expect(view.roster.rows.map(\.isUp) == [false, true, nil])
-        #expect(view.roster.events.map(\.kind) == [.list, .blind, .down, .up])
+        #expect(view.targetSet.rows.map(\.isUp) == [false, true, nil])
+        #expect(view.targetSet.events.map(\.kind) == [.list, .blind, .down, .up])
         #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)) == view)
     }
 
     @Test func incidentsAndMissingDataAreStoredAndLeaveTheDigestAlone() throws {
         var (view, earlier, round) = (Examples.view, Examples.view, Examples.round)
-        let ids = view.roster.rows.map(\.id)
-        round.wallTime = WallTime(milliseconds: view.roster.rows[0].sinceWall.milliseconds + 1_000)
-        round.roster = RosterRound(fit: 7, verdicts: [TargetVerdict(target: ids[2], problem: .silent, places: 7)])
+        let ids = view.targetSet.rows.map(\.id)
+        round.wallTime = WallTime(milliseconds: view.targetSet.rows[0].sinceWall.milliseconds + 1_000)
+        round.targetSet = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: ids[2], problem: .silent, places: 7)])
         _ = earlier.apply(round)
-        round.roster?.dataLost = [ids[1]]
-        round.roster?.dataRegained = [ids[0]]
+        round.targetSet?.dataLost = [ids[1]]
+        round.targetSet?.dataRegained = [ids[0]]
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         _ = view.apply(round)
-        #expect(view.roster.rows[2].incident == view.roster.rows[0].sinceWall && view.roster.rows[1].hasNoData)
+        #expect(view.targetSet.rows[2].incident == view.targetSet.rows[0].sinceWall && view.targetSet.rows[1].hasNoData)
         #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)) == view)
         #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) == SnapshotCoding.digest(of: earlier, at: LogIndex(1)))
     }
 
     @Test func aRoundWithTheSpreadOfAnEarlierVersionIsTheSameRound() throws {
-        // A second part of the message is merged into the first: health_round { roster { 12: 17800 } }.
+        // A second part of the message is merged into the first: health_round { target set { 12: 17800 } }.
         let spread: [UInt8] = [0x0A, 6, 0x52, 4, 0x60, 0x88, 0x8B, 0x01]
         var round = Examples.round
-        round.roster = Examples.rosterRound
+        round.targetSet = Examples.targetSetRound
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round) + spread) == round)
     }
 
     @Test func theSHA256OfAListIsStoredAndLeavesTheDigestAlone() throws {
         let digest = TargetList(Examples.targets).digest
         let views = try [digest, ListDigest(checksum: digest.checksum)].map { digest in
-            var (view, round, change) = (Examples.view, Examples.round, RosterChange())
-            change.list = RosterChange.ListMark(digest: digest, source: "a", isByHand: false, wallTime: round.wallTime)
-            change.file = RosterChange.File(node: try #require(view.rows.nodes.first), digest: digest)
-            round.roster = RosterRound(change: change)
+            var (view, round, change) = (Examples.view, Examples.round, TargetSetChange())
+            change.list = TargetSetChange.ListMark(digest: digest, source: "a", isByHand: false, wallTime: round.wallTime)
+            change.file = TargetSetChange.File(node: try #require(view.rows.nodes.first), digest: digest)
+            round.targetSet = TargetSetRound(change: change)
             _ = view.apply(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)))
-            let stored = try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster
+            let stored = try SnapshotCoding.decode(SnapshotCoding.encode(view)).targetSet
             #expect(stored.list?.digest == digest && stored.files.values.contains(digest))
             return view
         }
@@ -51,20 +51,22 @@ import WireFormat
 
     @Test func namedProbersFollowFromTheLabelsOfASnapshot() throws {
         var (view, round) = (Examples.view, Examples.round)
-        round.roster = RosterRound(change: RosterChange())
-        round.roster?.change?.added = [Target(name: "p", address: "p:80", labels: [Target.Label(name: Target.probersLabel, value: "b,a")])]
+        round.targetSet = TargetSetRound(change: TargetSetChange())
+        round.targetSet?.change?.added = [
+            Target(name: "p", address: "p:80", labels: [Target.Label(name: Target.probersLabel, value: "b,a")])
+        ]
         for (level, names) in [(FeatureLevel.plans, nil), (FeatureLevel.probers, ["a", "b"])] {
-            round.roster?.requiredLevel = level
+            round.targetSet?.requiredLevel = level
             _ = view.apply(round)
-            round.roster?.change = nil
-            let stored: Roster = try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster
-            #expect(stored == view.roster && stored.proberNames(at: stored.rows.count - 1) == names)
+            round.targetSet?.change = nil
+            let stored: TargetSet = try SnapshotCoding.decode(SnapshotCoding.encode(view)).targetSet
+            #expect(stored == view.targetSet && stored.proberNames(at: stored.rows.count - 1) == names)
         }
     }
 
     @Test func abstentionsAndSkippedTargetsAreKept() throws {
         var round: HealthRound = Examples.round
-        round.roster = RosterRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(1), problem: nil, places: 3, abstaining: 4)])
+        round.targetSet = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(1), problem: nil, places: 3, abstaining: 4)])
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         var report: TargetReport = Examples.targetReport
         report.skipped = [TargetID(2), TargetID(3), TargetID(.max)]
@@ -94,47 +96,47 @@ import WireFormat
 
     @Test func plansAreKeptAndChangeTheDigest() throws {
         var (view, other, round) = (Examples.view, Examples.view, Examples.round)
-        round.roster = RosterRound(change: RosterChange())
-        round.roster?.requiredLevel = FeatureLevel.plans
+        round.targetSet = TargetSetRound(change: TargetSetChange())
+        round.targetSet?.requiredLevel = FeatureLevel.plans
         _ = other.apply(round)
-        round.roster?.change?.schedule = Examples.schedule
+        round.targetSet?.change?.schedule = Examples.schedule
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         _ = view.apply(round)
-        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster.schedule == Examples.schedule)
+        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)).targetSet.schedule == Examples.schedule)
         #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) != SnapshotCoding.digest(of: other, at: LogIndex(1)))
     }
 
     @Test func noticesAreKeptAndChangeTheDigest() throws {
         var (view, other, round) = (Examples.view, Examples.view, Examples.round)
-        round.roster = RosterRound(change: RosterChange())
-        round.roster?.requiredLevel = FeatureLevel.notices
+        round.targetSet = TargetSetRound(change: TargetSetChange())
+        round.targetSet?.requiredLevel = FeatureLevel.notices
         _ = other.apply(round)
         let ended = Notice(id: 1, text: "a", target: "db", start: WallTime(milliseconds: -1), end: WallTime(milliseconds: 0), isEnded: true)
         let notices = Notices(all: [ended, Notice(id: 2, text: "b", target: "", start: WallTime(milliseconds: 5), end: nil)], lastID: 3)
-        round.roster?.change?.notices = notices
+        round.targetSet?.change?.notices = notices
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         _ = view.apply(round)
-        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster.notices == notices)
+        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)).targetSet.notices == notices)
         #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) != SnapshotCoding.digest(of: other, at: LogIndex(1)))
     }
 
     @Test func contentOfALaterFeatureLevelIsRefused() {
         var (view, round) = (Examples.view, Examples.round)
-        round.roster = RosterRound()
-        round.roster?.requiredLevel = FeatureLevel.own + 1
+        round.targetSet = TargetSetRound()
+        round.targetSet?.requiredLevel = FeatureLevel.own + 1
         _ = view.apply(round)
         #expect(throws: WireFormatError.self) { try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) }
         #expect(throws: WireFormatError.self) { try SnapshotCoding.decode(SnapshotCoding.encode(view)) }
     }
 
-    @Test func rostersThatDifferHaveAnotherDigest() {
+    @Test func targetSetsThatDifferHaveAnotherDigest() {
         var other = Examples.view
         var round = Examples.round
-        round.roster = RosterRound(isBlind: false)
+        round.targetSet = TargetSetRound(isBlind: false)
         let before = SnapshotCoding.digest(of: other, at: LogIndex(1))
         _ = other.apply(round)
         var same = Examples.view
-        round.roster = nil
+        round.targetSet = nil
         _ = same.apply(round)
         #expect(SnapshotCoding.digest(of: other, at: LogIndex(1)) != SnapshotCoding.digest(of: same, at: LogIndex(1)))
         #expect(before == SnapshotCoding.digest(of: Examples.view, at: LogIndex(1)))
@@ -185,7 +187,7 @@ import WireFormat
         view.apply(Examples.membership)
         // Without the parts that an earlier build did not write.
         var round = Examples.round
-        round.roster = nil
+        round.targetSet = nil
         round.samples.updateEach { _, sample in sample.featureLevel = 0 }
         for _ in 0..<2 { _ = view.apply(round) }
         #expect(SnapshotCoding.digest(of: view, at: LogIndex(4)).value == 3_116_899_337_687_611_267)
@@ -224,7 +226,7 @@ import WireFormat
         #expect(throws: WireFormatError.unpaired(field: "view_snapshot.links", count: 1, expected: 0)) { try SnapshotCoding.decode(link) }
     }
 
-    @Test func aRosterWithoutARevisionIsRefused() {
+    @Test func aTargetSetWithoutARevisionIsRefused() {
         // Field 10 again, which sets its field 17 to 0.
         let bytes = SnapshotCoding.encode(Examples.view) + [0x52, 3, 0x88, 1, 0]
         #expect(throws: WireFormatError.missing(field: "view_snapshot.roster.revision")) { try SnapshotCoding.decode(bytes) }

@@ -16,8 +16,8 @@ import Testing
         return target
     }
 
-    private static func frame(_ command: RosterCommand) -> Frame {
-        .operatorRequest(OperatorRequest(sequence: 1, command: .changeRoster(command)))
+    private static func frame(_ command: TargetSetCommand) -> Frame {
+        .operatorRequest(OperatorRequest(sequence: 1, command: .changeTargetSet(command)))
     }
 
     private static let frames: [Frame] = {
@@ -40,18 +40,18 @@ import Testing
     }()
 
     @Test func aSnapshotWithAListingWithoutASourceIsRefused() throws {
-        var wire = wireRoster(Examples.view.roster)
-        let target = try #require(Examples.view.roster.rows.first).id
+        var wire = wireTargetSet(Examples.view.targetSet)
+        let target = try #require(Examples.view.targetSet.rows.first).id
         wire.listings = [wireListing(TargetListing(missingSince: ClusterTime(milliseconds: 1)), of: target)]
-        #expect(throws: WireFormatError.missing(field: "roster.listings.sources")) { try readRoster(wire, "roster") }
+        #expect(throws: WireFormatError.missing(field: "roster.listings.sources")) { try readTargetSet(wire, "roster") }
     }
 
     @Test func aTableOfTargetsBelowItsLevelIsRefused() {
-        var (snapshot, round) = (wireRoster(Examples.view.roster), WireRosterRound())
+        var (snapshot, round) = (wireTargetSet(Examples.view.targetSet), WireRosterRound())
         (snapshot.targets, snapshot.table, snapshot.requiredLevel) = ([], wireTable((1...3).map(Self.target)), 0)
-        #expect(throws: WireFormatError.outOfRange(field: "roster.required_level", value: 0)) { try readRoster(snapshot, "roster") }
+        #expect(throws: WireFormatError.outOfRange(field: "roster.required_level", value: 0)) { try readTargetSet(snapshot, "roster") }
         round.change.addedTable = snapshot.table
-        #expect(throws: WireFormatError.outOfRange(field: "health_round.roster.required_level", value: 0)) { try readRosterRound(round) }
+        #expect(throws: WireFormatError.outOfRange(field: "health_round.roster.required_level", value: 0)) { try readTargetSetRound(round) }
     }
 
     @Test(arguments: frames.indices)
@@ -73,19 +73,19 @@ import Testing
         #expect(problem.label == "a?" + String(repeating: "b", count: 62))
         // After the view's incident has closed, so that the verdict is an event of its own.
         round.wallTime = WallTime(milliseconds: round.wallTime.milliseconds &+ 600_000)
-        round.roster = RosterRound(fit: 1, verdicts: [TargetVerdict(target: TargetID(2), problem: problem, places: 1)])
-        round.roster?.requiredLevel = FeatureLevel.modules
+        round.targetSet = TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: TargetID(2), problem: problem, places: 1)])
+        round.targetSet?.requiredLevel = FeatureLevel.modules
         _ = view.apply(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)))
-        let roster = try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster
-        #expect(roster.rows[1].problem == problem && roster.events.last?.problem == problem)
+        let targetSet = try SnapshotCoding.decode(SnapshotCoding.encode(view)).targetSet
+        #expect(targetSet.rows[1].problem == problem && targetSet.events.last?.problem == problem)
     }
 
     @Test func twentyThousandTargetsWithTenLabelsFitIntoOneEntry() throws {
         let list = TargetList((0..<TargetList.maximumTargets).map(Self.target))
-        var (change, round) = (RosterChange(), Examples.round)
+        var (change, round) = (TargetSetChange(), Examples.round)
         change.added = list.targets
-        round.roster = RosterRound(change: change)
-        round.roster?.requiredLevel = list.requiredLevel
+        round.targetSet = TargetSetRound(change: change)
+        round.targetSet?.requiredLevel = list.requiredLevel
         let bytes = HealthRoundCoding.encode(round)
         let isSame = try HealthRoundCoding.decode(bytes) == round
         #expect(isSame && list.isWithinLimits && bytes.count < 4 << 20)

@@ -21,15 +21,15 @@ struct AnnotationTests {
                 sinceWall: wall(change.wall), timesUp: 0, timesDown: 0, changeWeight: 0, changedAt: time(0), incident: wall(10))
         }
         let targets = changes.indices.map { Target(name: "t\($0)", address: "t:22", labels: [.init(name: "rack", value: "r\($0 / 3)")]) }
-        let roster = Roster(
+        let targetSet = TargetSet(
             rows: rows, targets: targets, lastID: TargetID(8), list: nil, files: NodeMap(), maintained: [], isBlind: false, events: [],
             revision: 0, chain: 0)
         recorder = ClusterHealthView(
             membership: nil, rows: NodeMap(), clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [],
-            roster: try #require(roster), uptime: recorder.uptime)
+            targetSet: try #require(targetSet), uptime: recorder.uptime)
         var round = HealthRound(
             clusterTime: time(seconds), wallTime: wall(seconds + clockAhead), ruleVersion: 0, settings: VerdictSettings())
-        round.roster = RosterRound()
+        round.targetSet = TargetSetRound()
         _ = recorder.apply(round)
         rules.evaluate(recorder, titles: targets.map(\.name))
     }

@@ -44,7 +44,7 @@ extension DeliverySimulation {
         records.catchUp(nodes.indices.filter { !nodes[$0].isCutOff }, truth: story.outages)
     }
 
-    func position(of target: Subject) -> Int? { recorder.roster.targets.firstIndex { $0.name.hasPrefix(target.name) } }
+    func position(of target: Subject) -> Int? { recorder.targetSet.targets.firstIndex { $0.name.hasPrefix(target.name) } }
 
     func id(of member: Subject) -> NodeID { recorder.rows.first { $1.name == member.name }?.id ?? NodeID(0) }
 
@@ -57,27 +57,27 @@ extension DeliverySimulation {
     private mutating func recordTargets() {
         commit(verdicts)
         if let change = recorder.change(to: targets.filter(\.isListed).map(definition), at: time(now)) {
-            commit(RosterRound(change: change))
+            commit(TargetSetRound(change: change))
         }
-        var change = RosterChange()
-        change.maintained = listed.filter { $1.isInMaintenance != (recorder.roster.maintenance(of: $0.id, at: time(now)) != nil) }.map {
-            RosterChange.Maintained(target: $0.id, maintenance: $1.isInMaintenance ? .init(endMilliseconds: 1 << 40, reason: "") : nil)
+        var change = TargetSetChange()
+        change.maintained = listed.filter { $1.isInMaintenance != (recorder.targetSet.maintenance(of: $0.id, at: time(now)) != nil) }.map {
+            TargetSetChange.Maintained(target: $0.id, maintenance: $1.isInMaintenance ? .init(endMilliseconds: 1 << 40, reason: "") : nil)
         }
-        if !change.maintained.isEmpty { commit(RosterRound(change: change)) }
+        if !change.maintained.isEmpty { commit(TargetSetRound(change: change)) }
         if verdicts != nil || !change.maintained.isEmpty { commit(verdicts) }
     }
 
     private var listed: [(TargetRow, Subject)] {
-        zip(recorder.roster.rows, recorder.roster.targets).map { ($0, targets[Int($1.name.dropFirst().prefix(1)) ?? 0]) }
+        zip(recorder.targetSet.rows, recorder.targetSet.targets).map { ($0, targets[Int($1.name.dropFirst().prefix(1)) ?? 0]) }
     }
 
-    private var verdicts: RosterRound? {
+    private var verdicts: TargetSetRound? {
         let all: [TargetVerdict] = listed.compactMap { row, target in
             let isUp = target.downSince == nil && !target.isDownUnseen
             guard row.isUp != isUp, now >= target.decidedAt else { return nil }
             return TargetVerdict(target: row.id, problem: isUp ? nil : TargetProblem(reason: target.reason), places: 7)
         }
-        return all.isEmpty ? nil : RosterRound(fit: 7, verdicts: all)
+        return all.isEmpty ? nil : TargetSetRound(fit: 7, verdicts: all)
     }
 
     /// Of probers that probe each target once a second, except in the moments after an edit.
@@ -88,7 +88,8 @@ extension DeliverySimulation {
         }
         let answers: [WantedProbe] = recorder.wantedProbes.filter { request in decided.contains { $0.id == request.target } }
         return nodes.indices.map {
-            var report = TargetReport(observer: NodeID(UInt64($0 + 1)), isFit: true, knownThrough: recorder.roster.lastID, exceptions: lost)
+            var report = TargetReport(
+                observer: NodeID(UInt64($0 + 1)), isFit: true, knownThrough: recorder.targetSet.lastID, exceptions: lost)
             report.answers = answers
             return report
         }
@@ -106,13 +107,13 @@ extension DeliverySimulation {
     }
 
     /// - Parameter reports: nil without a site.
-    mutating func commit(_ part: RosterRound?, reports: [TargetReport]? = nil) {
+    mutating func commit(_ part: TargetSetRound?, reports: [TargetReport]? = nil) {
         let rows = memberRows
         recorder = ClusterHealthView(
             membership: membership(of: rows), rows: rows, clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [],
-            roster: recorder.roster, uptime: recorder.uptime)
+            targetSet: recorder.targetSet, uptime: recorder.uptime)
         var round = HealthRound(clusterTime: time(now), wallTime: wall(now), ruleVersion: 0, settings: VerdictSettings())
-        round.roster = part
+        round.targetSet = part
         round.planOutages(after: recorder, holds: holds, reports: reports ?? promptReports)
         if reports == nil {
             round.outages?.notes = listed.filter { $1.downSince != nil }.map { OutageRound.Note($0.id, .fails(reason: $1.reason)) }
@@ -124,11 +125,11 @@ extension DeliverySimulation {
 
 extension ClusterHealthView {
     /// What a leader makes of `watch apply`; nil when the list is the active one.
-    func change(to list: [Target], at time: ClusterTime) -> RosterChange? {
+    func change(to list: [Target], at time: ClusterTime) -> TargetSetChange? {
         let sorted = list.sorted { $0.name < $1.name }
-        guard sorted != roster.targets.sorted(by: { $0.name < $1.name }) else { return nil }
+        guard sorted != targetSet.targets.sorted(by: { $0.name < $1.name }) else { return nil }
         let wall = wallTime ?? WallTime(milliseconds: 0)
-        guard var change = try? roster.change(for: .apply(TargetList(sorted), at: "a"), members: membership, at: time, wallTime: wall)
+        guard var change = try? targetSet.change(for: .apply(TargetList(sorted), at: "a"), members: membership, at: time, wallTime: wall)
         else {
             preconditionFailure("the list is refused")
         }

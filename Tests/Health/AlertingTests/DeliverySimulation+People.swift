@@ -43,7 +43,7 @@ extension DeliverySimulation {
     }
 
     private func listedName(of name: String, in view: ClusterHealthView) -> String {
-        view.roster.targets.first { $0.name.hasPrefix(name) }?.name ?? name
+        view.targetSet.targets.first { $0.name.hasPrefix(name) }?.name ?? name
     }
 
     /// Warnings go to the pager's URL too, as with the files of `init`.

@@ -47,19 +47,19 @@ extension DeliverySimulation {
     /// Commits the operator's edits, and the verdicts.
     mutating func record(_ site: Site) {
         guard leader != nil else { return }
-        var change: RosterChange = recorder.change(to: site.list, at: time(now)) ?? RosterChange()
-        if change == RosterChange() {
-            for (row, target) in zip(recorder.roster.rows, recorder.roster.targets) {
+        var change: TargetSetChange = recorder.change(to: site.list, at: time(now)) ?? TargetSetChange()
+        if change == TargetSetChange() {
+            for (row, target) in zip(recorder.targetSet.rows, recorder.targetSet.targets) {
                 let host: Site.Host = site.host(of: target)
                 let isWanted: Bool = host.isInMaintenance && target.name == host.firstName
-                guard isWanted != (recorder.roster.maintenance(of: row.id, at: time(now)) != nil) else { continue }
+                guard isWanted != (recorder.targetSet.maintenance(of: row.id, at: time(now)) != nil) else { continue }
                 change.maintained.append(.init(target: row.id, maintenance: isWanted ? .init(endMilliseconds: 1 << 40, reason: "") : nil))
             }
         }
-        let part: RosterRound? =
-            change == RosterChange() ? probers.planner.plan(recorder, time: time(now), at: instant) : RosterRound(change: change)
+        let part: TargetSetRound? =
+            change == TargetSetChange() ? probers.planner.plan(recorder, time: time(now), at: instant) : TargetSetRound(change: change)
         commit(part, reports: probers.planner.agedReports(at: instant))
-        if part != nil { probers.planner.rosterChanged(at: instant) }
+        if part != nil { probers.planner.targetSetChanged(at: instant) }
     }
 
     /// Troubles last long here, and the first Alertmanager only restarts, so that few outages have an excuse.

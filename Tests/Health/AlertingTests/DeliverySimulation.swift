@@ -229,7 +229,7 @@ struct DeliverySimulation {
     private mutating func elect(_ node: Int) {
         if leader == nil, let gap = Unwatched(from: wall(leaderSince), to: wall(now)) { unwatched.append(gap) }
         (leader, leaderSince, electionAt, term) = (node, now, nil, term + 1)
-        probers.planner = RosterPlanner(leadingSince: instant)
+        probers.planner = TargetVerdictPlanner(leadingSince: instant)
         check { $0.elected(in: $1) }
     }
 
@@ -243,7 +243,7 @@ struct DeliverySimulation {
                 lastView: view ?? ClusterHealthView()),
             at: instant)
         guard leader == node, let view else { return }
-        let (instant, titles) = (instant, view.roster.targets.map(\.name))
+        let (instant, titles) = (instant, view.targetSet.targets.map(\.name))
         let passed = LeadershipCheck(term: Term(term), index: LogIndex(UInt64(now / 1_000)), startedAt: instant)
         nodes[node].delivery.lead(passed, at: instant) { $0.evaluate(view, titles: titles) }
         guard let successor = nodes[node].delivery.successor(of: NodeID(UInt64(node + 1)), in: view, at: instant) else { return }
@@ -282,7 +282,7 @@ struct DeliverySimulation {
     private var currentView: ClusterHealthView {
         ClusterHealthView(
             membership: recorder.membership, rows: memberRows, clusterTime: time(now), wallTime: wall(now), transitions: [],
-            unwatched: unwatched, roster: recorder.roster, uptime: recorder.uptime)
+            unwatched: unwatched, targetSet: recorder.targetSet, uptime: recorder.uptime)
     }
 
     // MARK: The network

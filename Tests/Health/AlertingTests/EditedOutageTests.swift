@@ -20,7 +20,7 @@ struct EditedOutageTests {
             world.wait(until: number * 20)
             world.edit([Target("db", at: "host\(number)")])
         }
-        #expect(world.rules.firing.map { $0["reason"] } == ["refused"] && world.view.roster.events.count { $0.kind == .down } == 1)
+        #expect(world.rules.firing.map { $0["reason"] } == ["refused"] && world.view.targetSet.events.count { $0.kind == .down } == 1)
         world.decide(nil, ["db"])
         #expect(world.pages == ["db 30"] && world.resolves == ["db recovered after 1 min 40 s"])
     }

@@ -9,7 +9,7 @@ import Testing
     private struct Cluster {
         var rows: [String: MemberRow] = [:]
         var lost: [(String, String)] = []
-        var roster = Roster()
+        var targetSet = TargetSet()
         var seconds: UInt64 = 0
         var rules = Cluster.newRules
         /// Such as `+QuorumWatchListRefused b`, for each alert that has begun or ended.
@@ -52,10 +52,10 @@ import Testing
                 if !probers[position].isEmpty { target.labels = [Target.Label(name: Target.probersLabel, value: probers[position])] }
                 return target
             }
-            let stored: Roster? = Roster(
+            let stored: TargetSet? = TargetSet(
                 rows: targetRows, targets: targets, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(), maintained: [],
                 isBlind: false, events: [], revision: 0, chain: 0, requiredLevel: FeatureLevel.probers)
-            roster = try #require(stored)
+            targetSet = try #require(stored)
         }
 
         mutating func report(_ findings: Finding..., by name: String, isStarting: Bool = false) {
@@ -88,8 +88,8 @@ import Testing
                 let view = ClusterHealthView(
                     membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: members), rows: all,
                     clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: 1), transitions: [],
-                    links: links, roster: roster)
-                rules.evaluate(view, titles: roster.targets.map(\.name)) { _, target in
+                    links: links, targetSet: targetSet)
+                rules.evaluate(view, titles: targetSet.targets.map(\.name)) { _, target in
                     target.proberNames?.contains("a") == false
                         ? nil : OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds())
                 }

@@ -25,29 +25,31 @@ struct OutageWorld {
         let member = Membership.Member(id: NodeID(1), name: "m", role: .voter, address: "", webURL: "")
         view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
         edit(targets)
-        decide(nil, view.roster.targets.map(\.name))
+        decide(nil, view.targetSet.targets.map(\.name))
     }
 
-    func outage(_ name: String) -> Outage.Details? { view.roster.targets.firstIndex { $0.name == name }.flatMap(view.outage(ofTargetAt:)) }
+    func outage(_ name: String) -> Outage.Details? {
+        view.targetSet.targets.firstIndex { $0.name == name }.flatMap(view.outage(ofTargetAt:))
+    }
 
-    func id(_ name: String) -> TargetID { zip(view.roster.rows, view.roster.targets).first { $1.name == name }?.0.id ?? TargetID(0) }
+    func id(_ name: String) -> TargetID { zip(view.targetSet.rows, view.targetSet.targets).first { $1.name == name }?.0.id ?? TargetID(0) }
 
     mutating func edit(_ targets: [Target]) {
         let change = view.change(to: targets + (0..<10).map { Target("z\($0)") }, at: ClusterTime(milliseconds: UInt64(now) * 1_000))
-        commit { $0.roster = RosterRound(change: change) }
+        commit { $0.targetSet = TargetSetRound(change: change) }
     }
 
     mutating func decide(_ problem: TargetProblem?, _ names: [String]) {
         let verdicts = names.map(id).sorted().map { TargetVerdict(target: $0, problem: problem, places: 1) }
-        commit { $0.roster = RosterRound(fit: 1, verdicts: verdicts) }
+        commit { $0.targetSet = TargetSetRound(fit: 1, verdicts: verdicts) }
     }
 
     mutating func see(_ name: String, _ sight: OutageRound.Sight) { commit { [id = id(name)] in $0.outages?.notes = [.init(id, sight)] } }
 
     mutating func maintain(_ name: String, until second: UInt64) {
-        var change = RosterChange()
+        var change = TargetSetChange()
         change.maintained = [.init(target: id(name), maintenance: .init(endMilliseconds: second * 1_000, reason: ""))]
-        commit { $0.roster = RosterRound(change: change) }
+        commit { $0.targetSet = TargetSetRound(change: change) }
     }
 
     mutating func wait(until second: Int64) {
@@ -66,7 +68,7 @@ struct OutageWorld {
         round.outages?.appliesOwnHolds = appliesOwnHolds
         if answers {
             let asking = OpenOutages(undecided: view).targets.filter(\.details.awaitsProbes)
-            round.outages?.answered = asking.map { view.roster.rows[$0.position].id }
+            round.outages?.answered = asking.map { view.targetSet.rows[$0.position].id }
         }
         fill(&round)
         _ = view.apply(round)
@@ -75,7 +77,7 @@ struct OutageWorld {
             #expect(holds == nil || UptimeHistory(archive: history.archive) == history)
         }
         let former = rules.firing
-        rules.evaluate(view, titles: view.roster.targets.map(\.name))
+        rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
         let begun = rules.firing.filter { new in new["alertname"] != "QuorumServerWaiting" && !former.contains { $0.labels == new.labels } }
         pages += begun.map { "\($0["member"]) \(now)" }
         resolves += former.filter { $0["alertname"] != "QuorumServerWaiting" }.filter { old in

@@ -47,10 +47,10 @@ struct OwnerChecks {
         takeNotifications(site, world)
         guard world.leader != nil else { return leaderlessAt = world.now }
         var verdicts: [String: [Verdict]] = [:]
-        let roster: Roster = world.recorder.roster
-        for (row, target) in zip(roster.rows, roster.targets) where !target.name.hasPrefix("z") {
-            let isInMaintenance: Bool = roster.maintenance(of: row.id, at: world.time(world.now)) != nil
-            let hasData: Bool = !roster.isBlind && !row.hasNoData && row.isUp != nil
+        let targetSet: TargetSet = world.recorder.targetSet
+        for (row, target) in zip(targetSet.rows, targetSet.targets) where !target.name.hasPrefix("z") {
+            let isInMaintenance: Bool = targetSet.maintenance(of: row.id, at: world.time(world.now)) != nil
+            let hasData: Bool = !targetSet.isBlind && !row.hasNoData && row.isUp != nil
             verdicts[site.host(of: target).name, default: []].append(
                 isInMaintenance ? .inMaintenance : !hasData ? .noData : row.isUp == true ? .up : .down)
         }

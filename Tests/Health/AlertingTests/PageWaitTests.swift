@@ -44,7 +44,7 @@ struct PageWaitTests {
     @Test mutating func aTimeWithoutDataBreaksARunOfSuccesses() {
         world.decide(.silent, ["app"])
         world.see("app", .responds(recoveryTenths: 0))
-        world.commit { $0.roster = RosterRound(isBlind: true) }
+        world.commit { $0.targetSet = TargetSetRound(isBlind: true) }
         #expect(world.outage("app")?.respondsAgain == false)
     }
 
@@ -81,7 +81,7 @@ struct PageWaitTests {
         default: world.edit([Target("gateway", behind: "host"), host])
         }
         world.wait(until: 30)
-        let dependencies = world.view.roster.dependencies
+        let dependencies = world.view.targetSet.dependencies
         #expect(world.pages.contains("host 30"))
         #expect(dependencies.orphans.count == (kind == "missing" ? 1 : 0) && dependencies.cyclic.count == (kind == "cycle" ? 2 : 0))
     }
@@ -168,9 +168,9 @@ struct PageWaitTests {
         world.maintain("gateway", until: 400)
         world.decide(.silent, ["gateway", "host", "app"])
         world.wait(until: 399)
-        let app = try #require(world.view.roster.position(of: world.id("app")))
+        let app = try #require(world.view.targetSet.position(of: world.id("app")))
         let parent = try #require(OpenOutages(undecided: world.view).awaitedParent(of: app, in: world.view))
-        #expect(world.view.roster.targets[parent.position].name == "gateway" && parent.isInMaintenance)
+        #expect(world.view.targetSet.targets[parent.position].name == "gateway" && parent.isInMaintenance)
         #expect(world.pages == [] && world.outage("app")?.hasWaitedLong == true)
         world.wait(until: 600)
         #expect(world.pages == ["gateway 460"])
@@ -185,7 +185,7 @@ struct PageWaitTests {
         for isAboutTargets in [true, false] {
             world.commit { [view = world.view] round in
                 round.planOutages(after: view, holds: PageHolds(), reports: [])
-                #expect((round.roster != nil) == isAboutTargets)
+                #expect((round.targetSet != nil) == isAboutTargets)
             }
         }
         world.wait(until: 500)
@@ -217,7 +217,7 @@ struct PageWaitTests {
         world.commit { $0.samples[NodeID(1)] = HealthSample(measuredAt: $0.wallTime, version: "", featureLevel: FeatureLevel.own) }
         world.wait(until: 10)
         world.decide(.silent, ["host"])
-        let last = try #require(world.view.roster.rows.last).id
+        let last = try #require(world.view.targetSet.rows.last).id
         var report = TargetReport(observer: NodeID(1), isFit: true, knownThrough: last)
         report.answers = [WantedProbe(target: world.id("gateway"), askedAt: ClusterTime(milliseconds: askedAt * 1_000))]
         let round = OutageRound(after: world.view, holds: PageHolds(), reports: [report], at: ClusterTime(milliseconds: 11_000))

@@ -14,27 +14,27 @@ struct RemadeAlertTests {
         let targets: [Target] = (1...4).map { Target(name: "t\($0)", address: "t\($0):22", labels: []) }
         var paged: [Alert] = []
         for seconds in UInt32(1)...250 {
-            var roster: RosterRound = RosterRound()
+            var targetSet: TargetSetRound = TargetSetRound()
             if [1, 200].contains(seconds) {
-                var change: RosterChange = RosterChange()
-                (change.removed, change.added) = (view.roster.rows.map(\.id), targets)
-                roster.change = change
+                var change: TargetSetChange = TargetSetChange()
+                (change.removed, change.added) = (view.targetSet.rows.map(\.id), targets)
+                targetSet.change = change
             }
             for number in UInt32(1)...4 where [number * 5, 201].contains(seconds) {
-                let id: TargetID = view.roster.rows[Int(number) - 1].id
-                roster.verdicts.append(TargetVerdict(target: id, problem: number <= down ? .refused : nil, places: 1))
+                let id: TargetID = view.targetSet.rows[Int(number) - 1].id
+                targetSet.verdicts.append(TargetVerdict(target: id, problem: number <= down ? .refused : nil, places: 1))
             }
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: UInt64(seconds) * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),
                 ruleVersion: 0, settings: VerdictSettings())
-            (round.roster, round.outages) = (roster, OutageRound(holds: PageHolds()))
+            (round.targetSet, round.outages) = (targetSet, OutageRound(holds: PageHolds()))
             _ = view.apply(round)
-            first.evaluate(view, titles: view.roster.targets.map(\.name))
+            first.evaluate(view, titles: view.targetSet.targets.map(\.name))
             if seconds == 199 { paged = first.firing }
         }
         var next: AlertRules = AlertRules(sender)
-        next.evaluate(view, titles: view.roster.targets.map(\.name))
-        #expect(paged.count == (down == 3 ? 4 : Int(down)) && view.roster.rows[0].sinceWall == WallTime(milliseconds: 5_000))
+        next.evaluate(view, titles: view.targetSet.targets.map(\.name))
+        #expect(paged.count == (down == 3 ? 4 : Int(down)) && view.targetSet.rows[0].sinceWall == WallTime(milliseconds: 5_000))
         #expect(next.firing.map(\.labels) == paged.map(\.labels))
     }
 
@@ -42,17 +42,19 @@ struct RemadeAlertTests {
         var (view, rules): (ClusterHealthView, AlertRules) = (ClusterHealthView(), AlertRules(sender))
         var starts: [String] = []
         for seconds in UInt64(1)...1_100 {
-            var (roster, change): (RosterRound, RosterChange) = (RosterRound(), RosterChange())
+            var (targetSet, change): (TargetSetRound, TargetSetChange) = (TargetSetRound(), TargetSetChange())
             if [1, 1_000].contains(seconds) { change.added = [Target(name: "db", address: "db:22")] }
-            if seconds == 100 { change.removed = [view.roster.lastID] }
-            if change != RosterChange() { roster.change = change }
-            if [5, 1_005].contains(seconds) { roster.verdicts = [TargetVerdict(target: view.roster.lastID, problem: .refused, places: 1)] }
+            if seconds == 100 { change.removed = [view.targetSet.lastID] }
+            if change != TargetSetChange() { targetSet.change = change }
+            if [5, 1_005].contains(seconds) {
+                targetSet.verdicts = [TargetVerdict(target: view.targetSet.lastID, problem: .refused, places: 1)]
+            }
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),
                 ruleVersion: 0, settings: VerdictSettings())
-            (round.roster, round.outages) = (roster, hasDetails ? OutageRound(holds: PageHolds()) : nil)
+            (round.targetSet, round.outages) = (targetSet, hasDetails ? OutageRound(holds: PageHolds()) : nil)
             _ = view.apply(round)
-            rules.evaluate(view, titles: view.roster.targets.map(\.name))
+            rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
             if [99, 1_100].contains(seconds) { starts += rules.firing.flatMap { [$0["since"], $0["incident"]] }.compactMap(\.self) }
         }
         #expect(starts.map { $0.suffix(9) } == ["00:05 UTC", "00:05 UTC", "16:45 UTC", "16:45 UTC"])

@@ -50,19 +50,19 @@ import Testing
             5: (0, .refused), 10: (1, .refused), 20: (1, nil), 30: (1, .refused), 201: (4, .refused),
         ]
         for seconds in UInt64(1)...250 {
-            var (roster, change): (RosterRound, RosterChange) = (RosterRound(), RosterChange())
+            var (targetSet, change): (TargetSetRound, TargetSetChange) = (TargetSetRound(), TargetSetChange())
             if seconds == 1 { change.added = (1...5).map { Target(name: "t\($0)", address: "t\($0):22") } }
-            if seconds == 200 { (change.removed, change.added) = ([view.roster.rows[1].id], [Target(name: "t2", address: "moved:22")]) }
-            if change != RosterChange() { roster.change = change }
+            if seconds == 200 { (change.removed, change.added) = ([view.targetSet.rows[1].id], [Target(name: "t2", address: "moved:22")]) }
+            if change != TargetSetChange() { targetSet.change = change }
             if let (position, problem) = verdicts[seconds] {
-                roster.verdicts = [TargetVerdict(target: view.roster.rows[position].id, problem: problem, places: 1)]
+                targetSet.verdicts = [TargetVerdict(target: view.targetSet.rows[position].id, problem: problem, places: 1)]
             }
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),
                 ruleVersion: 0, settings: VerdictSettings())
-            round.roster = roster
+            round.targetSet = targetSet
             _ = view.apply(round)
-            rules.evaluate(view, titles: view.roster.targets.map(\.name))
+            rules.evaluate(view, titles: view.targetSet.targets.map(\.name))
         }
         let firing: Alert = try #require(rules.firing.first { $0["member"] == "t2" })
         let start: Timestamp = Timestamp(milliseconds: Int64(silencedAt) * 1_000)

@@ -5,7 +5,7 @@ import RaftCore
 /// Production's three probers of a `Site`, and the leader's planner that makes verdicts of their reports.
 struct SiteProbers {
     private var probers: [Prober] = (0..<3).map { _ in Prober(timing: .standard, startedAt: MonotonicInstant(nanoseconds: 0)) }
-    var planner: RosterPlanner = RosterPlanner(leadingSince: MonotonicInstant(nanoseconds: 0))
+    var planner: TargetVerdictPlanner = TargetVerdictPlanner(leadingSince: MonotonicInstant(nanoseconds: 0))
     /// The probes that will time out.
     private var unanswered: [(prober: Int, target: TargetID, at: MonotonicInstant)] = []
     private var order: Order = Order()
@@ -38,15 +38,17 @@ struct SiteProbers {
     }
 
     private mutating func follow(_ view: ClusterHealthView, at now: MonotonicInstant, wall: WallTime) {
-        let roster: Roster = view.roster
+        let targetSet: TargetSet = view.targetSet
         let new = Order(
-            ids: roster.rows.map(\.id), targets: roster.targets, maintained: view.clusterTime.map(roster.targetsInMaintenance) ?? [])
+            ids: targetSet.rows.map(\.id), targets: targetSet.targets,
+            maintained: view.clusterTime.map(targetSet.targetsInMaintenance) ?? [])
         guard new != order else { return }
         order = new
         for turn in probers.indices {
             probers[turn].watch(
                 new.ids, timings: new.targets.map { TargetTiming(of: $0, defaults: .standard) },
-                settings: ProberTiming(.standard, for: new.targets) { _ in nil }, maintained: new.maintained, knownThrough: roster.lastID,
+                settings: ProberTiming(.standard, for: new.targets) { _ in nil }, maintained: new.maintained,
+                knownThrough: targetSet.lastID,
                 turn: turn, of: probers.count, at: now, wall: wall)
         }
     }

@@ -286,5 +286,5 @@ extension DeliverySimulation {
         servers[0].model.firing(at: clock(of: 0)).map(\.alert).filter { $0["alertname"] == OwnerChecks.waiting }.map(\.who)
     }
 
-    fileprivate var down: [String] { zip(recorder.roster.rows, recorder.roster.targets).filter { $0.0.isUp == false }.map(\.1.name) }
+    fileprivate var down: [String] { zip(recorder.targetSet.rows, recorder.targetSet.targets).filter { $0.0.isUp == false }.map(\.1.name) }
 }

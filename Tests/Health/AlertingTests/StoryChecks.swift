@@ -161,11 +161,14 @@ struct StoryChecks {
 
     /// The time of the verdict, while a target is shown as down. It may have come in maintenance, before the outage began.
     private static func verdict(of subject: DeliverySimulation.Subject, _ world: DeliverySimulation) -> Int64? {
-        world.position(of: subject).map { world.recorder.roster.rows[$0] }.flatMap { $0.isUp == false ? Int64($0.since.milliseconds) : nil }
+        world.position(of: subject).map { world.recorder.targetSet.rows[$0] }.flatMap {
+            $0.isUp == false ? Int64($0.since.milliseconds) : nil
+        }
     }
 
     private static func hold(of subject: DeliverySimulation.Subject, _ world: DeliverySimulation) -> Int64 {
-        let isFlapping = world.position(of: subject).map { world.recorder.roster.rows[$0].isFlapping(at: world.time(world.now)) } ?? false
+        let isFlapping =
+            world.position(of: subject).map { world.recorder.targetSet.rows[$0].isFlapping(at: world.time(world.now)) } ?? false
         return isFlapping ? 300_000 : subject.hold
     }
 

@@ -81,7 +81,7 @@ struct DependencyProbeTests {
     }
 
     @Test func requestsCostATargetOneProbeIn15SecondsAndARateLimitDoesNoHarm() {
-        var target = RosterFixture.target("t1")
+        var target = TargetSetFixture.target("t1")
         target.intervalMilliseconds = 120_000
         var world = ProbedWorld(count: 1, timings: [TargetTiming(of: target, defaults: .standard)])
         var accepted: MonotonicInstant?

@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct FeatureLevelTests {
     @Test func aClusterWithTargetsWaitsForAllMembersBeforeItUsesTheNextLevel() {
-        var cluster = RosterFixture(targets: 3)
+        var cluster = TargetSetFixture(targets: 3)
         let (next, wall) = (FeatureLevel.own + 1, WallTime(milliseconds: 0))
         var round = HealthRound(clusterTime: ClusterTime(milliseconds: 0), wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
         for (level, oldest) in [(FeatureLevel.own, "m2"), (next, nil)] {
@@ -13,11 +13,11 @@ import Testing
             _ = cluster.view.apply(round)
             #expect(cluster.view.member(below: next) == oldest)
         }
-        #expect(cluster.view.roster.requiredLevel == FeatureLevel.watchedServers)
-        var part = RosterRound()
+        #expect(cluster.view.targetSet.requiredLevel == FeatureLevel.watchedServers)
+        var part = TargetSetRound()
         part.requiredLevel = next
         cluster.apply(part)
-        cluster.put(RosterFixture.list(4), from: "a")
-        #expect(cluster.view.roster.requiredLevel == next)
+        cluster.put(TargetSetFixture.list(4), from: "a")
+        #expect(cluster.view.targetSet.requiredLevel == next)
     }
 }

@@ -5,14 +5,14 @@ import Testing
 @Suite struct IncidentTests {
     /// The second at which the incident of each target began, when they go down after these pauses.
     private func starts(after pauses: [Double]) -> [Int64?] {
-        var cluster = RosterFixture(targets: pauses.count)
-        for (row, pause) in zip(cluster.view.roster.rows, pauses) {
+        var cluster = TargetSetFixture(targets: pauses.count)
+        for (row, pause) in zip(cluster.view.targetSet.rows, pauses) {
             cluster.pass(seconds: pause)
-            cluster.apply(RosterRound(fit: 7, verdicts: [TargetVerdict(target: row.id, problem: .silent, places: 7)]))
+            cluster.apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: row.id, problem: .silent, places: 7)]))
         }
-        let first = cluster.view.roster.rows[0]
-        cluster.apply(RosterRound(fit: 7, verdicts: [TargetVerdict(target: first.id, problem: nil, places: 7)]))
-        return cluster.view.roster.rows.map { $0.incident.map { ($0.milliseconds - first.sinceWall.milliseconds) / 1_000 } }
+        let first = cluster.view.targetSet.rows[0]
+        cluster.apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: first.id, problem: nil, places: 7)]))
+        return cluster.view.targetSet.rows.map { $0.incident.map { ($0.milliseconds - first.sinceWall.milliseconds) / 1_000 } }
     }
 
     @Test func anIncidentOutlivesItsFirstTargetAndClosesAfterAQuietMinute() {
@@ -21,13 +21,13 @@ import Testing
 
     /// The events when targets go down (`-t1`) and come back (`+t1`) after these pauses.
     private func events(_ steps: KeyValuePairs<String, Double>) -> [String] {
-        var cluster = RosterFixture(targets: 4)
+        var cluster = TargetSetFixture(targets: 4)
         for (step, pause) in steps {
             cluster.pass(seconds: pause)
             let verdict = TargetVerdict(target: cluster.id(String(step.dropFirst())), problem: step.first == "-" ? .silent : nil, places: 7)
-            cluster.apply(RosterRound(fit: 7, verdicts: [verdict]))
+            cluster.apply(TargetSetRound(fit: 7, verdicts: [verdict]))
         }
-        return cluster.view.roster.events.dropFirst().map { "\($0.kind) \($0.names.joined(separator: " "))" }
+        return cluster.view.targetSet.events.dropFirst().map { "\($0.kind) \($0.names.joined(separator: " "))" }
     }
 
     @Test func anIncidentIsOneEvent() {

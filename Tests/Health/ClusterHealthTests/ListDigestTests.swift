@@ -11,14 +11,14 @@ import Testing
     private let new = TargetList([Target(name: "127.0.29.108:9100", address: "127.0.29.108:9100")])
 
     /// With `old` in the files of a and b, as a leader of this version or of 0.2.0 has recorded it.
-    private func cluster(hasSHA256: Bool) -> RosterFixture {
-        var cluster = RosterFixture(voters: 3, list: old)
+    private func cluster(hasSHA256: Bool) -> TargetSetFixture {
+        var cluster = TargetSetFixture(voters: 3, list: old)
         for node in [a, b] {
-            var change = RosterChange()
+            var change = TargetSetChange()
             let digest = hasSHA256 ? old.digest : ListDigest(checksum: old.digest.checksum)
-            change.list = RosterChange.ListMark(digest: digest, source: "a", isByHand: false, wallTime: WallTime(milliseconds: 0))
-            change.file = RosterChange.File(node: node, digest: digest)
-            cluster.apply(RosterRound(change: change))
+            change.list = TargetSetChange.ListMark(digest: digest, source: "a", isByHand: false, wallTime: WallTime(milliseconds: 0))
+            change.file = TargetSetChange.File(node: node, digest: digest)
+            cluster.apply(TargetSetRound(change: change))
         }
         return cluster
     }
@@ -48,19 +48,19 @@ import Testing
         var cluster = cluster(hasSHA256: hasSHA256)
         #expect(try !cluster.change(.apply(old, at: "a")))
         try cluster.change(isByHand ? .apply(new, at: "a") : .file(new, of: a, name: "a"))
-        #expect(cluster.view.roster.targets == new.targets)
+        #expect(cluster.view.targetSet.targets == new.targets)
         try cluster.change(.file(old, of: b, name: "b"))
-        #expect(cluster.view.roster.targets == new.targets)
-        #expect(cluster.view.roster.list?.digest.differs(from: old.digest) == true)
+        #expect(cluster.view.targetSet.targets == new.targets)
+        #expect(cluster.view.targetSet.list?.digest.differs(from: old.digest) == true)
     }
 
     @Test func `after an upgrade, an unchanged file is recorded once and replaces no list`() throws {
         var cluster = cluster(hasSHA256: false)
-        let list = cluster.view.roster.list
-        #expect(try cluster.change(.file(old, of: a, name: "a")) && cluster.view.roster.list == list)
+        let list = cluster.view.targetSet.list
+        #expect(try cluster.change(.file(old, of: a, name: "a")) && cluster.view.targetSet.list == list)
         #expect(try !cluster.change(.file(old, of: a, name: "a")))
-        cluster.put(RosterFixture.list(2), from: "a")
+        cluster.put(TargetSetFixture.list(2), from: "a")
         try cluster.change(.file(old, of: b, name: "b"))
-        #expect(cluster.view.roster.targets.count == 2 && cluster.view.roster.files[b] == old.digest)
+        #expect(cluster.view.targetSet.targets.count == 2 && cluster.view.targetSet.files[b] == old.digest)
     }
 }

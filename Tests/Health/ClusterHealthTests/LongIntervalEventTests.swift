@@ -6,7 +6,7 @@ import Testing
 /// Seed 75 of the simulator: at a long interval, a rack is found one target after the other.
 @Suite struct LongIntervalEventTests {
     private func outages(_ cluster: ProbingCluster) -> [UInt32] {
-        cluster.leader.view.roster.events.filter { $0.kind == .down }.map(\.count)
+        cluster.leader.view.targetSet.events.filter { $0.kind == .down }.map(\.count)
     }
 
     @Test(arguments: [10, 15, 60] as [UInt32], [TargetProblem.refused, .silent])

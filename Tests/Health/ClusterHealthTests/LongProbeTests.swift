@@ -26,6 +26,6 @@ struct LongProbeTests {
             world.run(seconds: 20)
         }
         let exception = try #require(world.report.exceptions.first)
-        #expect(exception.stage == .unprobed && exception.silenceTenths >= RosterTiming.standard.blindAfter.tenths)
+        #expect(exception.stage == .unprobed && exception.silenceTenths >= TargetSetTiming.standard.blindAfter.tenths)
     }
 }

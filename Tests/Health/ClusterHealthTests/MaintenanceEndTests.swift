@@ -24,8 +24,8 @@ import Testing
         try cluster.setMaintenance(false)
         cluster.run(seconds: 20)
         let view: ClusterHealthView = cluster.leader.view
-        #expect(view.roster.rows[0].timesDown == 4 && view.uptime?.targets.outages(of: 1) == [])
-        #expect(!view.roster.rows[0].isFlapping(at: try #require(view.clusterTime)) && view.roster.warnings.targets == [])
+        #expect(view.targetSet.rows[0].timesDown == 4 && view.uptime?.targets.outages(of: 1) == [])
+        #expect(!view.targetSet.rows[0].isFlapping(at: try #require(view.clusterTime)) && view.targetSet.warnings.targets == [])
     }
 
     @Test func `maintenance ends the penalty of earlier outages`() throws {

@@ -82,7 +82,7 @@ import Testing
     }
 
     @Test func aTargetThatOnlyAMinorityReachesIsDown() {
-        var cluster = RosterFixture(targets: 20)
+        var cluster = TargetSetFixture(targets: 20)
         cluster.reportAll()
         cluster.decide()
         for (silence, down) in [(150, []), (160, ["t1"])] as [(UInt32, [String])] {
@@ -142,7 +142,7 @@ import Testing
             cluster.run(seconds: 9)
             #expect(cluster.targets(.down) == cluster.dead)
         }
-        #expect(!cluster.wasBlind && cluster.leader.view.roster.rows.allSatisfy { $0.timesDown == 1 })
+        #expect(!cluster.wasBlind && cluster.leader.view.targetSet.rows.allSatisfy { $0.timesDown == 1 })
     }
 
     @Test func aLeaderThatKnowsOnlyFitReportsMarksNothingDown() {
@@ -160,9 +160,9 @@ import Testing
         #expect(cluster.targets(.down) == [3])
         cluster.run(seconds: 15)
         #expect(cluster.targets(.unknown) == [1, 2])
-        let revision = cluster.leader.view.roster.revision
+        let revision = cluster.leader.view.targetSet.revision
         cluster.run(seconds: 15)
-        #expect(cluster.leader.view.roster.revision == revision)
+        #expect(cluster.leader.view.targetSet.revision == revision)
         cluster.withoutResult = []
         cluster.run(seconds: 9)
         #expect(cluster.targets(.down) == [2, 3] && cluster.targets(.up).count == 18)

@@ -25,13 +25,13 @@ import Testing
         ("m1", 1, 1), ("m1,m1", 1, 1), ("m1,x", 1, 2), ("x", 0, 1), ("m1,m2", 2, 2), ("m1,m2,m3,m4", 4, 3), ("m1,m2,x,y", 2, 2),
     ])
     func moreThanHalfDecideAndOneOnlyIfItIsTheOnlyName(label: String, voters: Int, needed: Int) {
-        let set: ProberSet = RosterFixture(voters: 5, list: Sites.list([("p", 1, label)])).view.probers(ofTargetAt: 0)
+        let set: ProberSet = TargetSetFixture(voters: 5, list: Sites.list([("p", 1, label)])).view.probers(ofTargetAt: 0)
         #expect(set.voters.count == voters && set.needed(voting: voters) == needed && !set.isAll)
     }
 
     @Test func aLabelThatNamesEveryVoterIsTheSetOfAll() {
-        let view: ClusterHealthView = RosterFixture(voters: 3, list: Sites.list([("p", 2, "m3,m2,m1"), ("w", 2, nil)])).view
-        #expect(view.roster.proberSets(in: view.membership).map(\.positions) == [[0, 1, 2, 3]])
+        let view: ClusterHealthView = TargetSetFixture(voters: 3, list: Sites.list([("p", 2, "m3,m2,m1"), ("w", 2, nil)])).view
+        #expect(view.targetSet.proberSets(in: view.membership).map(\.positions) == [[0, 1, 2, 3]])
     }
 
     // MARK: Verdicts
@@ -43,14 +43,14 @@ import Testing
         sites.cuts = [(1, "p2")]
         sites.run(seconds: 30)
         #expect(["p1", "p2", "q1", "q2"].map(sites.states) == [[.down], [.up], [.down], [.up]])
-        #expect(sites.leader.view.roster.warnings.probers.isEmpty, "m4 has nothing to probe, and is ready")
+        #expect(sites.leader.view.targetSet.warnings.probers.isEmpty, "m4 has nothing to probe, and is ready")
     }
 
     @Test func aVerdictByAnotherVoterIsADivergence() {
-        var cluster: RosterFixture = RosterFixture(voters: 4, list: Sites.list([("p", 1, "m1,m2,m3")]))
+        var cluster: TargetSetFixture = TargetSetFixture(voters: 4, list: Sites.list([("p", 1, "m1,m2,m3")]))
         func diverges(places: UInt8, abstaining: UInt8 = 0) -> Bool {
             let verdict: TargetVerdict = TargetVerdict(target: TargetID(1), problem: .refused, places: places, abstaining: abstaining)
-            return cluster.apply(RosterRound(fit: 0b1111, verdicts: [verdict])).divergence != nil
+            return cluster.apply(TargetSetRound(fit: 0b1111, verdicts: [verdict])).divergence != nil
         }
         let found: [Bool] = [diverges(places: 0b0011), diverges(places: 0b1001), diverges(places: 0b0011, abstaining: 0b0001)]
         #expect(found == [false, true, true])
@@ -65,7 +65,7 @@ import Testing
     }
 
     @Test func aSingleProberRaisesAWarningAndOneOfTwoDoesNot() {
-        var cluster: RosterFixture = RosterFixture(voters: 3, list: Sites.list([("p", 1, "m1"), ("q", 1, "m1,m2"), ("r", 1, "m2")]))
+        var cluster: TargetSetFixture = TargetSetFixture(voters: 3, list: Sites.list([("p", 1, "m1"), ("q", 1, "m1,m2"), ("r", 1, "m2")]))
         for voter in cluster.voters {
             var report: TargetReport = TargetReport(observer: voter, isFit: true, knownThrough: TargetID(3))
             report.opinions = WarningOpinions()
@@ -120,7 +120,7 @@ import Testing
         sites.cuts = [(1, "p"), (2, "p1"), (3, "p1")]
         sites.run(seconds: 30)
         #expect(sites.states("p1") == [.down] && sites.states("p2") == [.up], "two of the three that vote")
-        #expect(sites.leader.view.roster.warnings.probers.nodes == [NodeID(1)])
+        #expect(sites.leader.view.targetSet.warnings.probers.nodes == [NodeID(1)])
     }
 
     // MARK: Too few probers
@@ -133,11 +133,11 @@ import Testing
         sites.run(seconds: 17)
         #expect(sites.everShown[.unknown] == nil, "a restart is no loss")
         sites.run(seconds: 2)
-        #expect(sites.states("p") == [.unknown] && sites.states("q") == [.unknown] && !sites.leader.view.roster.isBlind)
+        #expect(sites.states("p") == [.unknown] && sites.states("q") == [.unknown] && !sites.leader.view.targetSet.isBlind)
         sites.stopped = []
         sites.run(seconds: 2)
         #expect(sites.everShown[.unknown] == ["p", "q"] && sites.states("q") == [.up, .down] && sites.states("p") == [.up])
-        #expect(sites.leader.view.roster.rows.allSatisfy { $0.timesUp == 1 })
+        #expect(sites.leader.view.targetSet.rows.allSatisfy { $0.timesUp == 1 })
     }
 
     @Test(arguments: ["nobody", "m1,nobody"])
@@ -153,15 +153,15 @@ import Testing
         var sites: Sites = Sites(voters: 5, [("p", 1, "m4"), ("q", 1, "m5")])
         sites.stopped = [4, 5]
         sites.run(seconds: 20)
-        #expect(sites.leader.view.roster.isBlind)
-        sites.leader.planner = RosterPlanner(leadingSince: sites.leader.now, lastView: sites.leader.now)
+        #expect(sites.leader.view.targetSet.isBlind)
+        sites.leader.planner = TargetVerdictPlanner(leadingSince: sites.leader.now, lastView: sites.leader.now)
         sites.stopped = [5]
         sites.run(seconds: 0.5)
         #expect(sites.states("p") == [.up] && sites.states("q") == [.unknown])
     }
 
     @Test func aNewLeaderHearsAMajorityOfASetFirst() {
-        var cluster: RosterFixture = RosterFixture(voters: 7, list: Sites.list([("p", 1, "m1,m2,m5,m6,m7")]))
+        var cluster: TargetSetFixture = TargetSetFixture(voters: 7, list: Sites.list([("p", 1, "m1,m2,m5,m6,m7")]))
         for expected in [[], [], ["p1"]] {
             for place in 0..<4 { cluster.report(place, [cluster.lost("p1")]) }
             let decided: [String] = cluster.decide()
@@ -177,11 +177,11 @@ import Testing
         sites.dead = ["p1"]
         sites.run(seconds: 15)
         try sites.leader.change(.maintain(["p2"], Membership.Maintenance(endMilliseconds: 1 << 40, reason: "")))
-        let before: Roster = sites.leader.view.roster
+        let before: TargetSet = sites.leader.view.targetSet
         for label in ["m1", "m2,m3", nil] {
             sites.edit([("p", 2, label)])
             sites.run(seconds: 20)
-            #expect(sites.leader.view.roster.rows == before.rows && sites.leader.view.roster.maintained == before.maintained)
+            #expect(sites.leader.view.targetSet.rows == before.rows && sites.leader.view.targetSet.maintained == before.maintained)
         }
         #expect(sites.states("p1") == [.down] && sites.everShown[.unknown] == nil)
     }
@@ -199,6 +199,6 @@ import Testing
         sites.lagging = []
         sites.tellProbers()
         sites.run(seconds: 12)
-        #expect(sites.states("p") == [.down] && sites.leader.view.roster.rows[0].timesUp == 1)
+        #expect(sites.states("p") == [.down] && sites.leader.view.targetSet.rows[0].timesUp == 1)
     }
 }

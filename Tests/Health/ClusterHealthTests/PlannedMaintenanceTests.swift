@@ -5,8 +5,8 @@ import Testing
 
 /// A leader with the targets a and b in rack r1, and c in r2. Times are seconds of the wall clock.
 private struct Leader {
-    var view = RosterFixture(
-        voters: 3, list: TargetList([("a", "r1"), ("b", "r1"), ("c", "r2")].map { RosterFixture.target($0, rack: $1) })
+    var view = TargetSetFixture(
+        voters: 3, list: TargetList([("a", "r1"), ("b", "r1"), ("c", "r2")].map { TargetSetFixture.target($0, rack: $1) })
     ).view
     var planner = MaintenancePlanner()
     var wall = WallTime(milliseconds: 0)
@@ -16,13 +16,13 @@ private struct Leader {
 
     /// The reason of each target and member that is in maintenance.
     var reasons: [String: String] {
-        let targets = zip(view.roster.rows, view.roster.targets).map { ($1.name, view.roster.maintenance(of: $0.id, at: time)) }
+        let targets = zip(view.targetSet.rows, view.targetSet.targets).map { ($1.name, view.targetSet.maintenance(of: $0.id, at: time)) }
         let members = (view.membership?.members ?? []).map { ($0.name, $0.maintenance?.holds(at: time) == true ? $0.maintenance : nil) }
         return Dictionary(uniqueKeysWithValues: targets + members).compactMapValues { $0?.reason }
     }
 
-    mutating func take(_ command: RosterCommand) throws(RosterRefusal) {
-        if var change = try view.roster.change(for: command, members: view.membership, at: time, wallTime: wall) {
+    mutating func take(_ command: TargetSetCommand) throws(TargetSetRefusal) {
+        if var change = try view.targetSet.change(for: command, members: view.membership, at: time, wallTime: wall) {
             view.handOnMaintenance(in: &change, at: time)
             apply(change)
         }
@@ -49,7 +49,7 @@ private struct Leader {
     private mutating func settle() {
         for _ in 0..<10 {
             switch planner.plan(view, time: time, wall: wall) {
-            case .roster(let change): apply(change)
+            case .targetSet(let change): apply(change)
             case .membership(.maintain(let id, let maintenance)):
                 let members = (view.membership?.members ?? []).map {
                     Membership.Member(
@@ -66,9 +66,9 @@ private struct Leader {
         Issue.record("the planner does not come to rest")
     }
 
-    private mutating func apply(_ change: RosterChange) {
+    private mutating func apply(_ change: TargetSetChange) {
         var round = HealthRound(clusterTime: time, wallTime: wall, ruleVersion: VerdictRule.version, settings: VerdictSettings())
-        round.roster = RosterRound(change: change)
+        round.targetSet = TargetSetRound(change: change)
         _ = view.apply(round)
         planner.viewChanged()
     }
@@ -89,8 +89,8 @@ private func window(_ subject: MaintenancePlan.Subject, _ seconds: Range<Int64>,
     return window
 }
 
-private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
-    .apply(TargetList(racks.map { RosterFixture.target($0, rack: $1) }), at: "a")
+private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
+    .apply(TargetList(racks.map { TargetSetFixture.target($0, rack: $1) }), at: "a")
 }
 
 @Suite struct PlannedMaintenanceTests {
@@ -102,15 +102,15 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         try leader.take(list(["a": "r2", "b": "r1"]))
         #expect(leader.reasons == ["a": "planned", "b": "by hand"])
         try leader.take(.end(rack("r1"), onlyPlans: false))
-        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [plan(rack("r1"), 500..<600)])
+        #expect(leader.reasons == [:] && leader.view.targetSet.schedule.plans == [plan(rack("r1"), 500..<600)])
     }
 
     @Test mutating func offPlannedEndsNothing() throws {
         for seconds in [0..<100, 500..<600] as [Range<Int64>] { try leader.take(.plan(plan(.target("a"), seconds))) }
         try leader.take(.end(.target("a"), onlyPlans: true))
-        #expect(leader.reasons == ["a": "planned"] && leader.view.roster.schedule.upcoming == [])
-        #expect(throws: RosterRefusal.noPlanWaiting) { try leader.take(.end(.target("a"), onlyPlans: true)) }
-        #expect(throws: RosterRefusal.notInMaintenance("b")) { try leader.take(.end(.target("b"), onlyPlans: false)) }
+        #expect(leader.reasons == ["a": "planned"] && leader.view.targetSet.schedule.upcoming == [])
+        #expect(throws: TargetSetRefusal.noPlanWaiting) { try leader.take(.end(.target("a"), onlyPlans: true)) }
+        #expect(throws: TargetSetRefusal.notInMaintenance("b")) { try leader.take(.end(.target("b"), onlyPlans: false)) }
     }
 
     @Test mutating func offEndsBothAMembersOwnMaintenanceAndItsRunningPlan() throws {
@@ -120,15 +120,15 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         try leader.take(.plan(plan(.member(member.id), 0..<100)))
         #expect(leader.reasons == ["m1": "by hand"])
         try leader.take(.end(.member(member.id), onlyPlans: false))
-        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [])
+        #expect(leader.reasons == [:] && leader.view.targetSet.schedule.plans == [])
     }
 
     @Test mutating func aPlanIsReplacedAndCancelledByEitherNameOfALabel() throws {
         let subjects: [MaintenancePlan.Subject] = ["role", "exported_role"].map { .labels([Target.Label(name: $0, value: "db")]) }
         for subject in subjects { try leader.take(.plan(plan(subject, 100..<200))) }
-        #expect(leader.view.roster.schedule.plans.count == 1)
+        #expect(leader.view.targetSet.schedule.plans.count == 1)
         try leader.take(.end(subjects[0], onlyPlans: true))
-        #expect(leader.view.roster.schedule.plans == [])
+        #expect(leader.view.targetSet.schedule.plans == [])
     }
 
     @Test mutating func labelsAreEvaluatedAtTheStartAndOnlyThen() throws {
@@ -141,7 +141,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         leader.reach(199.999)
         #expect(leader.reasons == ["a": "planned", "d": "planned"])
         leader.reach(200)
-        #expect(leader.reasons == [:] && leader.view.roster.schedule == MaintenanceSchedule())
+        #expect(leader.reasons == [:] && leader.view.targetSet.schedule == MaintenanceSchedule())
         #expect(leader.steps == 2)
     }
 
@@ -150,24 +150,24 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         try leader.take(plan.isRecurring ? .windows([plan]) : .plan(plan))
         for seconds in [120.0, 190] {
             leader.reach(seconds, isStopped: true)
-            let maintenance = try #require(leader.view.roster.schedule.plans.first?.given)
+            let maintenance = try #require(leader.view.targetSet.schedule.plans.first?.given)
             #expect(leader.reasons.count == 1 && leader.view.end(of: maintenance) == plan.end)
         }
         leader.reach(200, isStopped: true)
-        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [])
+        #expect(leader.reasons == [:] && leader.view.targetSet.schedule.plans == [])
     }
 
     @Test mutating func aPlanThatPassedWhileAllNodesWereDownNeverBegins() throws {
         try leader.take(.plan(plan(.target("a"), 100..<200)))
         leader.reach(300, isStopped: true)
-        #expect(leader.view.roster.maintained == [] && leader.view.roster.schedule.plans == [])
+        #expect(leader.view.targetSet.maintained == [] && leader.view.targetSet.schedule.plans == [])
     }
 
     @Test mutating func aLeaderWhoseClockWasAheadLeavesThePlanWaiting() throws {
         try leader.take(.plan(plan(.target("a"), 100..<200)))
         leader.reach(150, isStopped: true)
         leader.reach(10, isStopped: true)
-        #expect(leader.reasons == [:] && leader.view.roster.schedule.upcoming.count == 1)
+        #expect(leader.reasons == [:] && leader.view.targetSet.schedule.upcoming.count == 1)
     }
 
     @Test mutating func aPlanTakesOverWhenAnOperatorsMaintenanceExpires() throws {
@@ -186,7 +186,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
 
     @Test mutating func aRenamedTargetStaysInItsPlanUntilTheEnd() throws {
         try leader.take(.plan(plan(.target("a"), 0..<200)))
-        try leader.take(.apply(TargetList([RosterFixture.target("new", address: "a:80")]), at: "a"))
+        try leader.take(.apply(TargetList([TargetSetFixture.target("new", address: "a:80")]), at: "a"))
         leader.reach(100, isStopped: true)
         #expect(leader.reasons == ["new": "planned"])
         leader.reach(200, isStopped: true)
@@ -197,11 +197,11 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
     mutating func aPlanTakesOverATargetThatMovedOrWasRenamedInAnOperatorsMaintenance(subject: MaintenancePlan.Subject) throws {
         try leader.take(.plan(plan(subject, 0..<200)))
         try leader.maintain("c", until: 50)
-        try leader.take(.apply(TargetList([RosterFixture.target("c", address: "c:81")]), at: "a"))
+        try leader.take(.apply(TargetList([TargetSetFixture.target("c", address: "c:81")]), at: "a"))
         leader.reach(50)
         #expect(leader.reasons == ["c": "planned"])
         try leader.maintain("c", until: 100)
-        try leader.take(.apply(TargetList([RosterFixture.target("new", address: "c:81")]), at: "a"))
+        try leader.take(.apply(TargetList([TargetSetFixture.target("new", address: "c:81")]), at: "a"))
         leader.reach(100)
         #expect(leader.reasons == ["new": "planned"])
     }
@@ -237,13 +237,13 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
     @Test mutating func offHoldsForARenamedTarget() throws {
         try leader.take(.windows([window(.labels([]), 0..<200)]))
         try leader.take(.maintain(["c"], nil))
-        try leader.take(.apply(TargetList([RosterFixture.target("a"), RosterFixture.target("new", address: "c:80")]), at: "a"))
+        try leader.take(.apply(TargetList([TargetSetFixture.target("a"), TargetSetFixture.target("new", address: "c:80")]), at: "a"))
         #expect(leader.reasons == ["a": "window"])
     }
 
     @Test mutating func aSuccessorWithItsOwnMaintenanceJoinsThePlan() throws {
-        let successor = RosterFixture.target("new", address: "c:80")
-        try leader.take(.apply(TargetList([RosterFixture.target("c", rack: "r2"), successor]), at: "a"))
+        let successor = TargetSetFixture.target("new", address: "c:80")
+        try leader.take(.apply(TargetList([TargetSetFixture.target("c", rack: "r2"), successor]), at: "a"))
         try leader.maintain("new", until: 50)
         try leader.take(.plan(plan(rack("r2"), 0..<200)))
         try leader.take(.apply(TargetList([successor]), at: "a"))
@@ -263,7 +263,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
 
     @Test mutating func plansWithTheSameEndAndReasonKeepTheirOwnTargets() throws {
         for name in ["a", "b"] { try leader.take(.plan(plan(.target(name), 0..<200))) }
-        try leader.take(.cancel([leader.view.roster.schedule.plans[0]]))
+        try leader.take(.cancel([leader.view.targetSet.schedule.plans[0]]))
         #expect(leader.reasons == ["b": "planned"])
     }
 
@@ -274,15 +274,15 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         leader.reach(100)
         // The configuration, and then the schedule.
         #expect(leader.reasons == ["m2": "two"] && leader.steps == 2)
-        try leader.take(.cancel(leader.view.roster.schedule.plans))
-        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [])
+        try leader.take(.cancel(leader.view.targetSet.schedule.plans))
+        #expect(leader.reasons == [:] && leader.view.targetSet.schedule.plans == [])
     }
 
     @Test mutating func offHoldsForATargetThatMovesOrReturnsButNotForALaterWindow() throws {
         try leader.take(.windows([window(rack("r2"), 0..<900), window(rack("r2"), 100..<200, "later")]))
         try leader.take(.maintain(["c"], nil))
         try leader.take(list(["a": "r1"]))
-        try leader.take(.apply(TargetList([RosterFixture.target("c", rack: "r2", address: "c:81")]), at: "a"))
+        try leader.take(.apply(TargetList([TargetSetFixture.target("c", rack: "r2", address: "c:81")]), at: "a"))
         #expect(leader.reasons == [:])
         leader.reach(100)
         #expect(leader.reasons == ["c": "later"])
@@ -302,16 +302,16 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         for plan in plans { try leader.take(.plan(plan)) }
         try leader.take(.cancel([plans[0]]))
         leader.reach(100)
-        #expect(throws: RosterRefusal.noSuchPlan) { try leader.take(.cancel(plans)) }
+        #expect(throws: TargetSetRefusal.noSuchPlan) { try leader.take(.cancel(plans)) }
         #expect(leader.reasons == ["b": "planned"])
     }
 
     @Test mutating func plansAreBoundedAndTheSameStartReplaces() throws {
         for start in 1...Int64(MaintenanceSchedule.maximumPlans) { try leader.take(.plan(plan(.target("a"), start..<300))) }
-        #expect(throws: RosterRefusal.tooManyPlans) { try leader.take(.plan(plan(.target("b"), 1..<300))) }
+        #expect(throws: TargetSetRefusal.tooManyPlans) { try leader.take(.plan(plan(.target("b"), 1..<300))) }
         try leader.take(.plan(plan(.target("a"), 1..<5, "other")))
-        #expect(leader.view.roster.schedule.plans.filter { $0.start.milliseconds == 1_000 }.map(\.reason) == ["other"])
-        #expect(throws: RosterRefusal.planIsOver) { try leader.take(.plan(plan(.target("a"), -5..<0))) }
+        #expect(leader.view.targetSet.schedule.plans.filter { $0.start.milliseconds == 1_000 }.map(\.reason) == ["other"])
+        #expect(throws: TargetSetRefusal.planIsOver) { try leader.take(.plan(plan(.target("a"), -5..<0))) }
     }
 
     @Test mutating func aWindowFollowsTheLabels() throws {
@@ -344,7 +344,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         try leader.take(.windows([window(rack("r1"), 0..<200, "edited"), window(rack("r1"), 300..<400)]))
         #expect(leader.reasons == ["b": "edited"])
         leader.reach(300)
-        #expect(leader.reasons == ["a": "window", "b": "window"] && leader.view.roster.schedule.exemptions == [])
+        #expect(leader.reasons == ["a": "window", "b": "window"] && leader.view.targetSet.schedule.exemptions == [])
     }
 
     /// The calendar cuts a long occurrence anew each day.
@@ -356,7 +356,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         try leader.take(.windows(moved))
         #expect(leader.reasons == ["b": "window"])
         leader.reach(200)
-        #expect(leader.view.roster.schedule.replacingWindows(by: moved, at: leader.wall) == leader.view.roster.schedule)
+        #expect(leader.view.targetSet.schedule.replacingWindows(by: moved, at: leader.wall) == leader.view.targetSet.schedule)
         #expect(leader.reasons == ["a": "window", "b": "window"])
         leader.reach(300)
         #expect(leader.reasons == ["b": "window"])
@@ -375,20 +375,20 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
     @Test mutating func aWindowThatIsDeletedEndsAlsoForATargetThatWasAway() throws {
         let windows = [window(.labels([]), 0..<200), window(.labels([]), 300..<400)]
         try leader.take(.windows(windows))
-        #expect(leader.view.roster.schedule.replacingWindows(by: windows, at: leader.wall) == leader.view.roster.schedule)
+        #expect(leader.view.targetSet.schedule.replacingWindows(by: windows, at: leader.wall) == leader.view.targetSet.schedule)
         leader.view.offer(UptimeHistory())
         try leader.take(list(["a": "r1", "b": "r1", "c": "r1"]))
         try leader.take(list(["a": "r1"]))
         try leader.take(.windows([]))
         try leader.take(list(["a": "r1", "b": "r1"]))
-        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [])
+        #expect(leader.reasons == [:] && leader.view.targetSet.schedule.plans == [])
     }
 
     @Test mutating func anOlderMemberKeepsTheClusterFromPlanning() {
         var round = HealthRound(clusterTime: leader.time, wallTime: leader.wall, ruleVersion: 0, settings: VerdictSettings())
         round.samples[NodeID(2)] = HealthSample(measuredAt: leader.wall, version: "", featureLevel: FeatureLevel.modules)
         _ = leader.view.apply(round)
-        for command in [RosterCommand.plan(plan(rack("r1"), 1..<2)), .windows([])] {
+        for command in [TargetSetCommand.plan(plan(rack("r1"), 1..<2)), .windows([])] {
             #expect(leader.view.levelRefusal(of: command) == .memberLacksPlans("m2"))
         }
     }

@@ -21,7 +21,7 @@ struct ProbedWorld {
 
     static let observer = Fixture.a
 
-    init(count: UInt32, turn: Int = 0, of places: Int = 1, timing: RosterTiming = .standard, timings: [TargetTiming]? = nil) {
+    init(count: UInt32, turn: Int = 0, of places: Int = 1, timing: TargetSetTiming = .standard, timings: [TargetTiming]? = nil) {
         self.timings = timings
         prober = Prober(timing: timing, startedAt: now)
         watch(count: count, turn: turn, of: places)

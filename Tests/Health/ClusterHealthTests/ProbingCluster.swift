@@ -5,7 +5,7 @@ import RaftCore
 
 /// Real probers, a leader's planner and the view, in virtual time. Targets are numbered from 1.
 struct ProbingCluster {
-    var leader: RosterFixture
+    var leader: TargetSetFixture
     var dead: Set<Int> = []
     /// Probers without an uplink.
     var cutOff: Set<Int> = []
@@ -36,9 +36,9 @@ struct ProbingCluster {
         adjust: (Int, inout Target) -> Void = { _, _ in },
         response: @escaping (_ target: Int, _ prober: Int) -> (TargetProblem?, after: Int64) = { _, _ in (nil, 1) }
     ) {
-        var list = RosterFixture.list(targets).targets
+        var list = TargetSetFixture.list(targets).targets
         for position in list.indices { adjust(position + 1, &list[position]) }
-        leader = RosterFixture(voters: voters, list: TargetList(list))
+        leader = TargetSetFixture(voters: voters, list: TargetList(list))
         let timings = list.map { TargetTiming(of: $0, moduleTimeout: moduleTimeout, defaults: .standard) }
         settings = ProberTiming(.standard, for: list) { _ in moduleTimeout }
         probers = (0..<voters).map { ProbedWorld(count: UInt32(targets), turn: $0, of: voters, timings: timings) }
@@ -47,26 +47,26 @@ struct ProbingCluster {
     }
 
     func targets(_ state: TargetState) -> Set<Int> {
-        let states = RosterOverview(leader.view.roster, at: ClusterTime(milliseconds: 0)).states
+        let states = TargetSetOverview(leader.view.targetSet, at: ClusterTime(milliseconds: 0)).states
         return Set(states.indices.filter { states[$0] == state }.map { $0 + 1 })
     }
 
     mutating func start(_ number: Int) {
         stopped.remove(number)
         probers[number].prober = Prober(timing: .standard, startedAt: probers[number].now)
-        probers[number].watch(count: UInt32(leader.view.roster.rows.count), turn: number, of: leader.voters.count)
+        probers[number].watch(count: UInt32(leader.view.targetSet.rows.count), turn: number, of: leader.voters.count)
     }
 
     /// Begins or ends the maintenance of the first target.
     mutating func setMaintenance(_ isOn: Bool) throws {
         try leader.change(.maintain(["t1"], isOn ? Membership.Maintenance(endMilliseconds: 1 << 40, reason: "") : nil))
-        let maintained: [TargetID] = leader.view.roster.targetsInMaintenance(at: ClusterTime(milliseconds: 0))
+        let maintained: [TargetID] = leader.view.targetSet.targetsInMaintenance(at: ClusterTime(milliseconds: 0))
         for number in probers.indices {
-            probers[number].watch(count: UInt32(leader.view.roster.rows.count), maintained: maintained, turn: number, of: probers.count)
+            probers[number].watch(count: UInt32(leader.view.targetSet.rows.count), maintained: maintained, turn: number, of: probers.count)
         }
     }
 
-    mutating func changeLeader() { leader.planner = RosterPlanner(leadingSince: leader.now, lastView: leader.now) }
+    mutating func changeLeader() { leader.planner = TargetVerdictPlanner(leadingSince: leader.now, lastView: leader.now) }
 
     /// With a round each second, as members of this version have it.
     mutating func runRounds(seconds: Int) {
@@ -89,7 +89,7 @@ struct ProbingCluster {
             leader.apply(round)
             if round.warnings != nil { warningRounds += 1 }
             everDown.formUnion(targets(.down))
-            wasBlind = wasBlind || leader.view.roster.isBlind
+            wasBlind = wasBlind || leader.view.targetSet.isBlind
         }
     }
 

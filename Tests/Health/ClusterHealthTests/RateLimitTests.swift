@@ -20,7 +20,7 @@ import Testing
 
         init(interval: Duration, limit: Duration, refusal: TargetProblem, phase: Int) throws {
             now = MonotonicInstant(nanoseconds: 1 << 40) + interval * phase / 12
-            prober = Prober(timing: try RosterTiming(interval: interval), startedAt: now)
+            prober = Prober(timing: try TargetSetTiming(interval: interval), startedAt: now)
             (self.limit, self.refusal) = (limit, refusal)
             prober.watch([TargetID(1)], knownThrough: TargetID(1), turn: 0, of: 1, at: now, wall: wall)
         }

@@ -7,7 +7,7 @@ import RaftCore
 ///
 /// Targets come in groups. Those of group `p` are called p1, p2…
 struct Sites {
-    var leader: RosterFixture
+    var leader: TargetSetFixture
     /// Groups, or single targets, that a prober gets no response from. Probers count from 1.
     var cuts: [(prober: Int, targets: String)] = []
     var dead: [String] = []
@@ -21,7 +21,7 @@ struct Sites {
     typealias Group = (name: String, count: Int, probers: String?)
 
     init(voters: Int = 3, _ groups: [Group]) {
-        leader = RosterFixture(voters: voters, targets: 0)
+        leader = TargetSetFixture(voters: voters, targets: 0)
         probers = (0..<voters).map { _ in ProbedWorld(count: 0) }
         edit(groups)
         run(seconds: 12)
@@ -42,19 +42,20 @@ struct Sites {
     }
 
     mutating func tellProbers() {
-        let roster: Roster = leader.view.roster
+        let targetSet: TargetSet = leader.view.targetSet
         for number in probers.indices where !lagging.contains(number + 1) {
-            let share: ProberShare = ProberShare(of: leader.voters[number], in: roster, members: leader.view.membership)
+            let share: ProberShare = ProberShare(of: leader.voters[number], in: targetSet, members: leader.view.membership)
             let (now, wall, count) = (probers[number].now, probers[number].wall, probers.count)
             probers[number].prober.watch(
-                share.targets(of: roster).map(\.0), share: share, knownThrough: roster.lastID, turn: number, of: count, at: now, wall: wall)
+                share.targets(of: targetSet).map(\.0), share: share, knownThrough: targetSet.lastID, turn: number, of: count, at: now,
+                wall: wall)
         }
     }
 
     /// The states of the targets of a group, or of a single one.
     func states(_ prefix: String) -> Set<TargetState> {
-        let states: [TargetState] = RosterOverview(leader.view.roster, at: ClusterTime(milliseconds: 0)).states
-        return Set(zip(leader.view.roster.targets, states).filter { $0.0.name.hasPrefix(prefix) }.map(\.1))
+        let states: [TargetState] = TargetSetOverview(leader.view.targetSet, at: ClusterTime(milliseconds: 0)).states
+        return Set(zip(leader.view.targetSet.targets, states).filter { $0.0.name.hasPrefix(prefix) }.map(\.1))
     }
 
     /// The groups that a prober has sent probes to.
@@ -66,8 +67,8 @@ struct Sites {
             for number in probers.indices { probe(from: number) }
             guard let round = leader.plan() else { continue }
             precondition(leader.apply(round).divergence == nil)
-            let states: [TargetState] = RosterOverview(leader.view.roster, at: ClusterTime(milliseconds: 0)).states
-            for (target, state) in zip(leader.view.roster.targets, states) {
+            let states: [TargetState] = TargetSetOverview(leader.view.targetSet, at: ClusterTime(milliseconds: 0)).states
+            for (target, state) in zip(leader.view.targetSet.targets, states) {
                 everShown[state, default: []].insert(String(target.name.prefix(1)))
             }
         }

@@ -11,31 +11,31 @@ import Testing
 
     init() {
         world.pass(day)
-        original = world.view.roster.targets[0]
+        original = world.view.targetSet.targets[0]
     }
 
-    private func named(_ name: String) -> Target { RosterFixture.target(name, address: original.address) }
+    private func named(_ name: String) -> Target { TargetSetFixture.target(name, address: original.address) }
 
     /// As a leader does it.
     private mutating func apply(_ targets: [Target], after milliseconds: Int64 = 0) throws {
         let (view, time) = (world.view, ClusterTime(milliseconds: UInt64(world.time + milliseconds)))
-        let command = RosterCommand.apply(TargetList(targets), at: "a")
-        var change = try #require(try view.roster.change(for: command, members: nil, at: time, wallTime: WallTime(milliseconds: 0)))
+        let command = TargetSetCommand.apply(TargetList(targets), at: "a")
+        var change = try #require(try view.targetSet.change(for: command, members: nil, at: time, wallTime: WallTime(milliseconds: 0)))
         view.handOnMaintenance(in: &change, at: time)
         world.change(after: milliseconds) { planned, _ in planned = change }
     }
 
     private mutating func maintain(_ id: TargetID) {
         let maintenance = Membership.Maintenance(endMilliseconds: UInt64(world.time + 2 * day), reason: "work")
-        world.change(after: 0) { change, _ in change.maintained = [RosterChange.Maintained(target: id, maintenance: maintenance)] }
+        world.change(after: 0) { change, _ in change.maintained = [TargetSetChange.Maintained(target: id, maintenance: maintenance)] }
     }
 
     private var reason: String? {
-        world.view.roster.maintenance(of: world.view.roster.lastID, at: ClusterTime(milliseconds: UInt64(world.time)))?.reason
+        world.view.targetSet.maintenance(of: world.view.targetSet.lastID, at: ClusterTime(milliseconds: UInt64(world.time)))?.reason
     }
 
     @Test(arguments: [1, 30, 31] as [Int64]) mutating func aNameThatReturnsWithin30DaysGoesOn(days: Int64) throws {
-        maintain(world.view.roster.lastID)
+        maintain(world.view.targetSet.lastID)
         try apply([])
         let stored = try #require(world.view.uptime.flatMap { UptimeHistory(archive: $0.archive) })
         #expect(stored == world.view.uptime)
@@ -47,9 +47,9 @@ import Testing
 
     /// These two have the same checksum in a stored track.
     @Test(arguments: [false, true]) mutating func similarNamesKeepTheirOwnHistoryAndMaintenance(atOnce: Bool) throws {
-        let (one, other) = (named("db-rack1-n09"), RosterFixture.target("db-rack9-n02"))
+        let (one, other) = (named("db-rack1-n09"), TargetSetFixture.target("db-rack9-n02"))
         try apply([one])
-        maintain(world.view.roster.lastID)
+        maintain(world.view.targetSet.lastID)
         if !atOnce { try apply([]) }
         try apply([other])
         #expect(world.totals() == UptimeTotals() && reason == nil)
@@ -59,16 +59,16 @@ import Testing
     }
 
     @Test mutating func aRenameKeepsBoth() throws {
-        maintain(world.view.roster.lastID)
-        var change = RosterChange()
-        (change.removed, change.added) = ([world.view.roster.lastID], [named("new"), RosterFixture.target("other")])
-        #expect(world.view.roster.renames(in: change) == 1)
+        maintain(world.view.targetSet.lastID)
+        var change = TargetSetChange()
+        (change.removed, change.added) = ([world.view.targetSet.lastID], [named("new"), TargetSetFixture.target("other")])
+        #expect(world.view.targetSet.renames(in: change) == 1)
         try apply([named("new")])
         #expect(world.totals() == UptimeTotals(up: day) && reason == "work")
     }
 
     @Test(arguments: [false, true]) mutating func aRenameMayEditTheChecksUnlessThereIsAnExactSuccessor(hasExact: Bool) throws {
-        maintain(world.view.roster.lastID)
+        maintain(world.view.targetSet.lastID)
         var edited: Target = named("new")
         edited.labels.append(Target.Label(name: Target.Check.body.rawValue, value: "Shop"))
         try apply(hasExact ? [named("exact"), edited] : [edited])
@@ -84,7 +84,7 @@ import Testing
         try apply([own])
         #expect(world.totals() == UptimeTotals(up: day))
         if isAddedFirst { try apply([own, other]) }
-        maintain(world.view.roster.rows[0].id)
+        maintain(world.view.targetSet.rows[0].id)
         try apply([other])
         #expect(world.totals() == UptimeTotals() && reason == nil)
     }
@@ -92,23 +92,23 @@ import Testing
     @Test mutating func aMoveWithAnOverlapKeepsBoth() throws {
         try apply([original, named("new")])
         #expect(world.totals() == UptimeTotals(up: day) && reason == nil)
-        maintain(world.view.roster.rows[0].id)
+        maintain(world.view.targetSet.rows[0].id)
         try apply([named("new")])
         #expect(world.totals() == UptimeTotals(up: day) && reason == "work")
     }
 
     @Test mutating func anOlderTwinInheritsNoMaintenance() throws {
         try apply([original, named("new")])
-        maintain(world.view.roster.lastID)
+        maintain(world.view.targetSet.lastID)
         try apply([original])
-        #expect(world.view.roster.maintained.isEmpty)
+        #expect(world.view.targetSet.maintained.isEmpty)
     }
 
     @Test mutating func maintenanceThatEndedUnderAnotherNameStaysEnded() throws {
-        maintain(world.view.roster.lastID)
+        maintain(world.view.targetSet.lastID)
         try apply([named("new")])
-        let id = world.view.roster.lastID
-        world.change(after: 0) { change, _ in change.maintained = [RosterChange.Maintained(target: id, maintenance: nil)] }
+        let id = world.view.targetSet.lastID
+        world.change(after: 0) { change, _ in change.maintained = [TargetSetChange.Maintained(target: id, maintenance: nil)] }
         try apply([original])
         #expect(reason == nil)
     }
@@ -121,7 +121,7 @@ import Testing
     }
 
     @Test(arguments: [0, 1, 2]) mutating func anAddressThatIsUsedLaterOrProbedOtherwiseInheritsNothing(way: Int) throws {
-        maintain(world.view.roster.lastID)
+        maintain(world.view.targetSet.lastID)
         var other = named("new")
         if way == 0 { try apply([]) } else if way == 1 { other.module = "web" } else { other.hostname = "h" }
         try apply([other])
@@ -131,13 +131,13 @@ import Testing
     @Test mutating func churnDoesNotPushOutALongHistory() throws {
         for wave in 0..<3 {
             try apply(
-                (0..<DepartedTracks.maximumCount / 2).map { RosterFixture.target("pod-\(wave)-\($0)") }, after: 1_000 * Int64(3 - wave))
+                (0..<DepartedTracks.maximumCount / 2).map { TargetSetFixture.target("pod-\(wave)-\($0)") }, after: 1_000 * Int64(3 - wave))
         }
         try apply([original], after: 1)
         #expect(world.totals().up == day + 3_000)
         // The last wave lived for the shortest time.
-        try apply([RosterFixture.target("pod-0-7"), RosterFixture.target("pod-2-7")])
-        let lengths = world.view.roster.rows.map { world.ledger.totals(of: UInt64($0.id.rawValue), last: day).length }
+        try apply([TargetSetFixture.target("pod-0-7"), TargetSetFixture.target("pod-2-7")])
+        let lengths = world.view.targetSet.rows.map { world.ledger.totals(of: UInt64($0.id.rawValue), last: day).length }
         #expect(lengths == [3_001, 0])
     }
 

@@ -18,8 +18,8 @@ import Testing
         ("state", "ny"), ("exported_state", "other"), ("job", "node"), ("exported_job", "node"), ("member", "web"),
     ])
     func `filters, groups and plans find a label by either name`(name: String, value: String) {
-        let cluster = RosterFixture(voters: 3, list: TargetList([target, RosterFixture.target("zother")]))
-        let overview = RosterOverview(cluster.view.roster, at: ClusterTime(milliseconds: 0))
+        let cluster = TargetSetFixture(voters: 3, list: TargetList([target, TargetSetFixture.target("zother")]))
+        let overview = TargetSetOverview(cluster.view.targetSet, at: ClusterTime(milliseconds: 0))
         for (wanted, isFound) in [(value, true), (value + "x", false), ("", false)] {
             let labels = [Target.Label(name: name, value: wanted)]
             #expect(overview.positions(matching: TargetFilter(labels: labels)) == (isFound ? [0] : []))

@@ -6,7 +6,7 @@ import Testing
 
 /// Targets with their own intervals and timeouts, beside plain ones.
 @Suite struct TargetTimingTests {
-    private static func timeouts(_ target: Target, module: Duration? = nil, _ defaults: RosterTiming = .standard) -> [Double] {
+    private static func timeouts(_ target: Target, module: Duration? = nil, _ defaults: TargetSetTiming = .standard) -> [Double] {
         let timing = TargetTiming(of: target, moduleTimeout: module, defaults: defaults)
         return [timing.connectTimeout / .seconds(1), timing.timeout / .seconds(1)]
     }
@@ -15,8 +15,8 @@ import Testing
         var page = Target(name: "a", address: "http://a/", probe: .http)
         #expect(Self.timeouts(Target(name: "a", address: "a:1")) == [1.25, 1.25])
         #expect(Self.timeouts(page) == [1.25, 5])
-        #expect(Self.timeouts(page, try RosterTiming(interval: .seconds(60))) == [15, 30])
-        #expect(Self.timeouts(page, try RosterTiming(interval: .seconds(5), timeout: .seconds(20))) == [1.25, 20])
+        #expect(Self.timeouts(page, try TargetSetTiming(interval: .seconds(60))) == [15, 30])
+        #expect(Self.timeouts(page, try TargetSetTiming(interval: .seconds(5), timeout: .seconds(20))) == [1.25, 20])
         page.module = "web"
         #expect(Self.timeouts(page) + Self.timeouts(page, module: .seconds(12)) == [9.5, 9.5, 12, 12])
         page.timeoutMilliseconds = 3_000
@@ -24,7 +24,7 @@ import Testing
     }
 
     @Test func `the leader knows a prober's interval for URLs, which changes no timeout`() {
-        var own: RosterTiming = .standard
+        var own: TargetSetTiming = .standard
         own.urlInterval = .seconds(15)
         var targets: [Target] = ["a:1", "http://a/", "a:1", "HTTPS://a/", "wss://a/"].map { Target(name: $0, address: $0) }
         targets[1].probe = .http
@@ -62,7 +62,7 @@ import Testing
                 cluster.run(seconds: 0.25)
                 if !cluster.everDown.contains(1) { seconds += 0.25 }
             }
-            let times = cluster.leader.view.roster.rows.filter { $0.isUp == false }.map(\.since.milliseconds)
+            let times = cluster.leader.view.targetSet.rows.filter { $0.isUp == false }.map(\.since.milliseconds)
             return (seconds, Set(times).sorted().map { time in times.count { $0 == time } })
         }
         let beside = secondsToDown(hanging: Set(21...30))
@@ -76,7 +76,7 @@ import Testing
             cluster.run(seconds: 20 + Double(quarter) / 4)
             cluster.dead = [1, 2, 3]
             cluster.run(seconds: 25)
-            let times = cluster.leader.view.roster.rows.filter { $0.isUp == false }.map(\.since.milliseconds)
+            let times = cluster.leader.view.targetSet.rows.filter { $0.isUp == false }.map(\.since.milliseconds)
             #expect(times.count == 3 && Set(times).count == 1, "after \(quarter) quarters of a second")
         }
     }
@@ -126,7 +126,7 @@ import Testing
     @Test(arguments: [5, 600]) func `repeated restarts show as quickly as the first, and the hold is the same at any interval`(seconds: Int)
         throws
     {
-        var world = ProbedWorld(count: 1, timing: try RosterTiming(interval: .seconds(seconds)))
+        var world = ProbedWorld(count: 1, timing: try TargetSetTiming(interval: .seconds(seconds)))
         world.run(seconds: 10)
         var delays: [Double] = []
         for problem in Array(repeating: [TargetProblem.refused, nil], count: 4).joined() {

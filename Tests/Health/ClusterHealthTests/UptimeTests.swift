@@ -10,14 +10,14 @@ private let (minute, hour, day): (Int64, Int64, Int64) = (60_000, 3_600_000, 86_
         var world = UptimeWorld()
         world.decide(isUp: false, after: day)
         let maintenance = Membership.Maintenance(endMilliseconds: UInt64(world.time + minute + hour), reason: "move")
-        world.change(after: minute) { $0.maintained = [RosterChange.Maintained(target: $1, maintenance: maintenance)] }
+        world.change(after: minute) { $0.maintained = [TargetSetChange.Maintained(target: $1, maintenance: maintenance)] }
         world.pass(hour)
         world.restart(after: 2 * hour)
-        world.pass(minute) { $0.roster = RosterRound(isBlind: true) }
-        world.pass(hour) { $0.roster = RosterRound(isBlind: false) }
-        var lost = RosterRound()
-        lost.dataLost = [world.view.roster.lastID]
-        world.pass(minute) { $0.roster = lost }
+        world.pass(minute) { $0.targetSet = TargetSetRound(isBlind: true) }
+        world.pass(hour) { $0.targetSet = TargetSetRound(isBlind: false) }
+        var lost = TargetSetRound()
+        lost.dataLost = [world.view.targetSet.lastID]
+        world.pass(minute) { $0.targetSet = lost }
         world.decide(isUp: true, after: hour)
         var expected = UptimeTotals(up: day, down: 3 * minute, maintenance: hour, noData: 4 * hour, outages: 1)
         #expect(world.totals() == expected)
@@ -31,11 +31,11 @@ private let (minute, hour, day): (Int64, Int64, Int64) = (60_000, 3_600_000, 86_
     @Test func theHistoryBelongsToTheName() {
         var world = UptimeWorld()
         let quiet = world.ledger.tracks
-        world.change(after: day) { $0.relabelled = [RosterChange.Relabelled(target: $1, labels: [])] }
+        world.change(after: day) { $0.relabelled = [TargetSetChange.Relabelled(target: $1, labels: [])] }
         #expect(world.ledger.tracks == quiet)
-        world.change(after: 0) { ($0.removed, $0.added) = ([$1], [RosterFixture.target("t1", address: "moved:80")]) }
+        world.change(after: 0) { ($0.removed, $0.added) = ([$1], [TargetSetFixture.target("t1", address: "moved:80")]) }
         #expect(world.totals() == UptimeTotals(up: day))
-        world.change(after: 0) { ($0.removed, $0.added) = ([$1], [RosterFixture.target("other")]) }
+        world.change(after: 0) { ($0.removed, $0.added) = ([$1], [TargetSetFixture.target("other")]) }
         #expect(world.totals() == UptimeTotals() && world.ledger.tracks.count == 1)
     }
 

@@ -4,7 +4,7 @@ import RaftCore
 
 /// One target that is up at a UTC midnight.
 struct UptimeWorld {
-    var view = RosterFixture(targets: 1).view
+    var view = TargetSetFixture(targets: 1).view
     var time: Int64 = 1_000
     var wall: Int64 = 20_000 * UptimeWindow.day.milliseconds
 
@@ -13,7 +13,7 @@ struct UptimeWorld {
         decide(isUp: true, after: 0)
     }
 
-    var id: UInt64 { UInt64(view.roster.lastID.rawValue) }
+    var id: UInt64 { UInt64(view.targetSet.lastID.rawValue) }
     var ledger: UptimeLedger { view.uptime?.targets ?? UptimeLedger() }
 
     func totals(_ window: UptimeWindow = .quarter) -> UptimeTotals { ledger.totals(of: id, last: window.milliseconds) }
@@ -29,14 +29,14 @@ struct UptimeWorld {
     }
 
     mutating func decide(isUp: Bool, after milliseconds: Int64) {
-        let verdict = TargetVerdict(target: view.roster.lastID, problem: isUp ? nil : .refused, places: 7)
-        pass(milliseconds) { $0.roster = RosterRound(fit: 7, verdicts: [verdict]) }
+        let verdict = TargetVerdict(target: view.targetSet.lastID, problem: isUp ? nil : .refused, places: 7)
+        pass(milliseconds) { $0.targetSet = TargetSetRound(fit: 7, verdicts: [verdict]) }
     }
 
-    mutating func change(after milliseconds: Int64, _ fill: (inout RosterChange, TargetID) -> Void) {
-        var change = RosterChange()
-        fill(&change, view.roster.lastID)
-        pass(milliseconds) { $0.roster = RosterRound(change: change) }
+    mutating func change(after milliseconds: Int64, _ fill: (inout TargetSetChange, TargetID) -> Void) {
+        var change = TargetSetChange()
+        fill(&change, view.targetSet.lastID)
+        pass(milliseconds) { $0.targetSet = TargetSetRound(change: change) }
     }
 
     /// All nodes were down, so cluster time stood still.

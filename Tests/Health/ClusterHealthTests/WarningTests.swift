@@ -116,21 +116,21 @@ import Testing
         var cluster = ProbingCluster(targets: targets)
         cluster.cutOff = [2]
         cluster.run(seconds: 30)
-        #expect(cluster.leader.view.roster.warnings.probers[cluster.leader.voters[2]] == .isolated)
+        #expect(cluster.leader.view.targetSet.warnings.probers[cluster.leader.voters[2]] == .isolated)
         cluster.run(seconds: 330)
         cluster.cutOff = []
         cluster.run(seconds: 30)
-        #expect(cluster.leader.view.roster.warnings == ClusterWarnings() && cluster.warningRounds == 2)
+        #expect(cluster.leader.view.targetSet.warnings == ClusterWarnings() && cluster.warningRounds == 2)
     }
 
     @Test func `a prober that stops reporting is named within 30 s`() {
         var cluster = ProbingCluster(targets: 3)
         cluster.stopped = [1]
         cluster.run(seconds: 30)
-        #expect(cluster.leader.view.roster.warnings.probers[cluster.leader.voters[1]] == .notReady)
+        #expect(cluster.leader.view.targetSet.warnings.probers[cluster.leader.voters[1]] == .notReady)
         cluster.start(1)
         cluster.run(seconds: 30)
-        #expect(cluster.leader.view.roster.warnings == ClusterWarnings())
+        #expect(cluster.leader.view.targetSet.warnings == ClusterWarnings())
     }
 
     @Test func `no prober is named when all targets are dead`() {
@@ -159,7 +159,7 @@ import Testing
         cluster.response = { _, _ in (nil, 3_000) }
         cluster.run(seconds: 60)
         try cluster.leader.change(.maintain(["t1"], Membership.Maintenance(endMilliseconds: 1_000_000, reason: "disk")))
-        let overview = RosterOverview(cluster.leader.view.roster, at: ClusterTime(milliseconds: 80_000))
+        let overview = TargetSetOverview(cluster.leader.view.targetSet, at: ClusterTime(milliseconds: 80_000))
         #expect(overview.warnings == [[], .slow, .slow])
     }
 
@@ -174,12 +174,12 @@ import Testing
     }
 
     @Test func `a fallback warns only while all members know that warning`() {
-        var leader = RosterFixture(targets: 1)
+        var leader = TargetSetFixture(targets: 1)
         for level in [FeatureLevel.findings, FeatureLevel.own, FeatureLevel.findings] {
             leader.level = level
             for turn in 0..<5 {
                 for voter in leader.voters {
-                    var report = TargetReport(observer: voter, isFit: true, knownThrough: leader.view.roster.lastID)
+                    var report = TargetReport(observer: voter, isFit: true, knownThrough: leader.view.targetSet.lastID)
                     report.opinions = WarningOpinions()
                     report.opinions?.append(WarningOpinion(raises: [.fallback, .slow]), of: TargetID(1))
                     leader.planner.received(report, at: leader.now)
@@ -189,15 +189,15 @@ import Testing
                 leader.apply(round)
                 leader.pass(seconds: 3)
             }
-            #expect(leader.view.roster.warnings.targets.map(\.kinds) == [level == FeatureLevel.own ? [.fallback, .slow] : .slow])
+            #expect(leader.view.targetSet.warnings.targets.map(\.kinds) == [level == FeatureLevel.own ? [.fallback, .slow] : .slow])
         }
     }
 
     @Test func `an upgraded prober is told the warnings again`() {
-        var leader = RosterFixture(targets: 1)
+        var leader = TargetSetFixture(targets: 1)
         for (hasOpinions, isTold) in [(false, false), (true, true), (true, false)] {
             for voter in leader.voters {
-                var report = TargetReport(observer: voter, isFit: true, knownThrough: leader.view.roster.lastID)
+                var report = TargetReport(observer: voter, isFit: true, knownThrough: leader.view.targetSet.lastID)
                 report.opinions = hasOpinions ? WarningOpinions() : nil
                 leader.planner.received(report, at: leader.now)
             }
@@ -209,6 +209,6 @@ import Testing
 
 extension ProbingCluster {
     fileprivate var warnings: [Int: TargetWarnings] {
-        Dictionary(uniqueKeysWithValues: leader.view.roster.warnings.targets.map { (Int($0.target.rawValue), $0.kinds) })
+        Dictionary(uniqueKeysWithValues: leader.view.targetSet.warnings.targets.map { (Int($0.target.rawValue), $0.kinds) })
     }
 }

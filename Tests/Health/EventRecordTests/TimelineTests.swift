@@ -38,18 +38,18 @@ struct TimelineTests {
         func target(_ name: String, behind parent: String) -> Target {
             Target(name: name, address: "\(name):1", labels: [Target.Label(name: Dependencies.label, value: parent)])
         }
-        var change: RosterChange = RosterChange()
+        var change: TargetSetChange = TargetSetChange()
         change.added =
             (0..<count).map { target("db\($0 + 10)", behind: "host\($0 % 4)") } + (0..<4).map { target("host\($0)", behind: "uplink") }
             + [target("uplink", behind: "")]
         var round: HealthRound = HealthRound(
             clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
-        round.roster = RosterRound(change: change)
+        round.targetSet = TargetSetRound(change: change)
         var view: ClusterHealthView = ClusterHealthView()
         _ = view.apply(round)
         var parents: Parents = Parents()
         let marked: [RecordedEvent] = parents.marking(
-            change.added.map { RecordedEvent(.down, of: [$0.name], "down", at: 0) }, in: view.roster)
+            change.added.map { RecordedEvent(.down, of: [$0.name], "down", at: 0) }, in: view.targetSet)
         let events: [RecordedEvent] = EventRow.rows(of: marked).map(\.event)
         let expected: [String] = [
             "0 ab uplink is down", "0 ab host0, host1, host2 and host3 are down",

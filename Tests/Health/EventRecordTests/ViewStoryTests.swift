@@ -7,7 +7,7 @@ import Testing
 struct ViewStoryTests {
     /// The view after each entry. The target db is up after the last of the first four.
     private var views: [ClusterHealthView] = [ClusterHealthView()]
-    private var id: TargetID { views[views.count - 1].roster.lastID }
+    private var id: TargetID { views[views.count - 1].targetSet.lastID }
 
     init() {
         members(1)
@@ -33,13 +33,15 @@ struct ViewStoryTests {
     }
 
     private mutating func verdict(_ problem: TargetProblem?, at second: Int64) {
-        round(at: second) { [id] in $0.roster = RosterRound(fit: 1, verdicts: [TargetVerdict(target: id, problem: problem, places: 1)]) }
+        round(at: second) { [id] in
+            $0.targetSet = TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: id, problem: problem, places: 1)])
+        }
     }
 
     private mutating func list(_ name: String, _ address: String, at second: Int64) {
-        var change = RosterChange()
+        var change = TargetSetChange()
         (change.removed, change.added) = ([id], [Target(name: name, address: address, labels: [])])
-        round(at: second) { $0.roster = RosterRound(change: change) }
+        round(at: second) { $0.targetSet = TargetSetRound(change: change) }
     }
 
     private func lines(of indices: [Int]? = nil, toldThrough: UInt64? = nil, isReplay: Bool = false) -> [String] {
@@ -66,9 +68,11 @@ struct ViewStoryTests {
     }
 
     @Test mutating func `a failure in maintenance is told once, and has no length`() {
-        var change = RosterChange()
-        change.maintained = [RosterChange.Maintained(target: id, maintenance: Membership.Maintenance(endMilliseconds: 99_000, reason: ""))]
-        round(at: 5) { $0.roster = RosterRound(change: change) }
+        var change = TargetSetChange()
+        change.maintained = [
+            TargetSetChange.Maintained(target: id, maintenance: Membership.Maintenance(endMilliseconds: 99_000, reason: ""))
+        ]
+        round(at: 5) { $0.targetSet = TargetSetRound(change: change) }
         verdict(.refused, at: 10)
         list("db", "two:80", at: 20)
         verdict(.refused, at: 22)

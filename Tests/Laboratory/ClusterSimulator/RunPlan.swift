@@ -181,7 +181,7 @@ struct RunPlan: Sendable {
                 interval: .nanoseconds(timing.healthInterval), minimumSpacing: .nanoseconds(timing.roundSpacing),
                 reportFreshness: .nanoseconds(timing.heartbeat * 15)),
             verdict: VerdictSettings(upAfterMilliseconds: UInt32(timing.heartbeat * 20 / RunPlan.millisecond)),
-            roster: try TargetPlan(self).timing)
+            targetSet: try TargetPlan(self).timing)
         configuration.holds = PageHolds(usual: tick * Int(seed % 3) * 30)
         // A view that was changed by hand would be replaced by the outcome of a job.
         if seed % 7 >= 4, !isCalm { configuration.inlineTargets = 0 }

@@ -10,7 +10,7 @@ struct TargetPlan: Sendable {
     let racks: Int
     /// The machines have files that list the servers. Otherwise an operator applies the lists.
     let hasFiles: Bool
-    let timing: RosterTiming
+    let timing: TargetSetTiming
     let faults: [RunPlan.FaultPlan]
     /// How each server is probed; empty when all are plain TCP targets.
     private(set) var kinds: [Kind] = []
@@ -67,8 +67,8 @@ struct TargetPlan: Sendable {
         racks = 1 + Int(random.number(below: UInt64(max(1, count / (killsRack ? 3 : 2)))))
         hasFiles = random.number(below: 3) > 0
         // As much faster than in production as the heartbeats, as far as that is allowed.
-        let interval = max(RosterTiming.range.lowerBound.wholeNanoseconds, plan.timing.heartbeat * 25)
-        timing = try RosterTiming(interval: .nanoseconds(interval), second: .nanoseconds(plan.timing.heartbeat * 10))
+        let interval = max(TargetSetTiming.range.lowerBound.wholeNanoseconds, plan.timing.heartbeat * 25)
+        timing = try TargetSetTiming(interval: .nanoseconds(interval), second: .nanoseconds(plan.timing.heartbeat * 10))
         faults = TargetPlan.passing.compactMap { kind in
             // Maintenance hides no other fault, so every run with targets can have it.
             guard random.number(below: 2) == 0 || kind == .serversAside, isOn else { return nil }

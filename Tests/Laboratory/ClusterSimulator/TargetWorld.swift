@@ -32,8 +32,8 @@ struct TargetWorld {
     var lastTicket = TargetWorld.firstTicket
     static let firstTicket: UInt64 = 1 << 40
 
-    /// The roster at the newest index that any node has applied.
-    var shown = Roster()
+    /// The target set at the newest index that any node has applied.
+    var shown = TargetSet()
     /// When its targets last changed, in a run with named probers.
     var probersChangedAt: Int64?
     var trial: TargetTrial?

@@ -11,16 +11,16 @@ import Testing
             _ = try story.perform(command)
         }
         let simulator = try #require(story.simulator)
-        let roster = simulator.targets.shown
-        let time = try #require(roster.rows[1].listing.missingSince)
-        var idle = RosterChange()
-        idle.source = roster.sources.first
+        let targetSet = simulator.targets.shown
+        let time = try #require(targetSet.rows[1].listing.missingSince)
+        var idle = TargetSetChange()
+        idle.source = targetSet.sources.first
         var (early, invented) = (idle, idle)
-        early.removed = [roster.rows[1].id]
+        early.removed = [targetSet.rows[1].id]
         invented.added = [Target(name: "s09", address: "s09:80")]
-        let down = RosterRound(verdicts: [TargetVerdict(target: roster.rows[1].id, problem: .refused, places: 1)])
-        for part in [idle, early, invented].map({ RosterRound(change: $0) }) + [down] {
-            let violation = #expect(throws: Violation.self) { try simulator.checkers.targets.imports.proposed(part, at: time, roster) }
+        let down = TargetSetRound(verdicts: [TargetVerdict(target: targetSet.rows[1].id, problem: .refused, places: 1)])
+        for part in [idle, early, invented].map({ TargetSetRound(change: $0) }) + [down] {
+            let violation = #expect(throws: Violation.self) { try simulator.checkers.targets.imports.proposed(part, at: time, targetSet) }
             #expect(violation?.checker == "imported-targets")
         }
     }

@@ -7,12 +7,12 @@ import Testing
 @Suite struct PlannedTruthTests {
     private let given = Membership.Maintenance(endMilliseconds: 20_500, reason: PlannedTruth.windowPrefix + "1")
 
-    private func round(at seconds: Int64, _ change: RosterChange? = nil) -> HealthRound {
+    private func round(at seconds: Int64, _ change: TargetSetChange? = nil) -> HealthRound {
         var round = HealthRound(
             clusterTime: ClusterTime(milliseconds: UInt64(seconds) * 1_000), wallTime: WallTime(milliseconds: seconds * 1_000),
             ruleVersion: VerdictRule.version, settings: VerdictSettings())
-        round.roster = change.map { RosterRound(change: $0) }
-        round.roster?.requiredLevel = FeatureLevel.plans
+        round.targetSet = change.map { TargetSetRound(change: $0) }
+        round.targetSet?.requiredLevel = FeatureLevel.plans
         return round
     }
 
@@ -23,7 +23,7 @@ import Testing
         var window = MaintenancePlan(
             subject: .labels([]), start: WallTime(milliseconds: 10_000), end: WallTime(milliseconds: 20_000), reason: "", isRecurring: true)
         window.given = given
-        var (view, change) = (ClusterHealthView(), RosterChange())
+        var (view, change) = (ClusterHealthView(), TargetSetChange())
         change.added = [Target(name: "s00", address: "s00:80")]
         change.maintained = [.init(target: TargetID(1), maintenance: target)]
         change.schedule = MaintenanceSchedule(plans: [window]).exempting(isExempt ? change.added : [])
@@ -40,7 +40,7 @@ import Testing
         var plan = MaintenancePlan(
             subject: .target("s00"), start: WallTime(milliseconds: 10_000), end: WallTime(milliseconds: 20_000), reason: "")
         plan.given = given
-        var (view, change) = (ClusterHealthView(), RosterChange())
+        var (view, change) = (ClusterHealthView(), TargetSetChange())
         (change.added, change.schedule) = ([Target(name: "s00", address: "s00:80")], MaintenanceSchedule(plans: [plan]))
         _ = view.apply(round(at: 0, change))
         #expect(throws: Violation.self) { try PlannedTruth.proposed(round(at: 15), view) }
@@ -49,7 +49,7 @@ import Testing
     @Test func anOffThatCancelsAPlanInPlaceOfEndingMaintenanceIsFound() throws {
         let plan = MaintenancePlan(
             subject: .target("s00"), start: WallTime(milliseconds: 10_000), end: WallTime(milliseconds: 20_000), reason: "")
-        var (before, change, cancelling, ending) = (ClusterHealthView(), RosterChange(), RosterChange(), RosterChange())
+        var (before, change, cancelling, ending) = (ClusterHealthView(), TargetSetChange(), TargetSetChange(), TargetSetChange())
         (change.added, change.schedule) = ([Target(name: "s00", address: "s00:80")], MaintenanceSchedule(plans: [plan]))
         change.maintained = [.init(target: TargetID(1), maintenance: given)]
         _ = before.apply(round(at: 0, change))
@@ -69,7 +69,7 @@ import Testing
 
     @Test func roundsThatLeaveAPlanUndoneAreFound() {
         let (byHand, late) = (Membership.Maintenance(endMilliseconds: 30_000, reason: "work"), round(at: 20))
-        var takeover = RosterChange()
+        var takeover = TargetSetChange()
         takeover.maintained = [.init(target: TargetID(1), maintenance: given)]
         #expect(objection(to: round(at: 9), given: nil, target: nil) == nil)
         #expect(objection(to: round(at: 15), given: given, target: given) == nil)

@@ -12,11 +12,11 @@ import Testing
         let members: Membership = Membership(
             clusterID: ClusterID(high: 1, low: 1),
             members: zip(voters, ["a", "b", "c"]).map { Membership.Member(id: $0, name: $1, role: .voter, address: "", webURL: "") })
-        var change: RosterChange = RosterChange()
+        var change: TargetSetChange = TargetSetChange()
         change.added = [Target(name: "s00", address: "s00:80", labels: [Target.Label(name: Target.probersLabel, value: "a")])]
         var round: HealthRound = HealthRound(
             clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
-        round.roster = RosterRound(change: change)
+        round.targetSet = TargetSetRound(change: change)
         var (view, checker): (ClusterHealthView, TargetEvidence) = (ClusterHealthView(), TargetEvidence())
         _ = view.apply(round)
         checker.led(Forged.a, Term(2), local: now)
@@ -27,9 +27,9 @@ import Testing
             let reply: Message = Message(term: Term(2), body: .heartbeatReply(HeartbeatReply(round: 1)))
             checker.delivered(reply, health, from: voter, to: Forged.a, term: Term(2), local: now)
         }
-        let part: RosterRound = RosterRound(fit: 7, verdicts: [verdict])
+        let part: TargetSetRound = TargetSetRound(fit: 7, verdicts: [verdict])
         return try objection {
-            try checker.proposed(part, in: Forged.entry(9, 2), by: Forged.a, view.roster, voters: voters, members, local: now)
+            try checker.proposed(part, in: Forged.entry(9, 2), by: Forged.a, view.targetSet, voters: voters, members, local: now)
         }
     }
 

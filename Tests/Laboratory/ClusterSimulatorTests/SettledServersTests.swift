@@ -20,7 +20,7 @@ import Testing
     }
 
     /// What all readers see, with another state of the first server.
-    private func roster(of simulator: Simulator, firstIsUp isUp: Bool?, isBlind: Bool = false, timesUp: UInt32 = 1) throws -> Roster {
+    private func targetSet(of simulator: Simulator, firstIsUp isUp: Bool?, isBlind: Bool = false, timesUp: UInt32 = 1) throws -> TargetSet {
         let shown = simulator.targets.shown
         let rows = shown.rows.enumerated().map { position, row in
             TargetRow(
@@ -28,7 +28,7 @@ import Testing
                 since: row.since, sinceWall: row.sinceWall, timesUp: timesUp, timesDown: 0, changeWeight: 0, changedAt: row.since)
         }
         return try #require(
-            Roster(
+            TargetSet(
                 rows: rows, targets: shown.targets, lastID: shown.lastID, list: shown.list, files: shown.files, maintained: [],
                 isBlind: isBlind, events: [], revision: shown.revision + 1, chain: shown.chain))
     }
@@ -37,10 +37,10 @@ import Testing
         var simulator = try settled()
         #expect(try objection { try simulator.checkSettledServers() } == nil)
         for isUp in [false, nil] {
-            simulator.targets.shown = try roster(of: simulator, firstIsUp: isUp)
+            simulator.targets.shown = try targetSet(of: simulator, firstIsUp: isUp)
             #expect(try objection { try simulator.checkSettledServers() } == "settled-servers")
         }
-        simulator.targets.shown = try roster(of: simulator, firstIsUp: true, isBlind: true)
+        simulator.targets.shown = try targetSet(of: simulator, firstIsUp: true, isBlind: true)
         #expect(try objection { try simulator.checkSettledServers() } == "settled-servers")
     }
 
@@ -48,7 +48,7 @@ import Testing
         let simulator: Simulator = try settled()
         for (timesUp, expected) in [(UInt32(1), nil), (0, "transition-counters")] {
             var view: ClusterHealthView = try #require(simulator.checkers.stateMachineSafety.view(at: simulator.newestApplied))
-            view.roster = try roster(of: simulator, firstIsUp: true, timesUp: timesUp)
+            view.targetSet = try targetSet(of: simulator, firstIsUp: true, timesUp: timesUp)
             var checker: TransitionCounters = simulator.checkers.transitionCounters
             #expect(try objection { try checker.applied(simulator.newestApplied.next, view) } == expected)
         }
@@ -119,7 +119,7 @@ import Testing
         #expect(try objection { _ = try simulator.servesTrial() } == nil, "there is time left")
         simulator.now = deadline
         #expect(try objection { _ = try simulator.servesTrial() } == "target-detection")
-        simulator.targets.shown = try roster(of: simulator, firstIsUp: false)
+        simulator.targets.shown = try targetSet(of: simulator, firstIsUp: false)
         #expect(try objection { _ = try simulator.servesTrial() } == nil)
     }
 

@@ -32,7 +32,7 @@ import WireFormat
 
     private let one = TargetID(1)
     private let two = TargetID(2)
-    private let plain = RosterTiming.standard.ofPlainTarget
+    private let plain = TargetSetTiming.standard.ofPlainTarget
     private func second(_ count: Int64) -> MonotonicInstant { MonotonicInstant(nanoseconds: count * RunPlan.second) }
 
     private func report(
@@ -145,8 +145,8 @@ import WireFormat
 
     // MARK: What leaders decide
 
-    /// A roster with two targets, and the second one is down.
-    private func roster() throws -> Roster {
+    /// A target set with two targets, and the second one is down.
+    private func targetSet() throws -> TargetSet {
         func row(_ id: TargetID, isUp: Bool) -> TargetRow {
             TargetRow(
                 id: id, isUp: isUp, problem: isUp ? nil : .silent, since: ClusterTime(milliseconds: 1),
@@ -154,14 +154,14 @@ import WireFormat
                 timesUp: 1, timesDown: 0, changeWeight: 0, changedAt: ClusterTime(milliseconds: 1))
         }
         return try #require(
-            Roster(
+            TargetSet(
                 rows: [row(one, isUp: true), row(two, isUp: false)],
                 targets: [Target(name: "s00", address: "s00:80"), Target(name: "s01", address: "s01:80")], lastID: two, list: nil,
                 files: NodeMap(), maintained: [], isBlind: false, events: [], revision: 3, chain: 1))
     }
 
     /// What the checker says to a round of a leader that has heard these reports.
-    private func roundObjection(to part: RosterRound, after reports: [TargetReport], voters: Int = 3) throws -> String? {
+    private func roundObjection(to part: TargetSetRound, after reports: [TargetReport], voters: Int = 3) throws -> String? {
         let nodes = Array([Forged.a, Forged.b, Forged.c].prefix(voters))
         var checker = TargetEvidence()
         checker.led(Forged.a, Term(2), local: second(1))
@@ -176,12 +176,12 @@ import WireFormat
             }
         }
         return try objection {
-            try checker.proposed(part, in: Forged.entry(9, 2), by: Forged.a, roster(), voters: nodes, local: second(3))
+            try checker.proposed(part, in: Forged.entry(9, 2), by: Forged.a, targetSet(), voters: nodes, local: second(3))
         }
     }
 
     @Test func aVerdictWithoutItsMajorityIsFound() throws {
-        let down = RosterRound(fit: 7, verdicts: [TargetVerdict(target: one, problem: .silent, places: 3)])
+        let down = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: one, problem: .silent, places: 3)])
         let lost = [TargetException(target: one, stage: .lost)]
         #expect(try roundObjection(to: down, after: [report(Forged.a, lost), report(Forged.b, lost), report(Forged.c)]) == nil)
         #expect(try roundObjection(to: down, after: [report(Forged.a, lost), report(Forged.b, lost)]) == nil)
@@ -194,14 +194,14 @@ import WireFormat
 
     @Test func anEntryThatChangesNothingIsFound() throws {
         let reports = [report(Forged.a), report(Forged.b)]
-        func up(_ target: TargetID) -> RosterRound {
-            RosterRound(fit: 3, verdicts: [TargetVerdict(target: target, problem: nil, places: 3)])
+        func up(_ target: TargetID) -> TargetSetRound {
+            TargetSetRound(fit: 3, verdicts: [TargetVerdict(target: target, problem: nil, places: 3)])
         }
         #expect(try roundObjection(to: up(two), after: reports) == nil)
         #expect(try roundObjection(to: up(one), after: reports) == "log-growth")
-        #expect(try roundObjection(to: RosterRound(), after: reports) == "log-growth")
-        #expect(try roundObjection(to: RosterRound(change: RosterChange()), after: reports) == "log-growth")
-        #expect(try roundObjection(to: RosterRound(isBlind: false), after: reports) == "log-growth")
+        #expect(try roundObjection(to: TargetSetRound(), after: reports) == "log-growth")
+        #expect(try roundObjection(to: TargetSetRound(change: TargetSetChange()), after: reports) == "log-growth")
+        #expect(try roundObjection(to: TargetSetRound(isBlind: false), after: reports) == "log-growth")
     }
 
     @Test func aLeaderThatGivesUpTooEarlyIsFound() throws {
@@ -210,11 +210,11 @@ import WireFormat
             checker.blindAfter = .seconds(3)
             checker.led(Forged.a, Term(2), local: second(1))
             checker.observed(report(Forged.a), by: Forged.a, leading: Term(2), local: second(2))
-            checker.looked(by: Forged.a, in: Term(2), try roster(), voters: [Forged.a], local: second(3))
+            checker.looked(by: Forged.a, in: Term(2), try targetSet(), voters: [Forged.a], local: second(3))
             checker.observed(report(Forged.a, isFit: false), by: Forged.a, leading: Term(2), local: second(4))
-            let blind = RosterRound(isBlind: true)
+            let blind = TargetSetRound(isBlind: true)
             return try objection {
-                try checker.proposed(blind, in: Forged.entry(9, 2), by: Forged.a, roster(), voters: [Forged.a], local: second(time))
+                try checker.proposed(blind, in: Forged.entry(9, 2), by: Forged.a, targetSet(), voters: [Forged.a], local: second(time))
             }
         }
         #expect(try giveUp(at: 6) == nil)
@@ -225,10 +225,10 @@ import WireFormat
         func show(_ reason: String) throws -> String? {
             var checker = TargetLists()
             checker.asked(toSetAside: ["s01"], Membership.Maintenance(endMilliseconds: 9, reason: "disk"), ticket: 1)
-            let known = try roster()
-            let item = RosterChange.Maintained(target: two, maintenance: Membership.Maintenance(endMilliseconds: 9, reason: reason))
+            let known = try targetSet()
+            let item = TargetSetChange.Maintained(target: two, maintenance: Membership.Maintenance(endMilliseconds: 9, reason: reason))
             let shown = try #require(
-                Roster(
+                TargetSet(
                     rows: known.rows, targets: known.targets, lastID: two, list: nil, files: NodeMap(), maintained: [item], isBlind: false,
                     events: [], revision: 4, chain: 1))
             return try objection { try checker.shows(shown, at: 4) }
@@ -242,16 +242,16 @@ import WireFormat
     private let older = TargetList([Target(name: "s00", address: "s00:80")])
     private let newer = TargetList([Target(name: "s01", address: "s01:80")])
 
-    private func change(_ list: TargetList, of node: NodeID, takesEffect: Bool) -> RosterChange {
-        var change = RosterChange()
-        change.file = RosterChange.File(node: node, digest: list.digest)
+    private func change(_ list: TargetList, of node: NodeID, takesEffect: Bool) -> TargetSetChange {
+        var change = TargetSetChange()
+        change.file = TargetSetChange.File(node: node, digest: list.digest)
         guard takesEffect else { return change }
-        change.list = RosterChange.ListMark(digest: list.digest, source: "a", isByHand: false, wallTime: WallTime(milliseconds: 1))
+        change.list = TargetSetChange.ListMark(digest: list.digest, source: "a", isByHand: false, wallTime: WallTime(milliseconds: 1))
         return change
     }
 
     /// What the checker says once these changes are committed.
-    private func listObjection(to changes: [RosterChange]) throws -> String? {
+    private func listObjection(to changes: [TargetSetChange]) throws -> String? {
         var checker = TargetLists()
         for node in [Forged.a, Forged.b] { for list in [older, newer] { checker.wrote(list, node) } }
         var ledger = Ledger(founding: Forged.membership([Forged.a, Forged.b]))

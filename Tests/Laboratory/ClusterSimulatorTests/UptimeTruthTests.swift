@@ -30,7 +30,7 @@ import Testing
         let member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "", webURL: "")
         view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
         let target = TargetID(1)
-        var change = RosterChange()
+        var change = TargetSetChange()
         change.added = [Target(name: "db", address: "db:22")]
         var found: String?
         for second in Int64(0)..<20 {
@@ -38,9 +38,9 @@ import Testing
                 clusterTime: ClusterTime(milliseconds: UInt64(second * 1_000)), wallTime: WallTime(milliseconds: second * 1_000),
                 ruleVersion: 0, settings: VerdictSettings())
             round.uptime = second == 0 ? UptimeHistory() : nil
-            if second == 1 { round.roster = RosterRound(change: change) }
+            if second == 1 { round.targetSet = TargetSetRound(change: change) }
             if second == 2 || second == 16 {
-                round.roster = RosterRound(
+                round.targetSet = TargetSetRound(
                     fit: 1, verdicts: [TargetVerdict(target: target, problem: second == 2 ? .silent : nil, places: 1)])
             }
             round.outages = OutageRound(holds: PageHolds(), notes: second == 12 ? [.init(target, .responds(recoveryTenths: 20))] : [])
@@ -57,19 +57,19 @@ import Testing
         let member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "", webURL: "")
         view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
         let target = TargetID(1)
-        var (addition, maintenance) = (RosterChange(), RosterChange())
+        var (addition, maintenance) = (TargetSetChange(), TargetSetChange())
         addition.added = [Target(name: "db", address: "db:22")]
         maintenance.maintained = [.init(target: target, maintenance: .init(endMilliseconds: 7_500, reason: ""))]
-        let parts: [Int64: RosterRound] = [
-            1: RosterRound(change: addition), 5: RosterRound(change: maintenance),
-            6: RosterRound(fit: 1, verdicts: [TargetVerdict(target: target, problem: .silent, places: 1)]),
+        let parts: [Int64: TargetSetRound] = [
+            1: TargetSetRound(change: addition), 5: TargetSetRound(change: maintenance),
+            6: TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: target, problem: .silent, places: 1)]),
         ]
         for second in Int64(0)..<12 {
             let wall = WallTime(milliseconds: second * 1_000 + ((3..<9).contains(second) ? 600_000 : 0))
             var round = HealthRound(
                 clusterTime: ClusterTime(milliseconds: UInt64(second * 1_000)), wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
             round.unwatched = second == 3 ? Unwatched(from: WallTime(milliseconds: 2_000), to: wall) : nil
-            round.roster = parts[second]
+            round.targetSet = parts[second]
             round.outages = OutageRound(holds: PageHolds(), notes: second == 10 ? [.init(target, .fails(reason: "silent"))] : [])
             try checker.proposed(round, in: Term(1), view, at: second * 1_000 * RunPlan.millisecond)
             _ = view.apply(round)

@@ -45,14 +45,14 @@ import Testing
             id: one, isUp: isUp, problem: nil, since: start, sinceWall: WallTime(milliseconds: 0), timesUp: 1, timesDown: 0,
             changeWeight: 0,
             changedAt: start)
-        let roster = try #require(
-            Roster(
+        let targetSet = try #require(
+            TargetSet(
                 rows: [row], targets: [Target(name: "t", address: "t:1")], lastID: one, list: nil, files: NodeMap(), maintained: [],
                 isBlind: false, events: [], revision: 1, chain: 0, warnings: isRaised ? ClusterWarnings() : warned))
         let reports = Array(repeating: report(isRaised ? WarningOpinion(raises: kind) : WarningOpinion(clears: kind)), count: voters)
         return try objection {
             try WarningEvidence.check(
-                isRaised ? warned : ClusterWarnings(), at: ClusterTime(milliseconds: seconds * 1_000), roster, reports, voters: 3,
+                isRaised ? warned : ClusterWarnings(), at: ClusterTime(milliseconds: seconds * 1_000), targetSet, reports, voters: 3,
                 minute: .seconds(60))
         }
     }

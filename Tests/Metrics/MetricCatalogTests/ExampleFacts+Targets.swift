@@ -8,12 +8,12 @@ extension ExampleFacts {
     /// The cluster of `view()`, which also watches targets in every state.
     static func watchingView(isBlind: Bool = false) -> ViewFacts {
         var facts = view()
-        facts.view = facts.view.watching(roster(isBlind: isBlind))
+        facts.view = facts.view.watching(targetSet(isBlind: isBlind))
         facts.targetReports = [
             TargetReport(observer: alpha, isFit: true, knownThrough: TargetID(9), exceptions: [lost(2), lost(3)]),
             TargetReport(observer: beta, isFit: true, knownThrough: TargetID(9), exceptions: [lost(3)]),
         ]
-        facts.targetTitles = facts.view.roster.targets.map { $0.name == "shop" ? "Web shop" : $0.name }
+        facts.targetTitles = facts.view.targetSet.targets.map { $0.name == "shop" ? "Web shop" : $0.name }
         facts.targetCertificates = [
             ViewFacts.TargetCertificate(target: TargetID(4), expiry: WallTime(milliseconds: 1_774_000_000_000))
         ]
@@ -51,7 +51,7 @@ extension ExampleFacts {
 
     static func lost(_ target: UInt32) -> TargetException { TargetException(target: TargetID(target), stage: .lost) }
 
-    static func roster(isBlind: Bool = false) -> Roster {
+    static func targetSet(isBlind: Bool = false) -> TargetSet {
         let rack = Target.Label(name: "rack", value: "r7")
         let job = Target.Label(name: "job", value: "db")
         let probers: Target.Label = Target.Label(name: Target.probersLabel, value: "gamma")
@@ -72,9 +72,9 @@ extension ExampleFacts {
             (Target(name: "beta", address: "beta:22"), row(7, isUp: false, .silent)),
         ]
         let maintained = [
-            RosterChange.Maintained(
+            TargetSetChange.Maintained(
                 target: TargetID(3), maintenance: Membership.Maintenance(endMilliseconds: 605_000, reason: "new \"disk\"")),
-            RosterChange.Maintained(target: TargetID(4), maintenance: Membership.Maintenance(endMilliseconds: 5_000, reason: "over")),
+            TargetSetChange.Maintained(target: TargetID(4), maintenance: Membership.Maintenance(endMilliseconds: 5_000, reason: "over")),
         ]
         // The third is in maintenance.
         var warnings = ClusterWarnings()
@@ -82,12 +82,12 @@ extension ExampleFacts {
             ClusterWarnings.Item(target: TargetID($0), kinds: [.slow, .certificate], raisedAt: ClusterTime(milliseconds: 0))
         }
         warnings.probers[alpha] = .overloaded
-        let mark = RosterChange.ListMark(
+        let mark = TargetSetChange.ListMark(
             digest: ListDigest(checksum: 0xABC), source: "alpha", isByHand: false, wallTime: WallTime(milliseconds: 1_772_361_000_000))
-        let roster = Roster(
+        let targetSet = TargetSet(
             rows: targets.map(\.1), targets: targets.map(\.0), lastID: TargetID(7), list: mark, files: NodeMap(), maintained: maintained,
             isBlind: isBlind, events: [], revision: 12, chain: 34, requiredLevel: FeatureLevel.probers, warnings: warnings)
-        return roster ?? Roster()
+        return targetSet ?? TargetSet()
     }
 
     private static func row(_ id: UInt32, isUp: Bool?, _ problem: TargetProblem? = nil, changeWeight: UInt32 = 0) -> TargetRow {
@@ -99,10 +99,10 @@ extension ExampleFacts {
 }
 
 extension ClusterHealthView {
-    /// The same view with another roster.
-    func watching(_ roster: Roster) -> ClusterHealthView {
+    /// The same view with another target set.
+    func watching(_ targetSet: TargetSet) -> ClusterHealthView {
         ClusterHealthView(
             membership: membership, rows: rows, clusterTime: clusterTime, wallTime: wallTime, transitions: transitions, links: links,
-            unwatchedMilliseconds: unwatchedMilliseconds, roster: roster)
+            unwatchedMilliseconds: unwatchedMilliseconds, targetSet: targetSet)
     }
 }

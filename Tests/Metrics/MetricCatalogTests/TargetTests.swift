@@ -22,7 +22,7 @@ import Testing
         let (view, state, end) = (facts.view, TargetsState(facts), WallTime(milliseconds: 1_772_366_399_500))
         facts.view = ClusterHealthView(
             membership: view.membership, rows: view.rows, clusterTime: view.clusterTime, wallTime: view.wallTime, transitions: [],
-            unwatched: [Unwatched(from: WallTime(milliseconds: 0), to: end)].compactMap { $0 }, roster: view.roster)
+            unwatched: [Unwatched(from: WallTime(milliseconds: 0), to: end)].compactMap { $0 }, targetSet: view.targetSet)
         #expect(lines(facts).contains(#"quorum_member_state_since_timestamp_seconds{member="db1:5432",role="target"} 1772366399.5"#))
         #expect(lines(facts).contains(#"quorum_member_state_since_timestamp_seconds{member="db2:5432",role="target"} 1772366399.25"#))
         #expect(TargetsState(facts) != state, "rendered series are not reused")
@@ -65,7 +65,7 @@ import Testing
         #expect(all.contains(#"quorum_member_state{member="shop",role="target",state="up"} 1"#), "its maintenance has just ended")
     }
 
-    @Test func aBlindRosterSaysThatNothingIsKnown() {
+    @Test func aBlindTargetSetSaysThatNothingIsKnown() {
         let all = lines(ExampleFacts.watchingView(isBlind: true)).filter { $0.contains("target") }
         for name in ["quorum_member_up{", "quorum_member_down_info{", "quorum_member_state_since", "quorum_target_incident"] {
             #expect(!all.contains { $0.hasPrefix(name) }, "\(name)")
@@ -77,11 +77,12 @@ import Testing
 
     @Test func aClusterThatWatchesNothingHasNoneOfTheSeries() {
         #expect(!lines(ExampleFacts.view()).contains { $0.contains("target") })
-        let empty = Roster(
-            rows: [], targets: [], lastID: TargetID(3), list: ExampleFacts.roster().list, files: NodeMap(), maintained: [], isBlind: false,
+        let empty = TargetSet(
+            rows: [], targets: [], lastID: TargetID(3), list: ExampleFacts.targetSet().list, files: NodeMap(), maintained: [],
+            isBlind: false,
             events: [], revision: 9, chain: 1)
         var facts = ExampleFacts.view()
-        facts.view = facts.view.watching(empty ?? Roster())
+        facts.view = facts.view.watching(empty ?? TargetSet())
         #expect(lines(facts).filter { $0.contains("target") }.count == 7, "an empty list is a list")
     }
 
@@ -110,7 +111,7 @@ import Testing
     @Test func ofManyLostTargetsThoseThatMostPlacesLostAreShown() {
         var facts = ExampleFacts.view()
         let count: UInt32 = 2_000
-        let roster = Roster(
+        let targetSet = TargetSet(
             rows: (1...count).map { number in
                 TargetRow(
                     id: TargetID(number), isUp: true, problem: nil, since: ClusterTime(milliseconds: 0),
@@ -118,7 +119,7 @@ import Testing
                 )
             }, targets: (1...count).map { Target(name: "t\($0)", address: "t\($0):1") }, lastID: TargetID(count), list: nil,
             files: NodeMap(), maintained: [], isBlind: false, events: [], revision: 1, chain: 0)
-        facts.view = facts.view.watching(roster ?? Roster())
+        facts.view = facts.view.watching(targetSet ?? TargetSet())
         facts.targetReports = [
             TargetReport(
                 observer: ExampleFacts.alpha, isFit: true, knownThrough: TargetID(count), exceptions: (1...count).map(ExampleFacts.lost)),

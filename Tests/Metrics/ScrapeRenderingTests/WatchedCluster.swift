@@ -7,7 +7,7 @@ struct WatchedCluster {
     private(set) var facts: ViewFacts
     private var rows: [TargetRow]
     private var targets: [Target]
-    private var maintained: [RosterChange.Maintained] = []
+    private var maintained: [TargetSetChange.Maintained] = []
     private var isBlind = false
     private var members = ["a"]
     private var revision: UInt64 = 1
@@ -48,7 +48,7 @@ struct WatchedCluster {
 
     mutating func maintain(_ position: Int, seconds: UInt64) {
         let maintenance = Membership.Maintenance(endMilliseconds: milliseconds + seconds * 1_000, reason: "new disk")
-        maintained.append(RosterChange.Maintained(target: rows[position].id, maintenance: maintenance))
+        maintained.append(TargetSetChange.Maintained(target: rows[position].id, maintenance: maintenance))
         commit()
     }
 
@@ -64,7 +64,7 @@ struct WatchedCluster {
         commit()
     }
 
-    /// A member joins. The roster stays as it is.
+    /// A member joins. The target set stays as it is.
     mutating func join(_ name: String) {
         members.append(name)
         show()
@@ -88,9 +88,9 @@ struct WatchedCluster {
     }
 
     private mutating func show() {
-        let mark = RosterChange.ListMark(
+        let mark = TargetSetChange.ListMark(
             digest: ListDigest(checksum: 1), source: "a", isByHand: true, wallTime: WallTime(milliseconds: 1_000))
-        let roster = Roster(
+        let targetSet = TargetSet(
             rows: rows, targets: targets, lastID: TargetID(1_000_000), list: mark, files: NodeMap(), maintained: maintained,
             isBlind: isBlind, events: [], revision: revision, chain: 0)
         let membership = Membership(
@@ -101,7 +101,7 @@ struct WatchedCluster {
             })
         facts.view = ClusterHealthView(
             membership: membership, rows: NodeMap(), clusterTime: ClusterTime(milliseconds: milliseconds),
-            wallTime: WallTime(milliseconds: Int64(milliseconds)), transitions: [], roster: roster ?? Roster())
+            wallTime: WallTime(milliseconds: Int64(milliseconds)), transitions: [], targetSet: targetSet ?? TargetSet())
         facts.index = LogIndex(facts.index.rawValue + 1)
     }
 

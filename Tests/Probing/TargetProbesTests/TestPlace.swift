@@ -23,7 +23,7 @@ final class TestPlace: Sendable {
         let noticed = NoticeBox()
         loop = ProbeLoop(
             ProbeLoop.Settings(
-                observer: NodeID(7), timing: try RosterTiming(interval: interval), authorities: authorities, nameServer: nameServer)
+                observer: NodeID(7), timing: try TargetSetTiming(interval: interval), authorities: authorities, nameServer: nameServer)
         ) {
             continuation.yield($0)
         } notice: { notice in

@@ -19,40 +19,40 @@ struct AutumnHistory {
         try judge(1, nil, at: "11-30T10:10")
         try judge(1, .refused, at: "12-01T00:00")
         try judge(1, nil, at: "12-01T02:00")
-        try apply(RosterRound(), at: "12-10T12:00")
+        try apply(TargetSetRound(), at: "12-10T12:00")
     }
 
     private mutating func add(_ name: String, at time: String) throws {
         let labels = [("quorum_public", "true"), ("quorum_title", "Shop"), ("team", "shop")].map(Target.Label.init)
-        var change = RosterChange()
+        var change = TargetSetChange()
         change.added = [Target(name: name, address: name + ":80", labels: labels)]
-        try apply(RosterRound(change: change), at: time)
-        try judge(view.roster.lastID.rawValue, nil, at: time)
+        try apply(TargetSetRound(change: change), at: time)
+        try judge(view.targetSet.lastID.rawValue, nil, at: time)
     }
 
     /// As a leader does.
-    mutating func take(_ command: RosterCommand, at time: String) throws {
+    mutating func take(_ command: TargetSetCommand, at time: String) throws {
         let wall = try Self.wall(time)
-        let change = try view.roster.change(
+        let change = try view.targetSet.change(
             for: command, members: nil, at: ClusterTime(milliseconds: UInt64(wall.milliseconds)), wallTime: wall)
-        try apply(RosterRound(change: change), at: time)
+        try apply(TargetSetRound(change: change), at: time)
         var planner = MaintenancePlanner()
-        guard let now = view.clusterTime, case .roster(let due) = planner.plan(view, time: now, wall: wall) else { return }
-        try apply(RosterRound(change: due), at: time)
+        guard let now = view.clusterTime, case .targetSet(let due) = planner.plan(view, time: now, wall: wall) else { return }
+        try apply(TargetSetRound(change: due), at: time)
     }
 
     static func wall(_ time: String) throws -> WallTime { WallTime(milliseconds: try #require(Timestamp("2026-\(time):00Z")).milliseconds) }
 
     mutating func judge(_ target: UInt32, _ problem: TargetProblem?, at time: String) throws {
-        try apply(RosterRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(target), problem: problem, places: 7)]), at: time)
+        try apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(target), problem: problem, places: 7)]), at: time)
     }
 
-    mutating func apply(_ part: RosterRound, at time: String) throws {
+    mutating func apply(_ part: TargetSetRound, at time: String) throws {
         let wall = try Self.wall(time).milliseconds
         var round = HealthRound(
             clusterTime: ClusterTime(milliseconds: UInt64(wall)), wallTime: WallTime(milliseconds: wall), ruleVersion: 0,
             settings: VerdictSettings())
-        round.roster = part
+        round.targetSet = part
         _ = view.apply(round)
     }
 }

@@ -21,7 +21,7 @@ import Testing
         }
         let end: UInt64 = UInt64(try AutumnHistory.wall("12-11T01:00").milliseconds)
         try history.take(.maintain(["old"], Membership.Maintenance(endMilliseconds: end, reason: "")), at: "12-11T00:00")
-        for time in ["12-11T01:00", "12-11T12:00"] { try history.apply(RosterRound(), at: time) }
+        for time in ["12-11T01:00", "12-11T12:00"] { try history.apply(TargetSetRound(), at: time) }
         let day: LastDayDocument = try #require(LastDayDocument(ofTargetAt: 0, history.view))
         #expect(day.slots == "uu2uuu33332" + up(13) + "mm" + up(22))
         #expect(day.uptime.downSeconds == 127 * 60 && day.uptime.maintenanceSeconds == 3_600 && day.uptime.outages == 2)
@@ -30,11 +30,11 @@ import Testing
 
     @Test func `the time before a target was added, and the time without a verdict, are not up`() throws {
         var history: AutumnHistory = try AutumnHistory()
-        var change: RosterChange = RosterChange()
+        var change: TargetSetChange = TargetSetChange()
         change.added = [Target(name: "late", address: "late:80", labels: [])]
-        try history.apply(RosterRound(change: change), at: "12-11T09:00")
+        try history.apply(TargetSetRound(change: change), at: "12-11T09:00")
         try history.judge(3, nil, at: "12-11T10:10")
-        try history.apply(RosterRound(), at: "12-11T12:00")
+        try history.apply(TargetSetRound(), at: "12-11T12:00")
         #expect(LastDayDocument(ofTargetAt: 2, history.view)?.slots == String(repeating: "-", count: 42) + "nnnuuu")
     }
 

@@ -13,7 +13,8 @@ import Testing
 
     private func document(isStale: Bool = false, showsDegraded: Bool = false) throws -> PublicDocument {
         let view = history.view
-        return PublicSelection(view.roster.targets).document(view, isStale: isStale, staleAfter: .seconds(60), showsDegraded: showsDegraded)
+        return PublicSelection(view.targetSet.targets).document(
+            view, isStale: isStale, staleAfter: .seconds(60), showsDegraded: showsDegraded)
     }
 
     private mutating func maintainOld(from start: String, to end: String) throws {
@@ -69,7 +70,7 @@ import Testing
 
     @Test(arguments: [(TargetWarnings.unreliable, true), (.slow, true), (.partial, false), (.certificate, false)])
     mutating func `only what customers feel is degraded, and only by the flag`(kind: TargetWarnings, isDegraded: Bool) throws {
-        var (round, warnings) = (RosterRound(), ClusterWarnings())
+        var (round, warnings) = (TargetSetRound(), ClusterWarnings())
         warnings.targets = [ClusterWarnings.Item(target: TargetID(1), kinds: kind, raisedAt: ClusterTime(milliseconds: 0))]
         round.warnings = warnings
         try history.apply(round, at: "12-10T12:00")

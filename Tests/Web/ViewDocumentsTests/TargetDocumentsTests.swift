@@ -41,18 +41,18 @@ import Testing
             return target
         }
         let maintenance = Membership.Maintenance(endMilliseconds: 62_000, reason: "new disk")
-        let event = RosterEvent(
+        let event = TargetSetEvent(
             kind: .down, count: 10, names: ["t10"], labels: [Target.Label(name: "rack", value: "r1")], problem: .refused,
             clusterTime: ClusterTime(milliseconds: 1_000), wallTime: WallTime(milliseconds: 0))
-        var asides = maintained.map { RosterChange.Maintained(target: TargetID($0), maintenance: maintenance) }
+        var asides = maintained.map { TargetSetChange.Maintained(target: TargetID($0), maintenance: maintenance) }
         if let others {
             let maintenance = Membership.Maintenance(endMilliseconds: others.end, reason: others.reason)
-            asides += others.targets.map { RosterChange.Maintained(target: TargetID($0), maintenance: maintenance) }
+            asides += others.targets.map { TargetSetChange.Maintained(target: TargetID($0), maintenance: maintenance) }
         }
-        let roster = try #require(
-            Roster(
+        let targetSet = try #require(
+            TargetSet(
                 rows: rows, targets: targets, lastID: TargetID(40),
-                list: RosterChange.ListMark(
+                list: TargetSetChange.ListMark(
                     digest: ListDigest(checksum: 255), source: "a", isByHand: true, wallTime: WallTime(milliseconds: 0)),
                 files: NodeMap(),
                 maintained: asides, isBlind: isBlind,
@@ -60,7 +60,7 @@ import Testing
                 revision: 9, chain: 0))
         return ClusterHealthView(
             membership: nil, rows: NodeMap(), clusterTime: ClusterTime(milliseconds: 2_000), wallTime: WallTime(milliseconds: 1_000),
-            transitions: [], roster: roster)
+            transitions: [], targetSet: targetSet)
     }
 
     private func question(_ text: String) throws -> TargetsQuestion {
@@ -201,7 +201,7 @@ import Testing
     @Test func aSummaryCountsAndNamesOnlyTheTargetsOfItsScope() throws {
         let view: ClusterHealthView = try view()
         func summary(_ name: String, _ value: String) throws -> TargetsSummaryDocument {
-            try #require(documents.targetsSummary(view, TargetScope([Target.Label(name: name, value: value)], in: view.roster)))
+            try #require(documents.targetsSummary(view, TargetScope([Target.Label(name: name, value: value)], in: view.targetSet)))
         }
         let healthy: TargetsSummaryDocument = try summary("rack", "r0")
         #expect(healthy.scope == "rack=r0" && healthy.counts == TargetCountsDocument(up: 9, maintenance: 1))
@@ -223,23 +223,23 @@ import Testing
         let blind = try #require(try documents.targetsSummary(view(isBlind: true)))
         #expect(blind.isBlind && blind.down.isEmpty && blind.counts == TargetCountsDocument(unknown: 39, maintenance: 1))
         #expect(documents.targetsSummary(ClusterHealthView()) == nil)
-        let event = try #require(try documents.targetEvents(view().roster)?.first)
+        let event = try #require(try documents.targetEvents(view().targetSet)?.first)
         #expect(event.event == "down" && event.count == 10 && event.labels.text == "rack=r1" && event.reason == "refused")
         #expect(event.names == ["t10"] && event.at == Timestamp(milliseconds: 0))
-        #expect(documents.targetEvents(Roster()) == nil)
+        #expect(documents.targetEvents(TargetSet()) == nil)
     }
 
     @Test(arguments: [
-        (RosterEvent.Kind.up, "up"), (.down, "down"), (.blind, "blind"), (.sighted, "sighted"), (.list, "list"),
+        (TargetSetEvent.Kind.up, "up"), (.down, "down"), (.blind, "blind"), (.sighted, "sighted"), (.list, "list"),
     ])
-    func eachKindOfEventHasItsWord(kind: RosterEvent.Kind, word: String) throws {
-        let event = RosterEvent(
+    func eachKindOfEventHasItsWord(kind: TargetSetEvent.Kind, word: String) throws {
+        let event = TargetSetEvent(
             kind: kind, count: 3, names: ["x", "y"], labels: [], problem: nil, clusterTime: ClusterTime(milliseconds: 1),
             wallTime: WallTime(milliseconds: 7))
-        let roster = try #require(
-            Roster(
+        let targetSet = try #require(
+            TargetSet(
                 rows: [], targets: [], lastID: TargetID(1), list: nil, files: NodeMap(), maintained: [], isBlind: false, events: [event],
                 revision: 1, chain: 0))
-        #expect(documents.targetEvents(roster) == [.init(event: word, count: 3, names: ["x", "y"], at: Timestamp(milliseconds: 7))])
+        #expect(documents.targetEvents(targetSet) == [.init(event: word, count: 3, names: ["x", "y"], at: Timestamp(milliseconds: 7))])
     }
 }

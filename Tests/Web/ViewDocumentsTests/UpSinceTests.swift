@@ -19,14 +19,16 @@ import Testing
                 id: TargetID(number), isUp: number > 1, problem: number > 1 ? nil : .refused, since: zero,
                 sinceWall: WallTime(milliseconds: number == 3 ? 90 : 10), timesUp: 1, timesDown: 1, changeWeight: 0, changedAt: zero)
         }
-        let events = probersReadyAt.map { RosterEvent(kind: .sighted, count: 3, clusterTime: zero, wallTime: WallTime(milliseconds: $0)) }
-        let roster = Roster(
+        let events = probersReadyAt.map {
+            TargetSetEvent(kind: .sighted, count: 3, clusterTime: zero, wallTime: WallTime(milliseconds: $0))
+        }
+        let targetSet = TargetSet(
             rows: rows, targets: (1...3).map { Target(name: "t\($0)", address: "t\($0):80") }, lastID: TargetID(3), list: nil,
             files: NodeMap(), maintained: [], isBlind: false, events: events, revision: 1, chain: 0)
         return ClusterHealthView(
             membership: nil, rows: NodeMap(), clusterTime: zero, wallTime: WallTime(milliseconds: 100), transitions: [],
             unwatched: gapEnds.compactMap { Unwatched(from: WallTime(milliseconds: $0 - 5), to: WallTime(milliseconds: $0)) },
-            roster: try #require(roster))
+            targetSet: try #require(targetSet))
     }
 
     @Test(

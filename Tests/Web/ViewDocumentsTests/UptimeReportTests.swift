@@ -56,7 +56,7 @@ import Testing
     @Test mutating func `targets that were down together share a row, and dropped outages are mentioned`() throws {
         for minute in 10..<34 { try history.judge(1, minute % 2 == 0 ? .refused : nil, at: "12-10T12:\(minute)") }
         for target: UInt32 in [1, 2] { try history.judge(target, .refused, at: "12-10T13:00") }
-        try history.apply(RosterRound(), at: "12-10T14:00")
+        try history.apply(TargetSetRound(), at: "12-10T14:00")
         let found = try report(["for": "24h"])
         #expect(found.longestOutages?.map(\.targets) == [2] + Array(repeating: 1, count: 9))
         #expect(found.longestOutages?.first?.titles == ["Shop (new)", "Shop (old)"] && found.longestOutages?.first?.outage.end == nil)

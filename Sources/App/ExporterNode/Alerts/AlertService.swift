@@ -68,7 +68,7 @@ struct AlertService: Service {
         let startedAt: MonotonicInstant = SystemClock.moment().monotonic
         guard case .proven(let snapshot) = await driver.prove(within: proofBudget) else { return }
         let check: LeadershipCheck = LeadershipCheck(term: snapshot.status.term, index: snapshot.appliedIndex, startedAt: startedAt)
-        let titles: [String] = documents.titleCache.titles(of: snapshot.view.roster).all
+        let titles: [String] = documents.titleCache.titles(of: snapshot.view.targetSet).all
         let probes: OwnProbes.Lookup = watcher.ownProbes
         let standing: ClusterStanding = documents.standing(snapshot, emptied: emptied, at: SystemClock.moment())
         let successor: NodeID? = board.with { delivery, now in

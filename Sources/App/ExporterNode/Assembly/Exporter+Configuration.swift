@@ -40,7 +40,7 @@ extension Exporter {
             rounds: try RoundPlanner.Configuration(
                 interval: health.interval, reportFreshness: max(.milliseconds(500), min(raft.electionTimeout * 3 / 2, health.downAfter))),
             verdict: VerdictSettings(upAfterMilliseconds: UInt32(clamping: health.upAfter.wholeNanoseconds / 1_000_000)),
-            roster: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout))
+            targetSet: try TargetSetTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout))
         replica.holds = configuration.holds
         return replica
     }
@@ -67,7 +67,7 @@ extension Exporter {
     static func probeSettings(_ configuration: NodeConfiguration, own: Membership.Member, events: EventInbox?) throws -> ProbeLoop.Settings
     {
         var probing: ProbeLoop.Settings = ProbeLoop.Settings(
-            observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
+            observer: own.id, timing: try TargetSetTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
             userAgent: "quorum-exporter/\(BuildInfo.release)")
         probing.timing.urlInterval = configuration.watch.urlInterval
         probing.probes.followsRedirects = configuration.watch.followsRedirects

@@ -23,7 +23,7 @@ struct NodeCore {
     let watcher: TargetWatcher
     let modules: ActiveModules
     /// The targets in the store at the start; nil without `/probe`.
-    let storedTargets: StoredRoster?
+    let storedTargets: StoredTargetSet?
     let listensForMembers: Bool
 
     /// Opens the store, and reads the module file. Nothing is sent or probed before `start`.
@@ -66,7 +66,7 @@ struct NodeCore {
         }
         modules = ActiveModules(path: configuration.moduleFile, logger: logger) { [watcher] in watcher.use($0) }
         try modules.reload()
-        storedTargets = configuration.web.allowsProbe ? StoredRoster(recovered.state) : nil
+        storedTargets = configuration.web.allowsProbe ? StoredTargetSet(recovered.state) : nil
     }
 
     func start() async throws {

@@ -127,13 +127,13 @@ extension NodeDriver {
 
     /// Logs each planned maintenance of targets that has begun, even if it matches no target.
     func logPlans(_ new: ReplicaSnapshot) {
-        let (roster, former): (Roster, [MaintenancePlan]) = (new.view.roster, snapshot.view.roster.schedule.plans)
-        guard snapshot.caughtUp, roster.revision != snapshot.view.roster.revision, roster.schedule.plans != former else { return }
-        for var plan in roster.schedule.plans where plan.given != nil {
+        let (targetSet, former): (TargetSet, [MaintenancePlan]) = (new.view.targetSet, snapshot.view.targetSet.schedule.plans)
+        guard snapshot.caughtUp, targetSet.revision != snapshot.view.targetSet.revision, targetSet.schedule.plans != former else { return }
+        for var plan in targetSet.schedule.plans where plan.given != nil {
             (plan.given, plan.chosen) = (nil, [])
             if case .member = plan.subject { continue }
             guard former.contains(plan) else { continue }
-            let count: Int = roster.targets.count(where: plan.covers)
+            let count: Int = targetSet.targets.count(where: plan.covers)
             logger.log(
                 level: count == 0 ? .warning : .info, "planned maintenance begins: \(plan.reason.printable)",
                 metadata: ["targets": "\(count)"])
@@ -185,7 +185,7 @@ extension NodeDriver {
 
 extension NodeDriver {
     /// Logs an event about targets as one line, however many targets it concerns.
-    func log(_ event: RosterEvent) {
+    func log(_ event: TargetSetEvent) {
         switch event.kind {
         case .down: logger.warning("\(event.subject) down\(event.details): \(event.reasons)")
         case .up: logger.info("\(event.subject) up\(event.details)")
@@ -197,7 +197,7 @@ extension NodeDriver {
     }
 }
 
-extension RosterEvent {
+extension TargetSetEvent {
     /// Why the targets are down, such as `refused` or `timed out (20), status 503 (7)`.
     fileprivate var reasons: String {
         guard causes.count > 1 else { return Words.reason(problem?.label ?? "the reason is unknown") }

@@ -176,7 +176,7 @@ actor NodeDriver {
             case .log(let fact): log(fact)
             case .transition(let transition): log(transition)
             case .unwatched(let gap): log(gap)
-            case .rosterEvent(let event): log(event)
+            case .targetSetEvent(let event): log(event)
             case .tell(let urgency, let line): logger.log(level: urgency.level, "\(line)")
             case .divergenceSuspected(let reason): logger.error("\(reason)")
             case .keepReplacedHistory: keepReplacedHistory()

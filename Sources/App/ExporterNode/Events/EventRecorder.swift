@@ -49,11 +49,11 @@ actor EventRecorder: Service {
     }
 
     /// This node's part of a timeline, with the error responses.
-    func page(_ query: EventQuery, in roster: Roster) async -> EventPage {
+    func page(_ query: EventQuery, in targetSet: TargetSet) async -> EventPage {
         collect()
         let held: [RecordedEvent] = damper.pending
-        let names: Set<String>? = query.names(in: roster)
-        return await disk.flush { $0.page(query, names: names, listed: roster.targets, unwritten: held) }
+        let names: Set<String>? = query.names(in: targetSet)
+        return await disk.flush { $0.page(query, names: names, listed: targetSet.targets, unwritten: held) }
             ?? EventPage(absence: disk.problem == nil ? .busy : .noRecord)
     }
 
@@ -82,7 +82,7 @@ actor EventRecorder: Service {
             events += missing.events(of: step.snapshot, standing: documents.standing(step.snapshot, at: SystemClock.moment()), at: step.at)
         }
         events += missing.due(at: SystemClock.wall().milliseconds)
-        if let roster = applied?.story.last?.view.roster { events = parents.marking(events, in: roster) }
+        if let targetSet = applied?.story.last?.view.targetSet { events = parents.marking(events, in: targetSet) }
         record(events.filter { damper.admits($0, at: now) }, lost: content.dropped)
     }
 

@@ -81,8 +81,8 @@ actor TimelineExchange: Service {
     }
 
     private func ownPage(_ query: EventQuery) async -> EventPage {
-        let roster: Roster = query.labels.isEmpty ? driver.snapshot.view.roster : await latestView().roster
-        return await recorder?.page(query, in: roster) ?? EventPage(absence: .noRecord)
+        let targetSet: TargetSet = query.labels.isEmpty ? driver.snapshot.view.targetSet : await latestView().targetSet
+        return await recorder?.page(query, in: targetSet) ?? EventPage(absence: .noRecord)
     }
 
     private func page(_ query: EventQuery, of peer: NodeID, _ snapshot: ReplicaSnapshot) async -> EventPage {

@@ -27,14 +27,14 @@ struct TimelineRoute: Sendable {
 
     private func respond(to request: WebRequest, withResponses: Bool) async throws -> WebResponse {
         let view: ClusterHealthView = await exchange.latestView()
-        let titles: TargetTitles = web.documents.titleCache.titles(of: view.roster)
+        let titles: TargetTitles = web.documents.titleCache.titles(of: view.targetSet)
         var (query, advice): (EventQuery, String?) = (EventQuery(), nil)
         do throws(BadRequest) {
             query = try Self.query(request)
             if let text = query.subject, !view.rows.contains(where: { $1.name == text }) {
                 let meant: [Int] = titles.positions(meantBy: text, in: view)
                 if let ambiguity = titles.ambiguity(of: text, meant) { throw BadRequest(text: ambiguity) }
-                query.subject = meant.first.map { view.roster.targets[$0].name } ?? text
+                query.subject = meant.first.map { view.targetSet.targets[$0].name } ?? text
                 if meant.isEmpty { advice = "No target or node is called \"\(Redaction.text(text))\" now; \(titles.advice(for: text))" }
             }
         } catch {
@@ -48,7 +48,7 @@ struct TimelineRoute: Sendable {
             Redaction.text(titles.title(of: $0))
         }
         if withResponses, !keepsResponses { document.note = "This node runs without --events.responses, so it keeps no new responses." }
-        if query.names(in: view.roster)?.isEmpty == true { document.note = "No target has these labels now." }
+        if query.names(in: view.targetSet)?.isEmpty == true { document.note = "No target has these labels now." }
         if let advice, document.events.allSatisfy({ $0.names.isEmpty }) { document.note = advice }
         return try web.json(document)
     }

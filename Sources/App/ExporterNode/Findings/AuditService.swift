@@ -30,8 +30,8 @@ struct AuditService: Service {
                 let (snapshot, former): (ReplicaSnapshot, [Finding?]) = (driver.snapshot, found)
                 if case let view = snapshot.view, snapshot.caughtUp {
                     let now: ([Target], [Int], [String], Bool?) = (
-                        view.roster.targets, [modules.readings, windows.readings], view.membership?.voterNames ?? [],
-                        view.roster.list?.isByHand
+                        view.targetSet.targets, [modules.readings, windows.readings], view.membership?.voterNames ?? [],
+                        view.targetSet.list?.isByHand
                     )
                     // This comparison is usually cheap, because arrays that share their storage compare in constant time.
                     if now != inputs { found = audit(view) }
@@ -45,9 +45,9 @@ struct AuditService: Service {
     }
 
     private func audit(_ view: ClusterHealthView) -> [Finding?] {
-        let targets: [Target] = view.roster.targets
+        let targets: [Target] = view.targetSet.targets
         let audit: TargetAudit = TargetAudit(targets: targets, modules: modules.current, thresholds: thresholds)
-        return audit.findings(unread: view.roster.list?.isByHand == true ? view.roster.listedTargets : []) + [
+        return audit.findings(unread: view.targetSet.list?.isByHand == true ? view.targetSet.listedTargets : []) + [
             TargetAudit.brokenDependencies(among: targets),
             Finding(.windowIgnored, lines: windows.content?.unmatched(among: targets) ?? [], names: [findings.member]),
             Finding(.advice, lines: targets.strangeProbers(besides: view.membership?.voterNames ?? [])),

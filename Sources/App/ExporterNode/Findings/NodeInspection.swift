@@ -34,7 +34,7 @@ struct NodeInspection: Sendable {
         if !facts.reloader.state.successful { found.append(Finding(.reloadFailed, of: member)) }
         if facts.watcher.resolverHealth?.isFailing == true { found.append(Finding(.resolverFailing, names: [member])) }
         if facts.watcher.hasLostIPv6 == true { found.append(Finding(.ipv6Lost, names: [member])) }
-        if facts.watcher.facts?.isFit == false, !snapshot.view.roster.rows.isEmpty { found.append(Finding(.proberNotReady, of: member)) }
+        if facts.watcher.facts?.isFit == false, !snapshot.view.targetSet.rows.isEmpty { found.append(Finding(.proberNotReady, of: member)) }
         facts.findings.report(found, from: "inspection")
         facts.findings.follow(snapshot, atMilliseconds: runningMilliseconds)
     }
@@ -49,7 +49,7 @@ struct NodeInspection: Sendable {
         if let refused = Finding(.listRefused, of: member, remarks: await driver.errors(of: facts.ownList) ?? []) { return refused }
         if let held = await driver.heldDocument(of: facts.ownList) { return Finding(.listHeld, of: member, cause: held.explanation) }
         let snapshot: ReplicaSnapshot = driver.snapshot
-        guard snapshot.caughtUp, let active = snapshot.view.roster.list, facts.ownList.differ(from: active.digest) == true else {
+        guard snapshot.caughtUp, let active = snapshot.view.targetSet.list, facts.ownList.differ(from: active.digest) == true else {
             return nil
         }
         return Finding(active.isByHand ? .listSuperseded : .listDiffers, of: member)
@@ -87,7 +87,7 @@ struct NodeInspection: Sendable {
     }
 
     private func strangeProbers(_ view: ClusterHealthView) -> [Finding?] {
-        guard view.roster.hasNamedProbers else { return [] }
+        guard view.targetSet.hasNamedProbers else { return [] }
         let names: [String] = Set(view.proberCoverage.flatMap(\.absent)).sorted()
         return names.isEmpty ? [] : [Finding(.proberUnknown, count: names.count, names: names)]
     }

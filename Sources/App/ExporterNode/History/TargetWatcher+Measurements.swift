@@ -35,9 +35,9 @@ extension TargetWatcher {
     /// Returns a closure that says whether a target has a verdict, or this node has finished a probe of it.
     ///
     /// The closure lives as long as a scrape. If it kept the measurements, the next probe would have to copy them all.
-    func isProbed(in roster: Roster) -> @Sendable (TargetID) -> Bool {
+    func isProbed(in targetSet: TargetSet) -> @Sendable (TargetID) -> Bool {
         let latest: ProbeMeasurements? = measurements
-        let waiting: [TargetID] = roster.rows.compactMap { $0.isUp == nil && latest?.result(of: $0.id) == nil ? $0.id : nil }
+        let waiting: [TargetID] = targetSet.rows.compactMap { $0.isUp == nil && latest?.result(of: $0.id) == nil ? $0.id : nil }
         return { waiting.position(of: $0) == nil }
     }
 
@@ -52,12 +52,12 @@ extension TargetWatcher {
     }
 
     /// The latencies of the targets whose latest probe has succeeded and is fresh.
-    func latencies(of roster: Roster, names: LatencyNames) -> [TargetLatency] {
+    func latencies(of targetSet: TargetSet, names: LatencyNames) -> [TargetLatency] {
         guard let measurements else { return [] }
-        let rendered: [TargetLatency.Name] = names.of(roster.targets)
+        let rendered: [TargetLatency.Name] = names.of(targetSet.targets)
         var latencies: [TargetLatency] = []
         latencies.reserveCapacity(rendered.count)
-        measurements.forEachLatency(of: roster.rows, at: SystemClock.moment().monotonic) {
+        measurements.forEachLatency(of: targetSet.rows, at: SystemClock.moment().monotonic) {
             latencies.append(TargetLatency(target: rendered[$0], duration: $1))
         }
         return latencies

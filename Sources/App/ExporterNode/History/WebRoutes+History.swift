@@ -23,10 +23,10 @@ extension WebRoutes {
         let snapshot = driver.snapshot
         let (view, freshness) = (snapshot.view, freshness(of: snapshot))
         var document: TargetDetailDocument
-        let titles: TargetTitles = documents.titleCache.titles(of: view.roster)
+        let titles: TargetTitles = documents.titleCache.titles(of: view.targetSet)
         let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name, in: view)
         if meant.count == 1, let position = meant.first {
-            let (id, asksProbers) = (view.roster.rows[position].id, request.queryValue("probers") != "false")
+            let (id, asksProbers) = (view.targetSet.rows[position].id, request.queryValue("probers") != "false")
             let probers: [NodeID] = view.probers(ofTargetAt: position).voters
             let measurements = asksProbers ? await driver.measurements(of: id, by: probers, within: WebRoutes.measurementTimeout) : nil
             document = documents.detail(ofTargetAt: position, view, measurements)
@@ -83,7 +83,7 @@ extension WebRoutes {
     private func freshness(of snapshot: ReplicaSnapshot) -> (ageSeconds: Double?, isStale: Bool, isBlind: Bool) {
         let age = documents.freshness.age(of: snapshot, at: SystemClock.moment())
         return (
-            age.map { $0 / .seconds(1) }, documents.freshness.isStale(age, serveLimit: snapshot.serveLimit), snapshot.view.roster.isBlind
+            age.map { $0 / .seconds(1) }, documents.freshness.isStale(age, serveLimit: snapshot.serveLimit), snapshot.view.targetSet.isBlind
         )
     }
 

@@ -36,7 +36,7 @@ extension AdminRoutes {
 
     private func end(_ subject: MaintenancePlan.Subject, onlyPlans: Bool, within budget: Duration) async -> OperatorOutcome {
         let (command, snapshot): (OperatorRequest.Command, ReplicaSnapshot) = (
-            .changeRoster(.end(subject, onlyPlans: onlyPlans)), driver.snapshot
+            .changeTargetSet(.end(subject, onlyPlans: onlyPlans)), driver.snapshot
         )
         if let flaw = flaw(in: command) { return .refused("the name or the labels cannot be sent to the leader: \(flaw)") }
         guard let leader = snapshot.status.leader, leader != snapshot.status.id,
@@ -46,15 +46,15 @@ extension AdminRoutes {
         // A leader of version 0.2.0 does not know this command, so work out the steps here and send them one by one.
         guard snapshot.caughtUp else { return .unavailable(notCaughtUp.document.message) }
         let ending: MaintenanceEnding
-        do throws(RosterRefusal) {
+        do throws(TargetSetRefusal) {
             ending = try MaintenanceEnding(
-                of: subject, onlyPlans: onlyPlans, in: snapshot.view.roster, members: snapshot.status.membership,
+                of: subject, onlyPlans: onlyPlans, in: snapshot.view.targetSet, members: snapshot.status.membership,
                 at: snapshot.view.clusterTime ?? ClusterTime(milliseconds: 0))
         } catch {
             return OperatorOutcome(error)
         }
-        var steps: [OperatorRequest.Command] = ending.targets.isEmpty ? [] : [.changeRoster(.maintain(ending.targets, nil))]
-        if !ending.cancelled.isEmpty { steps.append(.changeRoster(.cancel(ending.cancelled))) }
+        var steps: [OperatorRequest.Command] = ending.targets.isEmpty ? [] : [.changeTargetSet(.maintain(ending.targets, nil))]
+        if !ending.cancelled.isEmpty { steps.append(.changeTargetSet(.cancel(ending.cancelled))) }
         if let member = ending.member { steps.append(.changeMembership(.maintain(member, nil))) }
         var last: LogIndex?
         for step in steps {
@@ -81,9 +81,9 @@ extension AdminRoutes {
 
     /// A hint to append to a refusal: how to cancel the maintenance that is planned for a group which includes the first chosen target.
     private func hint(about chosen: Maintained) -> String {
-        let roster: Roster = driver.snapshot.view.roster
-        guard case .targets(let names, _) = chosen, let target = roster.targets.first(where: { $0.name == names[0] }),
-            let plan = roster.schedule.upcoming.first(where: { $0.covers(target) }), case .labels(let labels) = plan.subject
+        let targetSet: TargetSet = driver.snapshot.view.targetSet
+        guard case .targets(let names, _) = chosen, let target = targetSet.targets.first(where: { $0.name == names[0] }),
+            let plan = targetSet.schedule.upcoming.first(where: { $0.covers(target) }), case .labels(let labels) = plan.subject
         else { return "" }
         let way: String = plan.isRecurring ? "change --maintenance.file" : "give the same labels to 'maintenance off --planned'"
         return ". To cancel what is planned for the \(Documents.title(of: labels)), \(way)"

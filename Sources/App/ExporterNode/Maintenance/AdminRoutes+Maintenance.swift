@@ -37,12 +37,12 @@ extension AdminRoutes {
 
     /// A clause for the response that says how many other targets depend on the named ones. Empty if none does.
     static func dependents(in view: ClusterHealthView, of names: Set<String>) -> String {
-        let roster: Roster = view.roster
-        let chosen: [Int] = roster.targets.indices.filter { names.contains(roster.targets[$0].name) }
-        let behind: [Int] = roster.dependencies.descendants(of: chosen)
+        let targetSet: TargetSet = view.targetSet
+        let chosen: [Int] = targetSet.targets.indices.filter { names.contains(targetSet.targets[$0].name) }
+        let behind: [Int] = targetSet.dependencies.descendants(of: chosen)
         guard !behind.isEmpty else { return "" }
         let who: String = behind.count == 1 ? "1 target depends" : "\(Words.number(behind.count)) targets depend"
-        let areParentsCritical: Bool = behind.compactMap(roster.dependencies.parent(of:)).allSatisfy { roster.targets[$0].isCritical }
+        let areParentsCritical: Bool = behind.compactMap(targetSet.dependencies.parent(of:)).allSatisfy { targetSet.targets[$0].isCritical }
         let doAllWait: Bool = areParentsCritical && view.member(below: FeatureLevel.waits) == nil
         let effect: String =
             ": while the parent is down, a target that is not in maintenance itself warns after five minutes, and does not page"
@@ -83,7 +83,7 @@ extension AdminRoutes {
         func command(_ maintenance: Membership.Maintenance?) -> OperatorRequest.Command {
             switch self {
             case .member(let member): .changeMembership(.maintain(member.id, maintenance))
-            case .targets(let names, _): .changeRoster(.maintain(names, maintenance))
+            case .targets(let names, _): .changeTargetSet(.maintain(names, maintenance))
             }
         }
     }
@@ -99,11 +99,11 @@ extension AdminRoutes {
         let member = named(name)
         guard case .failure(let refusal) = member, let name, !name.isEmpty else { return member.map { .member($0) } }
         let view: ClusterHealthView = driver.snapshot.view
-        let roster = view.roster
-        guard !roster.targets.isEmpty else { return .failure(refusal) }
-        let titles: TargetTitles = TargetTitles(roster.targets)
+        let targetSet = view.targetSet
+        guard !targetSet.targets.isEmpty else { return .failure(refusal) }
+        let titles: TargetTitles = TargetTitles(targetSet.targets)
         let meant: [Int] = titles.positions(meantBy: name, in: view)
-        if meant.count == 1 { return .success(.targets([roster.targets[meant[0]].name], title: titles.all[meant[0]])) }
+        if meant.count == 1 { return .success(.targets([targetSet.targets[meant[0]].name], title: titles.all[meant[0]])) }
         let message =
             titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either; " + titles.advice(for: name)
         return .failure(self.refusal(refusal.status, refusal.document.error, message))
@@ -117,9 +117,10 @@ extension AdminRoutes {
             return .failure(refusal(400, "bad_request", error.text))
         }
         let view = driver.snapshot.view
-        let found = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0)).positions(matching: question.filter)
+        let found = TargetSetOverview(view.targetSet, at: view.clusterTime ?? ClusterTime(milliseconds: 0)).positions(
+            matching: question.filter)
         guard !found.isEmpty else { return .failure(refusal(409, "no_such_server", "no target has these labels")) }
-        return .success(found.map { view.roster.targets[$0].name })
+        return .success(found.map { view.targetSet.targets[$0].name })
     }
 
     /// An error in a request, in one line.

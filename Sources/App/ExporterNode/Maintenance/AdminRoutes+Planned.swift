@@ -39,9 +39,9 @@ extension AdminRoutes {
         let plan: MaintenancePlan = MaintenancePlan(
             subject: chosen.subject, start: WallTime(milliseconds: start.milliseconds), end: WallTime(milliseconds: end.milliseconds),
             reason: wanted.reason)
-        let outcome: OperatorOutcome = await driver.request(.changeRoster(.plan(plan)), within: budget(of: request))
+        let outcome: OperatorOutcome = await driver.request(.changeTargetSet(.plan(plan)), within: budget(of: request))
         let view: ClusterHealthView = driver.snapshot.view
-        let covered: Set<String> = Set(view.roster.targets.filter(plan.covers).map(\.name))
+        let covered: Set<String> = Set(view.targetSet.targets.filter(plan.covers).map(\.name))
         let count: Int = covered.count
         let some: String = "\(Words.number(count)) \(count == 1 ? "target has" : "targets have")"
         let matches: String = count > 0 ? "; \(some) these labels now" : "; warning: no target has these labels now"

@@ -29,7 +29,7 @@ struct WindowService: Service {
                 var refusal: String?
                 if isAsked(snapshot) {
                     if known?.reading != file.readings || known?.period.contains(now) != true { known = occurrences(at: now) }
-                    refusal = await send(known?.plans ?? [], to: snapshot.view.roster.schedule, at: now)
+                    refusal = await send(known?.plans ?? [], to: snapshot.view.targetSet.schedule, at: now)
                 }
                 let lines: [String] = refusal.map { ["the maintenance windows do not take effect: \($0)"] } ?? []
                 findings.report([Finding(.windowIgnored, lines: lines, names: [findings.member])], from: "windows")
@@ -56,7 +56,7 @@ struct WindowService: Service {
     /// - Returns: why the cluster refuses the plans, or nil if it does not.
     private func send(_ plans: [MaintenancePlan], to schedule: MaintenanceSchedule, at now: WallTime) async -> String? {
         guard schedule.replacingWindows(by: plans, at: now) != schedule,
-            case .refused(let reason, _) = await driver.request(.changeRoster(.windows(plans)), within: .seconds(5))
+            case .refused(let reason, _) = await driver.request(.changeTargetSet(.windows(plans)), within: .seconds(5))
         else { return nil }
         return reason
     }

@@ -23,8 +23,8 @@ extension SharedFile<ModuleSet> {
         status.moduleFileErrors = errors.isEmpty ? nil : errors
         status.modulesDifferFrom = others.isEmpty ? nil : others
         guard let targets = status.targets, targets.counts.unknown > 0, targets.obstacle == nil else { return }
-        let own: [Int] = view.roster.targets.indices.filter { view.roster.isProbed(at: $0, by: status.node.member) }
-        status.targets?.obstacle = current.obstacleSummary(for: own.map { view.roster.targets[$0] })
+        let own: [Int] = view.targetSet.targets.indices.filter { view.targetSet.isProbed(at: $0, by: status.node.member) }
+        status.targets?.obstacle = current.obstacleSummary(for: own.map { view.targetSet.targets[$0] })
     }
 }
 

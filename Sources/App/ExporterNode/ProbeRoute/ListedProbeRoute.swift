@@ -17,14 +17,14 @@ struct ListedProbeRoute: Sendable {
     var route: Route { Route(.get, "/api/v1/probe", handler: probe) }
 
     private func probe(_ request: WebRequest) async throws -> WebResponse {
-        let (roster, name): (Roster, String) = (admin.driver.snapshot.view.roster, request.queryValue("target") ?? "")
-        let titles: TargetTitles = TargetTitles(roster.targets)
+        let (targetSet, name): (TargetSet, String) = (admin.driver.snapshot.view.targetSet, request.queryValue("target") ?? "")
+        let titles: TargetTitles = TargetTitles(targetSet.targets)
         let meant: [Int] = titles.positions(meantBy: name)
         guard meant.count == 1 else {
             let message: String = titles.ambiguity(of: name, meant) ?? "no target is called \"\(name)\"; \(titles.advice(for: name))"
             return try admin.refused(admin.refusal(404, "not_found", message))
         }
-        let target: Target = roster.hasWaitingChecks ? roster.targets[meant[0]].withoutChecks : roster.targets[meant[0]]
+        let target: Target = targetSet.hasWaitingChecks ? targetSet.targets[meant[0]].withoutChecks : targetSet.targets[meant[0]]
         var own: ProbeSettings = settings.probes
         own.keepsErrorResponses = true
         let probes: OneOffProbes = OneOffProbes(own)

@@ -21,11 +21,11 @@ struct ProbeRoute: Service {
     let documents: Documents
     let watcher: TargetWatcher
     let modules: ActiveModules
-    let stored: StoredRoster?
+    let stored: StoredTargetSet?
     private let index = VerdictIndex()
     private let probes: OneOffProbes
 
-    init(driver: NodeDriver, documents: Documents, watcher: TargetWatcher, modules: ActiveModules, stored: StoredRoster?) {
+    init(driver: NodeDriver, documents: Documents, watcher: TargetWatcher, modules: ActiveModules, stored: StoredTargetSet?) {
         (self.driver, self.documents, self.watcher, self.modules, self.stored) = (driver, documents, watcher, modules, stored)
         var settings: ProbeSettings = watcher.settings.probes
         // Compression can hold back a streamed response. That would need a second probe, for which a scrape has no time.
@@ -72,10 +72,10 @@ struct ProbeRoute: Service {
         if target.builtInModule != nil, let verdict = verdict(on: target) { return verdict }
         let snapshot: ReplicaSnapshot = driver.snapshot
         let own: String = proberName(in: snapshot)
-        if stored?.excludes(own, from: target, unlessIn: snapshot) ?? index.excludes(own, from: target, in: snapshot.view.roster) {
+        if stored?.excludes(own, from: target, unlessIn: snapshot) ?? index.excludes(own, from: target, in: snapshot.view.targetSet) {
             throw .init(status: 503, text: "This node has no verdict, and the label \(Target.probersLabel) of the target names other nodes")
         }
-        target = index.addingImportedChecks(to: target, in: snapshot.view.roster)
+        target = index.addingImportedChecks(to: target, in: snapshot.view.targetSet)
         target.timeoutMilliseconds = query.timeoutMilliseconds
         let timeout: Duration
         switch modules.module(for: target) {
@@ -102,7 +102,7 @@ struct ProbeRoute: Service {
     private func verdict(on target: Target) -> ProbeResponse? {
         let snapshot = driver.snapshot
         guard !documents.freshness.isStale(snapshot, at: SystemClock.moment()),
-            let (id, isUp, isProbedHere) = index.verdict(on: target, in: snapshot.view.roster, at: proberName(in: snapshot))
+            let (id, isUp, isProbedHere) = index.verdict(on: target, in: snapshot.view.targetSet, at: proberName(in: snapshot))
         else { return nil }
         guard isProbedHere else { return ProbeResponse(isUp: isUp, isVerdict: true, result: nil) }
         let measurements: ProbeMeasurements? = watcher.measurements

@@ -17,7 +17,7 @@ extension AdminRoutes {
     private func listNotices(_ request: WebRequest) throws -> WebResponse {
         let view: ClusterHealthView = driver.snapshot.view
         guard let wall = view.wallTime else { return try refused(notCaughtUp) }
-        let notices: [NoticeDocument] = view.roster.notices.kept(at: wall).reversed().map { notice in
+        let notices: [NoticeDocument] = view.targetSet.notices.kept(at: wall).reversed().map { notice in
             NoticeDocument(
                 id: notice.id, text: notice.text, target: notice.target.isEmpty ? nil : notice.target,
                 start: Timestamp(milliseconds: notice.start.milliseconds), end: notice.end.map { Timestamp(milliseconds: $0.milliseconds) },
@@ -27,17 +27,17 @@ extension AdminRoutes {
     }
 
     private func addNotice(_ request: WebRequest) async throws -> WebResponse {
-        let roster: Roster = driver.snapshot.view.roster
+        let targetSet: TargetSet = driver.snapshot.view.targetSet
         let (text, seconds, target): (String, UInt32?, String)
         do throws(HTTPError) {
-            (text, seconds, target) = (try noticeText(request), try noticeSeconds(request), try noticeTarget(request, in: roster))
+            (text, seconds, target) = (try noticeText(request), try noticeSeconds(request), try noticeTarget(request, in: targetSet))
         } catch {
             return try refused(error)
         }
-        let command: RosterCommand = .notice(.add(text: text, target: target, seconds: seconds))
-        let outcome: OperatorOutcome = await driver.request(.changeRoster(command), within: budget(of: request))
+        let command: TargetSetCommand = .notice(.add(text: text, target: target, seconds: seconds))
+        let outcome: OperatorOutcome = await driver.request(.changeTargetSet(command), within: budget(of: request))
         let length: String = seconds.map { "for \(Words.span(seconds: Double($0)))" } ?? "until 'quorum-exporter notice end'"
-        let wayBack: String = roster.requiredLevel < FeatureLevel.notices ? ". The cluster can no longer go back to version 0.2.0" : ""
+        let wayBack: String = targetSet.requiredLevel < FeatureLevel.notices ? ". The cluster can no longer go back to version 0.2.0" : ""
         let asked: String = request.queryValue("text") ?? ""
         let masked: String = Redaction.text(asked) == asked ? "" : ". Warning: what looks like a credential is masked, so it reads: \(text)"
         let unseen: String = servesPublicPage ? "" : ". Warning: this node has no such page, without --web.public-listen-address"
@@ -48,8 +48,8 @@ extension AdminRoutes {
         let (given, deletes): (String?, Bool) = (request.queryValue("id"), request.queryValue("delete") == "true")
         let id: UInt32? = given.flatMap { UInt32($0) }
         guard id != nil || given == nil else { return try refused(refusal(400, "bad_request", "id: not a number")) }
-        let command: RosterCommand = .notice(.end(id: id, deletes: deletes))
-        let outcome: OperatorOutcome = await driver.request(.changeRoster(command), within: budget(of: request))
+        let command: TargetSetCommand = .notice(.end(id: id, deletes: deletes))
+        let outcome: OperatorOutcome = await driver.request(.changeTargetSet(command), within: budget(of: request))
         return try answer(outcome, done: deletes ? "the notice is deleted" : "the notice has ended, and stays public among the past ones")
     }
 
@@ -71,9 +71,9 @@ extension AdminRoutes {
     }
 
     /// The title of a public target; empty when the request has none.
-    private func noticeTarget(_ request: WebRequest, in roster: Roster) throws(HTTPError) -> String {
+    private func noticeTarget(_ request: WebRequest, in targetSet: TargetSet) throws(HTTPError) -> String {
         guard let name = request.queryValue("target") else { return "" }
-        let (titles, selection): (TargetTitles, PublicSelection) = (TargetTitles(roster.targets), PublicSelection(roster.targets))
+        let (titles, selection): (TargetTitles, PublicSelection) = (TargetTitles(targetSet.targets), PublicSelection(targetSet.targets))
         let meant: [Int] = titles.positions(meantBy: name)
         let shown: [Int] = meant.filter { selection.title(at: $0) != nil }
         guard let title = shown.first.flatMap(selection.title) else {

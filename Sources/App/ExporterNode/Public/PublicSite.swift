@@ -125,7 +125,7 @@ actor PublicSite {
 
     private nonisolated func render() throws -> Copy {
         let snapshot: ReplicaSnapshot = driver.snapshot
-        let selection: PublicSelection = PublicSelection(snapshot.view.roster.targets)
+        let selection: PublicSelection = PublicSelection(snapshot.view.targetSet.targets)
         let isStale: Bool = documents.freshness.isStale(snapshot, at: SystemClock.moment())
         let staleAfter: Duration = documents.freshness.maximumAge(serveLimit: snapshot.serveLimit)
         var document: PublicDocument = selection.document(

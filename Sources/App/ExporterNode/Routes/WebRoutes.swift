@@ -64,7 +64,7 @@ struct WebRoutes: Sendable {
         node.targetSources = await driver.sources(polled: polledSources).map(\.facts)
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
         if facts.ownList.isProtected { node.targetListHeld = await driver.holdsList(of: facts.ownList) }
-        if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.roster, names: latencyNames) }
+        if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.targetSet, names: latencyNames) }
         return try await scrape(node: node, view: view, request)
     }
 
@@ -121,14 +121,14 @@ struct WebRoutes: Sendable {
             heartbeatFailures: snapshot.counters.heartbeatFailures, heartbeatRoundTrip: snapshot.counters.heartbeatRoundTrip,
             progress: snapshot.status.progress)
         var view = ViewFacts(view: snapshot.view, term: snapshot.appliedTerm, index: snapshot.appliedIndex, tracking: tracking)
-        view.targetTitles = documents.titleCache.titles(of: snapshot.view.roster).all
+        view.targetTitles = documents.titleCache.titles(of: snapshot.view.targetSet).all
         view.targetReports = snapshot.targetReports
-        view.targetCertificates = facts.watcher.certificates(of: snapshot.view.roster)
+        view.targetCertificates = facts.watcher.certificates(of: snapshot.view.targetSet)
         (view.decisions.holds, view.decisions.url) = (holds, facts.ownURL(snapshot))
         let alerting: AlertingFacts? = facts.deliveries?.facts
         (view.decisions.delivers, view.decisions.sendsWarnings) = (alerting?.delivers ?? false, facts.sendsWarnings ?? false)
         view.decisions.dueFindings = facts.findings.tracker.due
-        view.isProbed = facts.watcher.isProbed(in: snapshot.view.roster)
+        view.isProbed = facts.watcher.isProbed(in: snapshot.view.targetSet)
         return view
     }
 
@@ -179,14 +179,14 @@ struct WebRoutes: Sendable {
         }
         let outcome = await prove(request)
         let snapshot = picture(outcome)
-        let scope: TargetScope = TargetScope(question.filter.labels, in: snapshot.view.roster)
+        let scope: TargetScope = TargetScope(question.filter.labels, in: snapshot.view.targetSet)
         let versions = await facts.peerVersions()
         var document = documents.status(
             snapshot, versions: versions, isReady: facts.isReady(snapshot), isServing: viewFacts(outcome) != nil, scope: scope)
         let waitedFor = await driver.waitedFor()
         if !waitedFor.isEmpty { document.waitingFor = waitedFor }
         document.peers = await driver.diagnose(document.peers)
-        document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.roster, of: facts.member)
+        document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.targetSet, of: facts.member)
         let sources = await driver.sources(polled: polledSources)
         if !sources.isEmpty { document.targetSources = sources }
         if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors.map(\.description) }

@@ -44,8 +44,8 @@ extension AdminRoutes {
         case .member(let member): down = view.rows[member.id]?.state == .down ? 1 : 0
         case .targets(let names, _):
             let wanted: Set<String> = Set(names)
-            let overview: RosterOverview = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
-            down = zip(view.roster.targets, overview.states).count { $1 == .down && wanted.contains($0.name) }
+            let overview: TargetSetOverview = TargetSetOverview(view.targetSet, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
+            down = zip(view.targetSet.targets, overview.states).count { $1 == .down && wanted.contains($0.name) }
         }
         guard down > 0 else { return nil }
         let who: String = !chosen.isPlural ? "it is" : "\(Words.number(down)) of them \(down == 1 ? "is" : "are")"
@@ -178,7 +178,7 @@ extension AdminRoutes {
         let view: ClusterHealthView = driver.snapshot.view
         return Scope(
             service: silences, sender: sender, view: view, chosen: try chosen(request, view),
-            titles: TargetTitles(view.roster.targets))
+            titles: TargetTitles(view.targetSet.targets))
     }
 
     private func chosen(_ request: WebRequest, _ view: ClusterHealthView) throws -> SilenceScope {
@@ -186,7 +186,7 @@ extension AdminRoutes {
             guard request.queryValue("member") == nil, request.queryValue("label") == nil else {
                 throw refusal(400, "bad_request", "all cannot be combined with member or label")
             }
-            return SilenceScope(view.roster.targets.map(\.name), in: view)
+            return SilenceScope(view.targetSet.targets.map(\.name), in: view)
         }
         switch maintained(request) {
         case .success(.member(let member)): return SilenceScope([member.name], in: view)

@@ -26,15 +26,15 @@ actor SilenceBoard {
     }
 
     func match(_ view: ClusterHealthView, sender: AlertSender, listed: [Alert], titles cache: TitleCache) {
-        if let matched, matched.revision == view.roster.revision, matched.at + Self.matchLasts > .now { return }
+        if let matched, matched.revision == view.targetSet.revision, matched.at + Self.matchLasts > .now { return }
         let read: [(url: String, silences: [Silence])] = zip(urls, listings).compactMap { url, silences in silences.map { (url, $0) } }
         var summary: SilenceSummary = SilenceSummary()
         if read.contains(where: { !$0.silences.isEmpty }) {
             summary = SilenceSummary(
                 read, due: DueAlerts(view, sender: sender, listed: listed), compile: LabelFilter.re2,
-                title: cache.titles(of: view.roster).title(of:))
+                title: cache.titles(of: view.targetSet).title(of:))
         }
         latest.withLock { $0 = summary }
-        matched = (view.roster.revision, .now)
+        matched = (view.targetSet.revision, .now)
     }
 }

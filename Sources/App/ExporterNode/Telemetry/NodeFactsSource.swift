@@ -95,7 +95,7 @@ struct NodeFactsSource: Sendable {
         facts.postsFindings = sendsWarnings.map { $0 && snapshot.view.member(below: FeatureLevel.findings) == nil }
         let tracker: FindingTracker = findings.tracker
         (facts.findings, facts.dueFindings) = (isStale ? tracker.shownWithoutView : tracker.shown, tracker.due)
-        facts.targetListDiffers = ownList.differ(from: snapshot.view.roster.list?.digest)
+        facts.targetListDiffers = ownList.differ(from: snapshot.view.targetSet.list?.digest)
         return facts
     }
 

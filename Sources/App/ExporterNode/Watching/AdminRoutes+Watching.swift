@@ -37,14 +37,15 @@ extension AdminRoutes {
 
     private func dropSource(_ request: WebRequest) async throws -> WebResponse {
         guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
-        let (given, names) = (request.queryValue("source"), driver.snapshot.view.roster.sources.map(\.name))
+        let (given, names) = (request.queryValue("source"), driver.snapshot.view.targetSet.sources.map(\.name))
         guard let name = names.first(where: { $0 == given || $0 + "/" == given }) else {
             return try answer(.refused("there is no such source; the cluster has \(names.isEmpty ? "none" : Words.list(names))"), done: "")
         }
         guard !polledSources.contains(name) else {
             return try answer(.refused("this node still polls \(name). Remove it from --watch.prometheus on all nodes first"), done: "")
         }
-        return try answer(await driver.request(.changeRoster(.dropSource(name)), within: budget(of: request)), done: "\(name) is dropped")
+        return try answer(
+            await driver.request(.changeTargetSet(.dropSource(name)), within: budget(of: request)), done: "\(name) is dropped")
     }
 
     /// Makes a target list the active list. With `dry-run=true`, only reports what would change.
@@ -56,14 +57,14 @@ extension AdminRoutes {
         }
         guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
         let node = driver.snapshot.status.membership?.member(driver.snapshot.status.id)?.name ?? ""
-        let command = OperatorRequest.Command.changeRoster(.apply(list, at: node))
+        let command = OperatorRequest.Command.changeTargetSet(.apply(list, at: node))
         // Every node must be able to decode the log entry.
         // Check that here, because a leader's own command never passes through the decoder.
         if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
         if request.queryValue("dry-run") == "true" { return try changes(list, at: node) }
         let budget: Duration = request.patience(atMost: Self.maximumListBudget)
         let deadline: MonotonicInstant = SystemClock.moment().monotonic + budget
-        let wasActive: Bool = driver.snapshot.view.roster.list?.digest == list.digest
+        let wasActive: Bool = driver.snapshot.view.targetSet.list?.digest == list.digest
         var outcome: OperatorOutcome = await driver.request(command, within: budget)
         if case .unknown = outcome {
             let witness = ListWitness(digest: list.digest, wasActive: wasActive, lostAt: SystemClock.moment().monotonic)
@@ -78,16 +79,16 @@ extension AdminRoutes {
         guard driver.snapshot.status.leader != nil else { return try answer(.unavailable(OperatorWords.noLeader), done: "") }
         let view = driver.snapshot.view
         let (time, wallTime) = (view.clusterTime ?? ClusterTime(milliseconds: 0), view.wallTime ?? WallTime(milliseconds: 0))
-        let change: RosterChange?
-        do throws(RosterRefusal) {
+        let change: TargetSetChange?
+        do throws(TargetSetRefusal) {
             if let refusal = view.levelRefusal(of: .apply(list, at: node)) { throw refusal }
-            change = try view.roster.change(for: .apply(list, at: node), members: view.membership, at: time, wallTime: wallTime)
+            change = try view.targetSet.change(for: .apply(list, at: node), members: view.membership, at: time, wallTime: wallTime)
         } catch {
             return try answer(.refused(OperatorWords.reason(error)), done: "")
         }
-        var document = TargetChangesDocument(change, of: view.roster)
+        var document = TargetChangesDocument(change, of: view.targetSet)
         let audit: TargetAudit = TargetAudit(targets: list.targets, modules: modules.current, thresholds: thresholds)
-        let imported: [Target] = zip(view.roster.rows, view.roster.targets).filter(\.0.isImported).map(\.1)
+        let imported: [Target] = zip(view.targetSet.rows, view.targetSet.targets).filter(\.0.isImported).map(\.1)
         let warnings: [String] =
             (audit.forecast + audit.findings() + [TargetAudit.brokenDependencies(among: list.targets + imported)]).flatMap {
                 $0?.lines ?? []
@@ -119,8 +120,8 @@ extension AdminRoutes {
             var target = Target(name: item.name, address: item.address, probe: probe, labels: labels)
             (target.module, target.hostname) = (item.module ?? "", item.hostname ?? "")
             (target.intervalMilliseconds, target.timeoutMilliseconds) = (item.intervalMilliseconds ?? 0, item.timeoutMilliseconds ?? 0)
-            guard target.intervalMilliseconds == 0 || RosterTiming.range.contains(.milliseconds(target.intervalMilliseconds)),
-                .milliseconds(target.timeoutMilliseconds) <= RosterTiming.range.upperBound
+            guard target.intervalMilliseconds == 0 || TargetSetTiming.range.contains(.milliseconds(target.intervalMilliseconds)),
+                .milliseconds(target.timeoutMilliseconds) <= TargetSetTiming.range.upperBound
             else { return .failure(Mistake(text: "\(item.name): allowed are an interval from 200ms to 1h, and a timeout of at most 1h")) }
             targets.append(target)
         }
@@ -138,15 +139,17 @@ extension AdminRoutes {
 
 extension TargetChangesDocument {
     /// - Parameter change: the change to the target set, or nil if nothing changes.
-    init(_ change: RosterChange?, of roster: Roster) {
-        func names(_ ids: [TargetID]?) -> Set<String> { Set((ids ?? []).compactMap(roster.position(of:)).map { roster.targets[$0].name }) }
+    init(_ change: TargetSetChange?, of targetSet: TargetSet) {
+        func names(_ ids: [TargetID]?) -> Set<String> {
+            Set((ids ?? []).compactMap(targetSet.position(of:)).map { targetSet.targets[$0].name })
+        }
         let (removed, added): (Set<String>, Set<String>) = (names(change?.removed), Set(change?.added.map(\.name) ?? []))
         let edited: Set<String> = names(change?.relabelled.map(\.target)).union(names(change?.updated.map(\.id)))
         // A target with another address or probe is removed and added.
         let all: Names = Names(
             added: added.subtracting(removed).sorted(), removed: removed.subtracting(added).sorted(),
             changed: edited.union(added.intersection(removed)).sorted())
-        let renamed: Int = change.map(roster.renames(in:)) ?? 0
+        let renamed: Int = change.map(targetSet.renames(in:)) ?? 0
         self.init(added: all.added.count - renamed, removed: all.removed.count - renamed, changed: all.changed.count, renamed: renamed)
         self.names = all
     }

@@ -27,7 +27,7 @@ struct ListWitness {
         while SystemClock.moment().monotonic < deadline {
             let copy: ReplicaSnapshot = driver.snapshot
             let known: OperatorOutcome? = outcome(
-                active: copy.view.roster.list?.digest, appliedIndex: copy.appliedIndex, lastRoundAt: copy.lastRoundAt, unknown: unknown)
+                active: copy.view.targetSet.list?.digest, appliedIndex: copy.appliedIndex, lastRoundAt: copy.lastRoundAt, unknown: unknown)
             if let known { return known }
             try await Task.sleep(for: Self.pause)
         }

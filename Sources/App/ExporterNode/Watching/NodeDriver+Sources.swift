@@ -9,11 +9,11 @@ extension NodeDriver {
     ///
     /// - Parameter polled: the Prometheus servers that this node polls.
     func sources(polled: [String]) -> [TargetSourceDocument] {
-        let roster = snapshot.view.roster
-        let known = roster.sources.map { source in
+        let targetSet = snapshot.view.targetSet
+        let known = targetSet.sources.map { source in
             let error = source.failure.map { node.latestFailure(ofSource: source.name) ?? $0 }
             var document = TargetSourceDocument(name: source.name, error: error)
-            (document.listed, document.missing) = roster.count(of: source)
+            (document.listed, document.missing) = targetSet.count(of: source)
             (document.skipped, document.since) = (Int(source.skipped), Timestamp(milliseconds: source.since.milliseconds))
             return document
         }

@@ -47,7 +47,7 @@ struct OwnListService: Service {
         let snapshot: ReplicaSnapshot = driver.snapshot
         guard snapshot.caughtUp else { return }
         do {
-            try files.settle(accepted: snapshot.view.roster.files[snapshot.status.id])
+            try files.settle(accepted: snapshot.view.targetSet.files[snapshot.status.id])
         } catch {
             logger.warning("\(error); after a restart with other modules, unchanged target files may count as edited")
         }
@@ -71,7 +71,7 @@ extension NodeDriver {
 
     nonisolated func heldDocument(of files: OwnListFiles) async -> HeldListDocument? {
         guard files.isProtected, let list = await heldList else { return nil }
-        return HeldListDocument(files: files.paths, wouldRemove: snapshot.view.roster.countMissing(in: list))
+        return HeldListDocument(files: files.paths, wouldRemove: snapshot.view.targetSet.countMissing(in: list))
     }
 }
 

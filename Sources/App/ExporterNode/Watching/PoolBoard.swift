@@ -9,10 +9,12 @@ final class PoolBoard: Sendable {
     /// The latest results, by server and pool. A server whose poll fails keeps its last result.
     private let yields: Mutex<[String: [String: PoolYield]]> = Mutex([:])
 
-    func post(_ found: TargetImport, of server: String, options: NodeConfiguration.Prometheus, roster: Roster, to findings: FindingBoard) {
+    func post(
+        _ found: TargetImport, of server: String, options: NodeConfiguration.Prometheus, targetSet: TargetSet, to findings: FindingBoard
+    ) {
         guard !found.pools.isEmpty else { return }
         // Do not complain about a pool with active targets, because another node may import them from another server.
-        let active: Set<String> = Set(zip(roster.targets, roster.rows).filter { !$0.1.isMissing }.map { $0.0.source })
+        let active: Set<String> = Set(zip(targetSet.targets, targetSet.rows).filter { !$0.1.isMissing }.map { $0.0.source })
         yields.withLock { yields in
             yields[server] = found.pools
             let all: [[String: PoolYield]] = options.servers.map { yields[$0] ?? [:] }

@@ -54,7 +54,7 @@ struct PrometheusService: Service {
                     guard !Task.isCancelled else { return }
                     if case .failed = found.result, found.ignored.lines.isEmpty { failures += 1 } else { failures = 0 }
                     if failures == 0 || failures > Self.toleratedFailures { report(found) }
-                    pools.post(found, of: server, options: options, roster: driver.snapshot.view.roster, to: findings)
+                    pools.post(found, of: server, options: options, targetSet: driver.snapshot.view.targetSet, to: findings)
                     logged = log(found, after: logged)
                     await driver.perform(
                         .polled(SourcePoll(source: server, interval: options.interval, result: found.result, isPartial: found.isPartial)))
@@ -140,7 +140,7 @@ struct PrometheusService: Service {
         (settings.jobs, settings.pools, settings.relabelling) = (jobs, options.pools, relabelling)
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
-        for target in view.roster.targets where !target.source.isEmpty {
+        for target in view.targetSet.targets where !target.source.isEmpty {
             settings.knownAddresses[target.name] = target.address
             settings.knownLabels[target.name] = target.labels
             settings.knownJobs.insert(target.source)

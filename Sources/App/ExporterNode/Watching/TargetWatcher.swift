@@ -63,7 +63,7 @@ final class TargetWatcher: Sendable {
         guard let loop = loop(for: order, &state) else { return }
         let share: ProberShare = order.share
         loop.watch(
-            share.targets(of: order.roster), maintained: order.maintained, share: share, knownThrough: order.roster.lastID,
+            share.targets(of: order.targetSet), maintained: order.maintained, share: share, knownThrough: order.targetSet.lastID,
             turn: order.turn, of: order.places)
         loop.ask(state.requests)
     }
@@ -141,22 +141,22 @@ final class TargetWatcher: Sendable {
     /// Why this node cannot probe some of the targets that have no verdict or no data. Nil if it knows no reason.
     ///
     /// The obstacle may be gone by now. In that case, those targets get a verdict soon.
-    func obstacle(in roster: Roster, of member: String) -> String? {
+    func obstacle(in targetSet: TargetSet, of member: String) -> String? {
         let (obstacles, modules) = state.withLock { ($0.obstacles, $0.modules) }
         return obstacles.first { obstacle in
-            roster.rows.indices.contains {
-                (roster.rows[$0].isUp == nil || roster.rows[$0].hasNoData) && roster.isProbed(at: $0, by: member)
-                    && modules.prober(of: roster.targets[$0]) == obstacle.impossible?.label
+            targetSet.rows.indices.contains {
+                (targetSet.rows[$0].isUp == nil || targetSet.rows[$0].hasNoData) && targetSet.isProbed(at: $0, by: member)
+                    && modules.prober(of: targetSet.targets[$0]) == obstacle.impossible?.label
             }
         }?.description
     }
 
     /// The expiry times of the certificates that targets have presented to this node.
-    func certificates(of roster: Roster) -> [ViewFacts.TargetCertificate] {
+    func certificates(of targetSet: TargetSet) -> [ViewFacts.TargetCertificate] {
         guard let measurements else { return [] }
         var certificates: [ViewFacts.TargetCertificate] = []
-        measurements.forEachCertificateEnd(of: roster.rows) {
-            certificates.append(ViewFacts.TargetCertificate(target: roster.rows[$0].id, expiry: WallTime(milliseconds: $1 * 1_000)))
+        measurements.forEachCertificateEnd(of: targetSet.rows) {
+            certificates.append(ViewFacts.TargetCertificate(target: targetSet.rows[$0].id, expiry: WallTime(milliseconds: $1 * 1_000)))
         }
         return certificates
     }
@@ -175,7 +175,7 @@ final class TargetWatcher: Sendable {
         if let loop = state.loop { return loop }
         let wasWaiting = state.waiting != nil
         state.waiting = nil
-        guard !order.roster.rows.isEmpty else { return nil }
+        guard !order.targetSet.rows.isEmpty else { return nil }
         let loop = ProbeLoop(settings) { [self] newest in
             let now = SystemClock.moment().monotonic
             self.state.withLock { $0.fitness = (newest.isFit, now) }

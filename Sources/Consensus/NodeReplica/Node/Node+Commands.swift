@@ -113,11 +113,11 @@ extension Node {
         let asker = Commands.Asker.member(sender, request)
         guard published.status.role == .leader else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
         var command: OperatorRequest.Command = request.command
-        if case .changeRoster(.windows(let plans, _)) = command { command = .changeRoster(.windows(plans, of: sender)) }
-        if case .changeRoster(.offer(let digest, let node)) = command, let list = ownList.content, list.digest == digest {
-            command = .changeRoster(.file(list, of: node, name: member.name))
+        if case .changeTargetSet(.windows(let plans, _)) = command { command = .changeTargetSet(.windows(plans, of: sender)) }
+        if case .changeTargetSet(.offer(let digest, let node)) = command, let list = ownList.content, list.digest == digest {
+            command = .changeTargetSet(.file(list, of: node, name: member.name))
         }
-        if case .changeRoster(.apply(let list, _)) = command, list.size > Commands.longListBytes {
+        if case .changeTargetSet(.apply(let list, _)) = command, list.size > Commands.longListBytes {
             return decide(command, for: asker, within: Commands.longListBudget)
         }
         decide(command, for: asker, within: Commands.forwardedBudget)
@@ -129,9 +129,9 @@ extension Node {
         _ command: OperatorRequest.Command, to leader: NodeID, for asker: Commands.Asker, within budget: Duration
     ) {
         // Refuse here, because a leader of an older version would ignore the command, and the outcome would be unknown.
-        if case .changeRoster(let change) = command, let refusal = published.view.levelRefusal(of: change) {
+        if case .changeTargetSet(let change) = command, let refusal = published.view.levelRefusal(of: change) {
             let words = OperatorWords(membership: published.status.membership)
-            return answer(asker, words.outcome(.rosterRefused(refusal), of: command))
+            return answer(asker, words.outcome(.targetSetRefused(refusal), of: command))
         }
         guard commands.forwarded.count < Commands.maximumRequests else { return answer(asker, .unavailable(OperatorWords.tooMany)) }
         guard published.peers[leader]?.isUp == true else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
@@ -221,15 +221,15 @@ extension OperatorRequest.Command {
         switch self {
         case .changeMembership(let change): .changeMembership(change, ticket: ticket)
         case .transferLeadership(let target): .transferLeadership(target, ticket: ticket)
-        case .changeRoster(let command): .changeRoster(command, ticket: ticket)
+        case .changeTargetSet(let command): .changeTargetSet(command, ticket: ticket)
         }
     }
 
     /// The maintenance that this command starts, or nil for any other command.
     fileprivate var maintenance: Membership.Maintenance? {
         switch self {
-        case .changeMembership(.maintain(_, let maintenance)), .changeRoster(.maintain(_, let maintenance)): maintenance
-        case .changeMembership, .transferLeadership, .changeRoster: nil
+        case .changeMembership(.maintain(_, let maintenance)), .changeTargetSet(.maintain(_, let maintenance)): maintenance
+        case .changeMembership, .transferLeadership, .changeTargetSet: nil
         }
     }
 }

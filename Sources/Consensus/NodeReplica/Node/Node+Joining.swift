@@ -109,7 +109,7 @@ extension Node {
         case .membershipRefused(let refusal):
             let reason = OperatorWords(membership: membership).reason(refusal, request.name, at: request.address)
             refuse(request, of: sender, reason, retry: ![.tooManyVoters, .tooManyMembers].contains(refusal))
-        case .leadershipLost, .transferred, .transferRefused, .transferFailed, .unchanged, .rosterRefused, .ended, nil: break
+        case .leadershipLost, .transferred, .transferRefused, .transferFailed, .unchanged, .targetSetRefused, .ended, nil: break
         }
     }
 

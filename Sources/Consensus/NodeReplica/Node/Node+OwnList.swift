@@ -11,10 +11,11 @@ struct OwnList: Equatable, Sendable {
     /// The list that the files contain, or nil if the node has no target files.
     private(set) var content: TargetList?
     private(set) var formerReadings: [ListDigest] = []
-    /// The value of `--watch.protect`. If it is set, this node does not send its list while the list is stale (`Roster.isStale`). The check
-    /// is made here and not on the leader, so that it works under a leader of any version, and the cluster never records the stale list.
+    /// The value of `--watch.protect`. If it is set, this node does not send its list while the list is stale (`TargetSet.isStale`). The
+    /// check is made here and not on the leader, so that it works under a leader of any version, and the cluster never records the stale
+    /// list.
     var isProtected: Bool = false
-    /// Whether the node has logged why it does not send the current list (see `Node.heldList` and `Roster.supersedes`).
+    /// Whether the node has logged why it does not send the current list (see `Node.heldList` and `TargetSet.supersedes`).
     var isHoldLogged: Bool = false
     /// Whether a command about this list is in flight.
     var isBeingSent = false
@@ -83,11 +84,11 @@ extension Node {
     /// This node's list while `--watch.protect` holds it back.
     public var heldList: TargetList? {
         guard ownList.isProtected, published.caughtUp, let content = ownList.content, !isOwnListSuperseded else { return nil }
-        return published.view.roster.isStale(content.digest, of: own.id) ? content : nil
+        return published.view.targetSet.isStale(content.digest, of: own.id) ? content : nil
     }
 
     private var isOwnListSuperseded: Bool {
-        ownList.content.map { published.view.roster.supersedes($0.digest, formerReadings: ownList.formerReadings, of: own.id) } ?? false
+        ownList.content.map { published.view.targetSet.supersedes($0.digest, formerReadings: ownList.formerReadings, of: own.id) } ?? false
     }
 
     /// Whether a majority of the voters has applied entries that this node has not, judging by the digest in the leader's heartbeats. If
@@ -97,7 +98,7 @@ extension Node {
     /// Whether telling the leader of this node's list would change nothing.
     private var isOwnListKnown: Bool {
         guard let digest = ownList.content?.digest else { return true }
-        guard let known = published.view.roster.files[own.id], known.checksum == digest.checksum else { return false }
+        guard let known = published.view.targetSet.files[own.id], known.checksum == digest.checksum else { return false }
         // If this node's view was loaded from a 0.2.0 snapshot, `known` has no SHA-256, although the leader's view may have one. In that
         // case, the list counts as known once the leader has confirmed its digest.
         if known == digest || (known.sha256 == nil && ownList.confirmed == digest) { return true }
@@ -124,8 +125,8 @@ extension Node {
         // then see that the list needs a newer version, and refuses the command without sending it.
         let offers: Bool =
             !isNeeded && !ownList.awaitsUpgrade && leader != own.id && published.view.member(leader, hasLevel: FeatureLevel.decisions)
-        let command: RosterCommand = offers ? .offer(content.digest, of: own.id) : .file(content, of: own.id, name: own.name)
-        begin(.changeRoster(command), for: .ownList, within: OwnList.budget)
+        let command: TargetSetCommand = offers ? .offer(content.digest, of: own.id) : .file(content, of: own.id, name: own.name)
+        begin(.changeTargetSet(command), for: .ownList, within: OwnList.budget)
     }
 
     private mutating func logHold() {
@@ -172,7 +173,7 @@ extension Node {
     mutating func explainOwnList() {
         guard ownList.isNews, let content = ownList.content, isOwnListKnown else { return }
         ownList.isNews = false
-        guard published.view.roster.list?.digest.differs(from: content.digest) ?? true else { return }
+        guard published.view.targetSet.list?.digest.differs(from: content.digest) ?? true else { return }
         emit(
             .tell(
                 .warning,
@@ -186,11 +187,11 @@ extension Node {
     mutating func watchTargets() {
         let voters = published.view.membership?.voters ?? []
         let turn = voters.firstIndex(of: own.id)
-        let roster = turn == nil ? Roster() : published.view.roster
-        var order = WatchOrder(roster: roster, turn: turn ?? 0, places: max(1, voters.count))
-        order.maintained = published.view.clusterTime.map(roster.targetsInMaintenance) ?? []
-        order.members = roster.hasNamedProbers ? published.view.membership : nil
-        guard !order.roster.rows.isEmpty || !watchOrder.roster.rows.isEmpty else { return }
+        let targetSet = turn == nil ? TargetSet() : published.view.targetSet
+        var order = WatchOrder(targetSet: targetSet, turn: turn ?? 0, places: max(1, voters.count))
+        order.maintained = published.view.clusterTime.map(targetSet.targetsInMaintenance) ?? []
+        order.members = targetSet.hasNamedProbers ? published.view.membership : nil
+        guard !order.targetSet.rows.isEmpty || !watchOrder.targetSet.rows.isEmpty else { return }
         if !order.isSame(as: watchOrder) { emit(.watch(order)) }
         // Keep the newest order even if it is equivalent, because arrays that share their storage compare in constant time.
         watchOrder = order

@@ -57,7 +57,7 @@ extension Node {
     mutating func send(_ report: SourceReport, flaw: String?, ofSourceAt position: Int) {
         ownSources[position].failure = report.failure
         if let flaw { return pollAnswered(position, .refused(OperatorWords.reason(.unreadable(flaw)))) }
-        begin(.changeRoster(.poll(report)), for: .ownSource(position), within: OwnList.budget)
+        begin(.changeTargetSet(.poll(report)), for: .ownSource(position), within: OwnList.budget)
     }
 
     mutating func pollAnswered(_ position: Int, _ outcome: OperatorOutcome) {

@@ -30,8 +30,8 @@ extension Node {
     mutating func passTurn(after command: OperatorRequest.Command, of member: NodeID, _ outcome: OperatorOutcome) {
         if outcome.code == .listNeeded { return giveTurn(to: member, for: OwnList.budget) }
         switch command {
-        case .changeRoster(.offer), .changeRoster(.file): if uploader == member { uploadTurn = nil }
-        case .changeRoster, .changeMembership, .transferLeadership: break
+        case .changeTargetSet(.offer), .changeTargetSet(.file): if uploader == member { uploadTurn = nil }
+        case .changeTargetSet, .changeMembership, .transferLeadership: break
         }
     }
 

@@ -35,7 +35,7 @@ public struct Node: Sendable {
     /// The member whose turn it is to upload a long list, according to the leader's last heartbeat.
     var toldUploader: NodeID?
     /// The targets that the prober was last told to probe.
-    var watchOrder = WatchOrder(roster: Roster(), turn: 0, places: 1)
+    var watchOrder = WatchOrder(targetSet: TargetSet(), turn: 0, places: 1)
     var wantedProbes: ProbeWishes = ProbeWishes()
     /// The state that was last published to readers.
     public private(set) var published: ReplicaSnapshot
@@ -251,7 +251,7 @@ public struct Node: Sendable {
             if case .forked = fact { emit(.keepReplacedHistory) }
         case .transition(let transition): tell(transition)
         case .unwatched(let gap): emit(.unwatched(gap))
-        case .rosterEvent(let event): emit(.rosterEvent(event))
+        case .targetSetEvent(let event): emit(.targetSetEvent(event))
         case .stopAnnounced: emit(.stopAnnounced)
         case .transferRefused(let refusal): cannotHandOver(refusal)
         case .answerRequest(let ticket, let outcome): finish(ticket, outcome)
@@ -276,7 +276,7 @@ public struct Node: Sendable {
             endRestart()
         }
         if admission.joining?.learn(applied: new.view.membership) == true { introduce() }
-        let isStricter = neighbours.demand(new.view.roster.requiredLevel)
+        let isStricter = neighbours.demand(new.view.targetSet.requiredLevel)
         if isNews || isStricter, replica.membership != nil { refreshPeers() }
         if !timers.isSet(.tellOwnList) || isAwaitedUpgradeDone { tellOwnList() }
         reportPolls()

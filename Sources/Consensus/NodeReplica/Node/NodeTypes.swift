@@ -79,7 +79,7 @@ public enum NodeInput: Sendable {
     /// The newest report of this node's prober about the targets.
     case targetsObserved(TargetReport)
     /// The target list in this node's own files. It is passed in again whenever the files have changed, or are interpreted differently (see
-    /// `Roster.supersedes`).
+    /// `TargetSet.supersedes`).
     case ownList(TargetList, formerReadings: [ListDigest] = [])
     /// This node has polled a source of targets. Handed in after every poll, also when nothing has changed.
     case polled(SourcePoll)
@@ -158,7 +158,7 @@ public enum NodeEffect: Equatable, Sendable {
     /// The cluster had no view for a while. Entries that are replayed after a start do not cause this effect.
     case unwatched(Unwatched)
     /// An event concerning targets. Entries that are replayed after a start do not cause this effect.
-    case rosterEvent(RosterEvent)
+    case targetSetEvent(TargetSetEvent)
     /// A line for the log.
     case tell(Urgency, String)
     /// The nodes' views differ, and no majority shows which one is right.
@@ -179,7 +179,7 @@ public enum NodeEffect: Equatable, Sendable {
 /// The targets that this node is to probe, as one of several probers.
 public struct WatchOrder: Equatable, Sendable {
     /// The target set. It is empty if this node is not a voter.
-    public let roster: Roster
+    public let targetSet: TargetSet
     /// The position of this node among the voters.
     public let turn: Int
     public let places: Int
@@ -191,18 +191,21 @@ public struct WatchOrder: Equatable, Sendable {
     /// Which of the targets this node probes, and which other probers share them.
     ///
     /// - Complexity: O(targets × log targets)
-    public var share: ProberShare { members.map { ProberShare(of: $0.voters[turn], in: roster, members: $0) } ?? ProberShare() }
+    public var share: ProberShare { members.map { ProberShare(of: $0.voters[turn], in: targetSet, members: $0) } ?? ProberShare() }
 
     /// Whether both orders have the same targets with the same timing, settings and maintenance. Target IDs are never reused, so the last
     /// ID and the number of targets identify the set.
     func isSame(as other: WatchOrder) -> Bool {
-        guard (roster.lastID, roster.rows.count, turn, places) == (other.roster.lastID, other.roster.rows.count, other.turn, other.places)
+        guard
+            (targetSet.lastID, targetSet.rows.count, turn, places) == (
+                other.targetSet.lastID, other.targetSet.rows.count, other.turn, other.places
+            )
         else { return false }
         guard maintained == other.maintained, members?.voters == other.members?.voters,
-            roster.hasWaitingChecks == other.roster.hasWaitingChecks
+            targetSet.hasWaitingChecks == other.targetSet.hasWaitingChecks
         else { return false }
-        return roster.targets == other.roster.targets
-            || roster.targets.elementsEqual(other.roster.targets) {
+        return targetSet.targets == other.targetSet.targets
+            || targetSet.targets.elementsEqual(other.targetSet.targets) {
                 $0.intervalMilliseconds == $1.intervalMilliseconds && $0.timeoutMilliseconds == $1.timeoutMilliseconds
                     && $0.labels.lazy.filter(\.isSetting).elementsEqual($1.labels.lazy.filter(\.isSetting))
             }

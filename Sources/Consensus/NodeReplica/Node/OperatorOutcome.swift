@@ -6,7 +6,7 @@ public import WireFormat
 public enum OperatorOutcome: Equatable, Sendable {
     /// The command has succeeded, and was committed at this index. The index is nil if no entry was needed.
     case done(LogIndex?)
-    /// A `RosterCommand.end` has succeeded. The summary says which maintenance it has ended.
+    /// A `TargetSetCommand.end` has succeeded. The summary says which maintenance it has ended.
     case ended(LogIndex?, MaintenanceEnding.Summary)
     /// The command was refused for the given reason. Nothing has changed, except that a failed transfer of leadership may have caused an
     /// election.
@@ -26,7 +26,7 @@ public enum OperatorOutcome: Equatable, Sendable {
 }
 
 extension OperatorOutcome {
-    public init(_ refusal: RosterRefusal) {
+    public init(_ refusal: TargetSetRefusal) {
         let reason: String = OperatorWords.reason(refusal)
         switch refusal {
         case .notLeader, .tooMany: self = .unavailable(reason)
@@ -82,7 +82,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .committed(let index): return .done(index)
         case .ended(let index, let summary): return .ended(index, summary)
         case .transferred, .joined, .unchanged: return .done(nil)
-        case .rosterRefused(let refusal): return OperatorOutcome(refusal)
+        case .targetSetRefused(let refusal): return OperatorOutcome(refusal)
         case .membershipRefused(.notLeader), .transferRefused(.notLeader): return .unavailable(OperatorWords.noLeader)
         case .membershipRefused(let refusal):
             if case .changeMembership(.replace(let old, let new)) = command { return .refused(reason(refusal, replacing: old, by: new)) }
@@ -146,7 +146,7 @@ public struct OperatorWords: Equatable, Sendable {
         }
     }
 
-    public static func reason(_ refusal: RosterRefusal) -> String {
+    public static func reason(_ refusal: TargetSetRefusal) -> String {
         switch refusal {
         case .notLeader: OperatorWords.noLeader
         case .tooMany: OperatorWords.tooMany
@@ -205,12 +205,13 @@ public struct OperatorWords: Equatable, Sendable {
         case .changeMembership(.promote(let node)), .changeMembership(.demote(let node)), .changeMembership(.remove(let node)),
             .changeMembership(.relocate(let node, _, _)), .changeMembership(.maintain(let node, _)):
             name(of: node)
-        case .changeRoster(.maintain(let targets, _)): targets.count == 1 ? targets[0] : "a group of \(targets.count) targets"
-        case .changeRoster(.apply), .changeRoster(.file), .changeRoster(.offer): "the target list"
-        case .changeRoster(.poll(let report)): report.source
-        case .changeRoster(.dropSource(let name)): name
-        case .changeRoster(.plan), .changeRoster(.cancel), .changeRoster(.windows), .changeRoster(.end): "the planned maintenance"
-        case .changeRoster(.notice): "the notice"
+        case .changeTargetSet(.maintain(let targets, _)): targets.count == 1 ? targets[0] : "a group of \(targets.count) targets"
+        case .changeTargetSet(.apply), .changeTargetSet(.file), .changeTargetSet(.offer): "the target list"
+        case .changeTargetSet(.poll(let report)): report.source
+        case .changeTargetSet(.dropSource(let name)): name
+        case .changeTargetSet(.plan), .changeTargetSet(.cancel), .changeTargetSet(.windows), .changeTargetSet(.end):
+            "the planned maintenance"
+        case .changeTargetSet(.notice): "the notice"
         }
     }
 
@@ -219,7 +220,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .changeMembership(.add(let member)), .changeMembership(.replace(_, let member)): member.address
         case .changeMembership(.relocate(_, let address, _)): address
         case .changeMembership(.promote), .changeMembership(.demote), .changeMembership(.remove), .changeMembership(.maintain),
-            .transferLeadership, .changeRoster:
+            .transferLeadership, .changeTargetSet:
             nil
         }
     }

@@ -12,7 +12,7 @@ public struct EffectMark: Equatable, Sendable {
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
         case write = 1
         case send, setDeadline, answerProof, publish, probe, connect, log, transition, stopAnnounced, transferRefused, answerRequest
-        case encodeSnapshot, removed, divergenceSuspected, diverged, unwatched, rosterEvent, run
+        case encodeSnapshot, removed, divergenceSuspected, diverged, unwatched, targetSetEvent, run
 
         public init(_ effect: ReplicaEffect) {
             switch effect {
@@ -34,7 +34,7 @@ public struct EffectMark: Equatable, Sendable {
             case .divergenceSuspected: self = .divergenceSuspected
             case .diverged: self = .diverged
             case .unwatched: self = .unwatched
-            case .rosterEvent: self = .rosterEvent
+            case .targetSetEvent: self = .targetSetEvent
             }
         }
     }
@@ -79,7 +79,7 @@ struct EffectMarker: Sendable {
             sum.add(viewSum(request.view, at: request.position))
         case .run(let job): sum.add(UInt64(job.kind.rawValue))
         case .answerProof(_, .failed), .log, .transition, .stopAnnounced, .transferRefused, .answerRequest, .removed, .divergenceSuspected,
-            .diverged, .unwatched, .rosterEvent:
+            .diverged, .unwatched, .targetSetEvent:
             // These effects are small or rare, so the checksum of their description is cheap enough.
             sum.add(text: "\(effect)")
         }

@@ -8,14 +8,14 @@ extension ReplicaConfiguration {
         for limit in raft.limits.inOrder { bytes.add(signed: Int64(limit)) }
         // The recording format has a fourth duration here, which readers ignore. So write a constant.
         for duration in [observer.downAfter, observer.tickInterval, observer.refusalDelay, .seconds(2)] { bytes.add(duration) }
-        for duration in [rounds.interval, rounds.minimumSpacing, rounds.reportFreshness, roster.interval] { bytes.add(duration) }
+        for duration in [rounds.interval, rounds.minimumSpacing, rounds.reportFreshness, targetSet.interval] { bytes.add(duration) }
         for number in [verdict.upAfterMilliseconds, verdict.flapLimit, verdict.flapWindowMilliseconds] { bytes.add(UInt64(number)) }
     }
 
     func with(probeTimeout: Duration?, second: Duration = .seconds(1)) throws(RecordingProblem) -> ReplicaConfiguration {
         do {
-            let timing = try RosterTiming(interval: roster.interval, timeout: probeTimeout, second: second)
-            return ReplicaConfiguration(raft: raft, observer: observer, rounds: rounds, verdict: verdict, roster: timing)
+            let timing = try TargetSetTiming(interval: targetSet.interval, timeout: probeTimeout, second: second)
+            return ReplicaConfiguration(raft: raft, observer: observer, rounds: rounds, verdict: verdict, targetSet: timing)
         } catch {
             throw .malformed("configuration: \(error)")
         }
@@ -42,7 +42,7 @@ extension ReplicaConfiguration {
                 rounds: try RoundPlanner.Configuration(
                     interval: planning[0], minimumSpacing: planning[1], reportFreshness: planning[2]),
                 verdict: VerdictSettings(upAfterMilliseconds: judging[0], flapLimit: judging[1], flapWindowMilliseconds: judging[2]),
-                roster: try RosterTiming(interval: planning[3]))
+                targetSet: try TargetSetTiming(interval: planning[3]))
         } catch {
             throw RecordingProblem.malformed("configuration: \(error)")
         }

@@ -25,7 +25,7 @@ public enum RecordedInput: Sendable {
 
     /// Roughly how many bytes the input occupies in memory. `FlightRecorder` uses it to limit its queue of unwritten inputs.
     public var approximateBytes: Int {
-        if case .input(.changeRoster(let command, _)) = self { return 256 + (command.list?.size ?? 0) }
+        if case .input(.changeTargetSet(let command, _)) = self { return 256 + (command.list?.size ?? 0) }
         guard case .input(.received(let message, _, _)) = self else { return 256 }
         switch message.body {
         case .append(let request): return request.entries.reduce(256) { $0 + $1.size }
@@ -41,7 +41,7 @@ public enum RecordedInput: Sendable {
         case start = 1
         case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, proofRequested, proofAbandoned, bootstrap
         case changeMembership, join, transferLeadership, requestAbandoned, snapshotEncoded, stopping, heldBack, released
-        case targetsObserved, changeRoster, receiving, finished, slept, leaderAbandoned, greeted, said
+        case targetsObserved, changeTargetSet, receiving, finished, slept, leaderAbandoned, greeted, said
     }
 
     func write(to bytes: inout RecordingBytes) {
@@ -123,9 +123,9 @@ public enum RecordedInput: Sendable {
         case .targetsObserved(let report):
             bytes.add(byte: Kind.targetsObserved.rawValue)
             bytes.add(AttachmentCoding.encode(HealthAttachment(targets: report)))
-        case .changeRoster(let command, let ticket):
-            write(.changeRoster, ticket, to: &bytes)
-            bytes.add(encoded(.changeRoster(command)))
+        case .changeTargetSet(let command, let ticket):
+            write(.changeTargetSet, ticket, to: &bytes)
+            bytes.add(encoded(.changeTargetSet(command)))
         }
     }
 
@@ -194,10 +194,12 @@ public enum RecordedInput: Sendable {
         case .targetsObserved:
             guard let report = try RecordedInput.attachment(&cursor, "targets").targets else { throw .malformed("targets") }
             self = .input(.targetsObserved(report))
-        case .changeRoster:
+        case .changeTargetSet:
             let ticket = try cursor.number("ticket")
-            guard case .changeRoster(let command) = try RecordedInput.command(&cursor) else { throw .malformed("change of the target set") }
-            self = .input(.changeRoster(command, ticket: ticket))
+            guard case .changeTargetSet(let command) = try RecordedInput.command(&cursor) else {
+                throw .malformed("change of the target set")
+            }
+            self = .input(.changeTargetSet(command, ticket: ticket))
         }
     }
 

@@ -42,8 +42,8 @@ public struct RecordingHead: Equatable, Sendable {
         configuration.write(to: &bytes)
         recovered.write(to: &bytes)
         // The following fields come last, so that older recordings without them stay readable.
-        bytes.add(configuration.roster.timeout ?? .zero)
-        bytes.add(configuration.roster.second)
+        bytes.add(configuration.targetSet.timeout ?? .zero)
+        bytes.add(configuration.targetSet.second)
         bytes.add(signed: Int64(configuration.inlineTargets))
         for hold in [
             configuration.holds.usualMilliseconds, configuration.holds.stoppedMilliseconds, configuration.holds.intervalMilliseconds,

@@ -52,7 +52,7 @@ public struct Delivery: Sendable {
             healing: HealingDocument? = nil
         ) {
             self.healing = healing
-            (lastRound, identifiesOutages, targets) = (lastView.wallTime, lastView.identifiesOutages, lastView.roster.targets)
+            (lastRound, identifiesOutages, targets) = (lastView.wallTime, lastView.identifiesOutages, lastView.targetSet.targets)
             (self.sender, self.isLeader, self.hasView, self.unreachedWithoutView) = (sender, isLeader, hasView, unreachedWithoutView)
         }
     }

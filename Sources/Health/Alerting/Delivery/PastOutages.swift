@@ -83,9 +83,9 @@ struct PastOutages: Sendable {
         }
         let pages: [Page] = closed.compactMap { one in
             guard let page = one.details.page else { return nil }
-            let position: Int? = view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: one.owner)))
+            let position: Int? = view.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: one.owner)))
             let (target, title): (Target, String) =
-                position.map { (view.roster.targets[$0], rules.annotator.titles[$0]) } ?? (page.subject, page.subject.name)
+                position.map { (view.targetSet.targets[$0], rules.annotator.titles[$0]) } ?? (page.subject, page.subject.name)
             return Page(
                 alert: sender.serverDown(target, title, one.details, page), postedAt: page.dueAt,
                 earlyEnd: earlyEnd(in: one.details.incident, closedAt: one.closedAt))

@@ -15,7 +15,7 @@ public struct SilenceScope: Sendable {
 
     /// Creates the scope of some targets, or of a member.
     public init(_ names: [String], in view: ClusterHealthView) {
-        let (sorted, targets): ([String], [Target]) = (names.distinct, view.roster.targets)
+        let (sorted, targets): ([String], [Target]) = (names.distinct, view.targetSet.targets)
         (self.names, alertName) = (sorted, nil)
         isAllTargets = !targets.isEmpty && targets.allSatisfy { sorted.position(of: $0.name) != nil }
         pagedNames = targets.indices.compactMap { position in

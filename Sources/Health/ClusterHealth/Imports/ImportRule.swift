@@ -5,12 +5,12 @@ import RaftCore
 /// An imported target cannot take the name of a member or of a target from the files. If several sources list a target, the source with the
 /// lowest `TargetSource.slot` sets the target's labels and timing. Otherwise two sources that disagree would rewrite it at every poll.
 struct ImportRule {
-    private let roster: Roster
+    private let targetSet: TargetSet
     private let memberNames: [String]
     private let bit: UInt8
     private let byName: [Int]
 
-    /// How a listed target relates to the target set. Each `Int` is the position of the existing target in the roster.
+    /// How a listed target relates to the target set. Each `Int` is the position of the existing target in the target set.
     enum Finding: Equatable {
         case new
         case known(Int, isUpdate: Bool)
@@ -22,18 +22,18 @@ struct ImportRule {
     }
 
     /// - Parameter bit: the source's `TargetSource.bit`, or 0 if the source has no slot yet.
-    init(_ roster: Roster, members: Membership?, bit: UInt8) {
-        self.roster = roster
+    init(_ targetSet: TargetSet, members: Membership?, bit: UInt8) {
+        self.targetSet = targetSet
         self.bit = bit
         memberNames = members?.members.map(\.name) ?? []
-        byName = roster.positionsByName
+        byName = targetSet.positionsByName
     }
 
     func finding(for target: Target) -> Finding {
         if memberNames.contains(target.name) { return .nameTaken }
-        guard let found = byName.position(of: target.name, by: { roster.targets[$0].name }) else { return .new }
+        guard let found = byName.position(of: target.name, by: { targetSet.targets[$0].name }) else { return .new }
         let position = byName[found]
-        let (known, row) = (roster.targets[position], roster.rows[position])
+        let (known, row) = (targetSet.targets[position], targetSet.rows[position])
         guard row.isImported else { return known.hasSameProbe(as: target) ? .inFiles : .nameTaken }
         let others = row.listing.current & ~bit
         guard known.hasSameProbe(as: target) else { return others == 0 ? .replaces(position) : .nameTaken }

@@ -29,11 +29,11 @@ public struct SourcePlanner: Equatable, Sendable {
     ///   reaches the source.
     public mutating func admits(_ report: SourceReport, view: ClusterHealthView, at now: MonotonicInstant) -> Bool {
         polls.removeAll {
-            ($0.source, $0.node) == (report.source, report.node) || view.roster.source(named: $0.source) == nil
+            ($0.source, $0.node) == (report.source, report.node) || view.targetSet.source(named: $0.source) == nil
                 || !view.rows.contains($0.node)
         }
         polls.append(Poll(source: report.source, node: report.node, succeeded: report.failure == nil, at: now))
-        guard let source = view.roster.source(named: report.source), !source.isStale else { return true }
+        guard let source = view.targetSet.source(named: report.source), !source.isStale else { return true }
         let validity = source.interval * 3 / 2
         let known = polls.filter { $0.source == source.name }
         var reaching = known.filter { $0.succeeded && now < $0.at + validity }.map(\.node)
@@ -42,12 +42,12 @@ public struct SourcePlanner: Equatable, Sendable {
     }
 
     /// A change that marks a source as stale because no node has polled it for three intervals. Nil if there is no such source.
-    public func plan(_ roster: Roster, at now: MonotonicInstant, wallTime: WallTime) -> RosterChange? {
-        for var source in roster.sources where !source.isStale {
+    public func plan(_ targetSet: TargetSet, at now: MonotonicInstant, wallTime: WallTime) -> TargetSetChange? {
+        for var source in targetSet.sources where !source.isStale {
             let last = polls.last { $0.source == source.name }?.at ?? leadingSince
             guard now >= last + max(source.interval * 3, SourcePlanner.shortestSilence) else { continue }
             (source.failure, source.since) = ("no node polls it", wallTime)
-            var change = RosterChange()
+            var change = TargetSetChange()
             change.source = source
             return change
         }

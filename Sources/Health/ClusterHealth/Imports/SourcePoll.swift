@@ -53,22 +53,22 @@ public struct SourceReport: Equatable, Sendable {
     }
 
     /// - Complexity: O(n log n)
-    public init(_ poll: SourcePoll, by node: NodeID, roster: Roster, members: Membership?) {
+    public init(_ poll: SourcePoll, by node: NodeID, targetSet: TargetSet, members: Membership?) {
         self.init(source: poll.source, node: node, intervalMilliseconds: UInt32(clamping: poll.interval.wholeNanoseconds / 1_000_000))
         switch poll.result {
         case .failed(let reason): failure = reason.printableASCII(limit: SourceReport.maximumFailureBytes)
         case .listed(let list) where list.targets.isEmpty: failure = "it lists no targets to import"
         case .listed(let list) where !list.isWithinLimits:
             failure = "its list exceeds \(TargetList.maximumTargets) targets or \(TargetList.maximumBytes) bytes of text"
-        case .listed(let list): compare(list, with: roster, members)
+        case .listed(let list): compare(list, with: targetSet, members)
         }
         if poll.isPartial { (missing, missingWithJob) = ([], []) }
     }
 
-    private mutating func compare(_ list: TargetList, with roster: Roster, _ members: Membership?) {
-        let bit = roster.source(named: source)?.bit ?? 0
-        let rule = ImportRule(roster, members: members, bit: bit)
-        var isListed = roster.rows.map { _ in false }
+    private mutating func compare(_ list: TargetList, with targetSet: TargetSet, _ members: Membership?) {
+        let bit = targetSet.source(named: source)?.bit ?? 0
+        let rule = ImportRule(targetSet, members: members, bit: bit)
+        var isListed = targetSet.rows.map { _ in false }
         var changed: [Target] = []
         for var target in list.targets {
             var finding = rule.finding(for: target)
@@ -85,15 +85,15 @@ public struct SourceReport: Equatable, Sendable {
                 changed.append(target)
             case .known(let position, let isUpdate):
                 isListed[position] = true
-                if isUpdate || roster.rows[position].listing.current & bit == 0 { changed.append(target) }
+                if isUpdate || targetSet.rows[position].listing.current & bit == 0 { changed.append(target) }
             }
         }
         listed = TargetList(changed)
-        let absent = roster.rows.indices.filter { !isListed[$0] && roster.rows[$0].listing.sources & bit != 0 }
+        let absent = targetSet.rows.indices.filter { !isListed[$0] && targetSet.rows[$0].listing.sources & bit != 0 }
         let jobs = absent.isEmpty ? [] : list.targets.map(\.source).sorted()
         for position in absent {
-            let id = roster.rows[position].id
-            if jobs.position(of: roster.targets[position].source) == nil { missingWithJob.append(id) } else { missing.append(id) }
+            let id = targetSet.rows[position].id
+            if jobs.position(of: targetSet.targets[position].source) == nil { missingWithJob.append(id) } else { missing.append(id) }
         }
     }
 }

@@ -63,7 +63,7 @@ public struct TargetListing: Equatable, Sendable {
     var current: UInt8 { missingSince == nil ? sources : 0 }
 }
 
-extension Roster {
+extension TargetSet {
     /// How many targets the source lists (`listed`), and how many it has stopped listing but are not yet removed (`missing`).
     ///
     /// - Complexity: O(targets)

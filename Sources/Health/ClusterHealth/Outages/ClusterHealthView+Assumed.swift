@@ -11,7 +11,7 @@ extension ClusterHealthView {
     /// - Parameter holds: this node's alert delays. They are used only while the history keeps no outage details.
     public func closedPagesOfTargets(holds: PageHolds) -> [ClosedPage] {
         guard let ledger = uptime?.targets, !keepsOutageDetails else { return uptime?.targets.closedPages ?? [] }
-        return zip(roster.rows, roster.targets).compactMap {
+        return zip(targetSet.rows, targetSet.targets).compactMap {
             assumedPage(UInt64($0.id.rawValue), in: ledger, $1, closedAt: $0.since, holds)
         }
     }

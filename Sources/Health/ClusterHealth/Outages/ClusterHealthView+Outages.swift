@@ -6,7 +6,7 @@ extension ClusterHealthView {
 
     /// The open outage of a target, or nil. An outage stays open if the down target enters maintenance or has no data.
     public func outage(ofTargetAt position: Int) -> Outage.Details? {
-        let row: TargetRow = roster.rows[position]
+        let row: TargetRow = targetSet.rows[position]
         guard row.isUp != true else { return nil }
         let id: UInt64 = UInt64(row.id.rawValue)
         guard !keepsOutageDetails else { return uptime?.targets.track(of: id)?.details }
@@ -22,7 +22,7 @@ extension ClusterHealthView {
 
     /// The latest outages of a target, newest first.
     public func outages(ofTargetAt position: Int) -> [Outage] {
-        uptime?.targets.outages(of: UInt64(roster.rows[position].id.rawValue)) ?? []
+        uptime?.targets.outages(of: UInt64(targetSet.rows[position].id.rawValue)) ?? []
     }
 
     /// Whether an outage of the target has ended after `time`. Also true if the view has no uptime history to rule that out.
@@ -55,20 +55,21 @@ extension ClusterHealthView {
             || uptime?.targets.hasWaitingPages(restsOnProbes: outages.restsOnProbes) == true
         var open: OpenOutages = decidesTargets ? OpenOutages(undecided: self) : OpenOutages(membersOf: self)
         let paged: Int = open.targets.count { $0.details.page != nil }
-        if round.roster?.change?.changesTargets == true { open.followEdit(of: roster, wall: round.wallTime) }
-        open.decide(self, outages.holds, outages.appliesOwnHolds ? roster.ownHolds : OwnHolds([]), restsOnProbes: outages.restsOnProbes)
+        if round.targetSet?.change?.changesTargets == true { open.followEdit(of: targetSet, wall: round.wallTime) }
+        open.decide(self, outages.holds, outages.appliesOwnHolds ? targetSet.ownHolds : OwnHolds([]), restsOnProbes: outages.restsOnProbes)
         store(open)
         let alerting: [OpenOutages.Item] = open.targets.filter { $0.details.page != nil }
         guard haveTargetsChanged || alerting.count != paged else { return }
         let mass: MassFailure? =
-            alerting.isEmpty ? nil : MassFailure(RosterOverview(roster, at: time), alerting: alerting, after: uptime?.massFailure?.incident)
+            alerting.isEmpty
+            ? nil : MassFailure(TargetSetOverview(targetSet, at: time), alerting: alerting, after: uptime?.massFailure?.incident)
         uptime?.record(mass, at: time)
     }
 
     private mutating func store(_ open: OpenOutages) {
         guard let time = clusterTime else { return }
         for (id, details) in open.members { uptime?.nodes.set(details, of: id.rawValue, at: time) }
-        for item in open.targets { uptime?.targets.set(item.details, of: UInt64(roster.rows[item.position].id.rawValue), at: time) }
+        for item in open.targets { uptime?.targets.set(item.details, of: UInt64(targetSet.rows[item.position].id.rawValue), at: time) }
     }
 }
 

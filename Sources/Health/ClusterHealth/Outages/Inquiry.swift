@@ -42,26 +42,26 @@ extension ClusterHealthView {
         guard let ledger = uptime?.targets, let time = clusterTime else { return [] }
         var latest: [ClusterTime?] = []
         func want(_ position: Int, at askedAt: ClusterTime) {
-            if latest.isEmpty { latest = roster.rows.map { _ in nil } }
+            if latest.isEmpty { latest = targetSet.rows.map { _ in nil } }
             latest[position] = max(latest[position] ?? askedAt, askedAt)
         }
         let repeated: ClusterTime = ClusterTime(milliseconds: time.milliseconds - time.milliseconds % Self.repeatMilliseconds)
         for index in ledger.open {
             guard let details = ledger.tracks[index].details, details.isBehind || details.awaitsProbes,
-                let position = roster.position(of: TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id)))
+                let position = targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id)))
             else { continue }
             if let inquiry = details.inquiry {
-                for asked in roster.subjects(of: inquiry, at: position) { want(asked, at: inquiry.askedAt) }
+                for asked in targetSet.subjects(of: inquiry, at: position) { want(asked, at: inquiry.askedAt) }
             }
-            guard details.isBehind, let parent = roster.dependencies.parent(of: position) else { continue }
+            guard details.isBehind, let parent = targetSet.dependencies.parent(of: position) else { continue }
             // Skip a parent whose own parent is down, because a host behind a dead gateway cannot respond.
-            if roster.dependencies.parent(of: parent).map(roster.isDown(at:)) != true { want(parent, at: repeated) }
+            if targetSet.dependencies.parent(of: parent).map(targetSet.isDown(at:)) != true { want(parent, at: repeated) }
         }
-        return zip(roster.rows, latest).compactMap { row, time in time.map { WantedProbe(target: row.id, askedAt: $0) } }
+        return zip(targetSet.rows, latest).compactMap { row, time in time.map { WantedProbe(target: row.id, askedAt: $0) } }
     }
 }
 
-extension Roster {
+extension TargetSet {
     /// The positions of the targets to probe for `inquiry`, which belongs to the outage of the target at `position`.
     func subjects(of inquiry: Inquiry, at position: Int) -> [Int] {
         inquiry.subject == .ancestors ? dependencies.ancestors(of: position) : [position]

@@ -15,23 +15,23 @@ public struct MassFailure: Equatable, Sendable {
 }
 
 extension MassFailure {
-    /// Returns nil unless an alert fires and most targets are down. While the roster is blind, a firing alert is enough to continue the
+    /// Returns nil unless an alert fires and most targets are down. While the target set is blind, a firing alert is enough to continue the
     /// current mass failure.
     ///
     /// - Parameters:
     ///   - alerting: the outages whose alerts fire.
     ///   - former: the incident of the current mass failure, or nil if there is none.
     /// - Complexity: O(targets)
-    public init?(_ overview: RosterOverview, alerting: [OpenOutages.Item], after former: WallTime?) {
-        let rows: [TargetRow] = overview.roster.rows
+    public init?(_ overview: TargetSetOverview, alerting: [OpenOutages.Item], after former: WallTime?) {
+        let rows: [TargetRow] = overview.targetSet.rows
         guard let latestAlert = alerting.map(\.details.since).max() else { return nil }
         var incidents: [WallTime?] = rows.indices.map { overview.states[$0] == .down ? rows[$0].incident : nil }
         for item in alerting { incidents[item.position] = item.details.incident }
         let latest: WallTime = incidents.compactMap(\.self).max() ?? latestAlert
         let unknown: Int = overview.unknown(among: alerting)
         if let former {
-            guard overview.roster.isBlind || overview.isMostDown(alerting: alerting) else { return nil }
-            let areAllLost: Bool = !overview.roster.isBlind && overview.count(.up) + overview.count(.flapping) == 0
+            guard overview.targetSet.isBlind || overview.isMostDown(alerting: alerting) else { return nil }
+            let areAllLost: Bool = !overview.targetSet.isBlind && overview.count(.up) + overview.count(.flapping) == 0
             incident = areAllLost ? max(former, latest) : former
         } else {
             // An edit of the list can leave nearly all targets without a verdict. `isMost` must count those targets too, or the few
@@ -44,11 +44,11 @@ extension MassFailure {
             incident = latest
         }
         (down, all) = (overview.count(.down) + unknown, rows.count - overview.count(.maintenance))
-        isCritical = alerting.contains { overview.roster.targets[$0.position].isCritical }
+        isCritical = alerting.contains { overview.targetSet.targets[$0.position].isCritical }
     }
 }
 
-extension RosterOverview {
+extension TargetSetOverview {
     /// Whether most targets are down. A target without data counts as down while its alert fires.
     func isMostDown(alerting: [OpenOutages.Item]) -> Bool {
         let unknown: Int = unknown(among: alerting)

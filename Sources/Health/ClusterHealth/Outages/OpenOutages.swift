@@ -4,12 +4,12 @@ public import RaftCore
 ///
 ///     for item in OpenOutages(view, holds: holds).targets where item.details.page != nil { … }
 public struct OpenOutages: Equatable, Sendable {
-    /// The outages of targets, sorted by position in the roster.
+    /// The outages of targets, sorted by position in the target set.
     public private(set) var targets: [Item] = []
     public private(set) var members: NodeMap<Outage.Details> = NodeMap()
 
     public struct Item: Equatable, Sendable {
-        /// The target's position in the roster.
+        /// The target's position in the target set.
         public let position: Int
         public var details: Outage.Details
     }
@@ -26,13 +26,13 @@ public struct OpenOutages: Equatable, Sendable {
     public init(undecided view: ClusterHealthView) {
         self.init(membersOf: view)
         guard view.keepsOutageDetails, let ledger = view.uptime?.targets else {
-            targets = view.roster.rows.indices.compactMap { position in
+            targets = view.targetSet.rows.indices.compactMap { position in
                 view.outage(ofTargetAt: position).map { Item(position: position, details: $0) }
             }
             return
         }
         targets = ledger.open.compactMap { index in
-            let position: Int? = view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id)))
+            let position: Int? = view.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id)))
             return position.flatMap { position in ledger.tracks[index].details.map { Item(position: position, details: $0) } }
         }
     }
@@ -68,11 +68,12 @@ public struct OpenOutages: Equatable, Sendable {
             members[id] = outage
         }
         var isMost: Bool?
-        for index in parentsFirst(in: view.roster) {
+        for index in parentsFirst(in: view.targetSet) {
             let item: Item = targets[index]
             var outage: Outage.Details = item.details
-            decide(&outage, situation(of: item, in: view, rule, ownHolds), of: view.roster.targets[item.position]) {
-                isMost = isMost ?? RosterOverview(view.roster, at: time).isMostDown(alerting: targets.filter { $0.details.page != nil })
+            decide(&outage, situation(of: item, in: view, rule, ownHolds), of: view.targetSet.targets[item.position]) {
+                isMost =
+                    isMost ?? TargetSetOverview(view.targetSet, at: time).isMostDown(alerting: targets.filter { $0.details.page != nil })
                 // Choose the value of the alert's label `since`. In a mass failure, it is the incident's start. But if the target has
                 // recovered and failed again within the incident, use the new outage's start, so that the second alert differs from the
                 // first.
@@ -87,14 +88,15 @@ public struct OpenOutages: Equatable, Sendable {
     /// taken that name.
     ///
     /// - Complexity: O(targets × log renamed)
-    mutating func followEdit(of roster: Roster, wall: WallTime) {
+    mutating func followEdit(of targetSet: TargetSet, wall: WallTime) {
         let formerNames: [String] = targets.compactMap { item in
-            item.details.page.flatMap { $0.subject.name == roster.targets[item.position].name ? nil : $0.subject.name }
+            item.details.page.flatMap { $0.subject.name == targetSet.targets[item.position].name ? nil : $0.subject.name }
         }.sorted()
-        let taken: [String] = formerNames.isEmpty ? [] : roster.targets.map(\.name).filter { formerNames.position(of: $0) != nil }.sorted()
+        let taken: [String] =
+            formerNames.isEmpty ? [] : targetSet.targets.map(\.name).filter { formerNames.position(of: $0) != nil }.sorted()
         for index in targets.indices {
             guard var page = targets[index].details.page else { continue }
-            let (target, former): (Target, Target) = (roster.targets[targets[index].position], page.subject)
+            let (target, former): (Target, Target) = (targetSet.targets[targets[index].position], page.subject)
             if taken.position(of: former.name) != nil { page.subject.name = target.name }
             if target.routingLabels != former.routingLabels {
                 page.subject.labels = (target.routingLabels + former.labels.filter(\.isSetting)).sorted { $0.name < $1.name }
@@ -105,19 +107,19 @@ public struct OpenOutages: Equatable, Sendable {
     }
 
     private func situation(of item: Item, in view: ClusterHealthView, _ rule: PageRule, _ ownHolds: OwnHolds) -> PageRule.Situation {
-        let roster: Roster = view.roster
+        let targetSet: TargetSet = view.targetSet
         let time: ClusterTime = rule.time
-        let row: TargetRow = roster.rows[item.position]
+        let row: TargetRow = targetSet.rows[item.position]
         var situation: PageRule.Situation = PageRule.Situation(
-            isInMaintenance: roster.maintenance(of: row.id, at: time) != nil, hasData: roster.isDown(at: item.position),
-            isFlapping: row.isFlapping(at: time), intervalMilliseconds: roster.targets[item.position].intervalMilliseconds,
+            isInMaintenance: targetSet.maintenance(of: row.id, at: time) != nil, hasData: targetSet.isDown(at: item.position),
+            isFlapping: row.isFlapping(at: time), intervalMilliseconds: targetSet.targets[item.position].intervalMilliseconds,
             ownHoldMilliseconds: ownHolds.milliseconds(at: item.position))
-        if let twin = item.details.twin.flatMap({ roster.position(of: TargetID(UInt32(truncatingIfNeeded: $0))) }) {
+        if let twin = item.details.twin.flatMap({ targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: $0))) }) {
             situation.doesTwinAlert =
-                roster.targets[twin].hasSameProbe(as: roster.targets[item.position])
-                && details(at: twin)?.page?.subject.routingLabels == roster.targets[item.position].routingLabels
+                targetSet.targets[twin].hasSameProbe(as: targetSet.targets[item.position])
+                && details(at: twin)?.page?.subject.routingLabels == targetSet.targets[item.position].routingLabels
         }
-        situation.parent = parent(of: item, in: roster, rule, ownHolds)
+        situation.parent = parent(of: item, in: targetSet, rule, ownHolds)
         if item.details.followsMaintenance, situation.parent.isDown, let ledger = view.uptime?.targets {
             situation.wasLatelyInMaintenance =
                 ledger.totals(of: UInt64(row.id.rawValue), last: Int64(PageRule.warningMilliseconds)).maintenance > 0
@@ -126,6 +128,6 @@ public struct OpenOutages: Equatable, Sendable {
     }
 }
 
-extension Roster {
+extension TargetSet {
     func isDown(at position: Int) -> Bool { !isBlind && !rows[position].hasNoData && rows[position].isUp == false }
 }

@@ -10,17 +10,17 @@ extension OutageRound {
     ///
     /// - Parameter ready: the reports of the voters that have probe results.
     mutating func weigh(_ ready: [TargetReport], after view: ClusterHealthView, all: ProberSet, at time: ClusterTime) {
-        let roster: Roster = view.roster
+        let targetSet: TargetSet = view.targetSet
         func isMost(at position: Int, _ agrees: (TargetReport, TargetException?) -> Bool) -> Bool {
-            let id: TargetID = roster.rows[position].id
-            let set: ProberSet = roster.proberNames(at: position).map { ProberSet(names: $0, in: view.membership) } ?? all
+            let id: TargetID = targetSet.rows[position].id
+            let set: ProberSet = targetSet.proberNames(at: position).map { ProberSet(names: $0, in: view.membership) } ?? all
             let voting: [TargetReport] = ready.filter { $0.covers(id) }
             return voting.count { agrees($0, $0.exception(for: id)) } >= set.needed(voting: voting.count)
         }
         /// Whether most probers have probed the target since `askedAt`, with results that agree with its state in the view. If the results
         /// disagree, a new verdict is about to follow.
         func isConfirmed(at position: Int, since askedAt: ClusterTime) -> Bool {
-            let row: TargetRow = roster.rows[position]
+            let row: TargetRow = targetSet.rows[position]
             return isMost(at: position) { report, exception in
                 guard let answer = report.answers.position(of: row.id, by: \.target), report.answers[answer].askedAt >= askedAt else {
                     return false
@@ -38,14 +38,14 @@ extension OutageRound {
             }
         }
         for item in OpenOutages(undecided: view).targets where item.details.page == nil {
-            let id: TargetID = roster.rows[item.position].id
+            let id: TargetID = targetSet.rows[item.position].id
             if let inquiry = item.details.inquiry,
-                roster.subjects(of: inquiry, at: item.position).allSatisfy({ isConfirmed(at: $0, since: inquiry.askedAt) })
+                targetSet.subjects(of: inquiry, at: item.position).allSatisfy({ isConfirmed(at: $0, since: inquiry.askedAt) })
             {
                 answered.append(id)
             }
-            guard item.details.isBehind, let parent = roster.dependencies.parent(of: item.position) else { continue }
-            let from: UInt64 = roster.rows[parent].since.milliseconds &+ Self.independenceMilliseconds
+            guard item.details.isBehind, let parent = targetSet.dependencies.parent(of: item.position) else { continue }
+            let from: UInt64 = targetSet.rows[parent].since.milliseconds &+ Self.independenceMilliseconds
             if from < item.details.verdictAt.milliseconds, hasWorked(at: item.position, from: from, until: item.details.verdictAt) {
                 independent.append(id)
             }

@@ -1,15 +1,15 @@
 import RaftCore
 
 extension HealthRound {
-    /// Adds the leader's `OutageRound` to this round. Call this after `roster` is set.
+    /// Adds the leader's `OutageRound` to this round. Call this after `targetSet` is set.
     ///
     /// If a member is downgraded to version 0.6.0, that version's page rule applies again, and a page that has been waiting for a parent
-    /// may become due. The old rule examines such pages only in a round that has a `RosterRound`, so this method adds an empty
-    /// `RosterRound` if needed.
+    /// may become due. The old rule examines such pages only in a round that has a `TargetSetRound`, so this method adds an empty
+    /// `TargetSetRound` if needed.
     public mutating func planOutages(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport]) {
         outages = OutageRound(after: view, holds: holds, reports: reports, at: clusterTime)
-        guard roster == nil, outages?.restsOnProbes == false, let ledger = view.uptime?.targets else { return }
-        if ledger.open.contains(where: { ledger.tracks[$0].details?.isBehind == true }) { roster = RosterRound() }
+        guard targetSet == nil, outages?.restsOnProbes == false, let ledger = view.uptime?.targets else { return }
+        if ledger.open.contains(where: { ledger.tracks[$0].details?.isBehind == true }) { targetSet = TargetSetRound() }
     }
 }
 
@@ -29,15 +29,15 @@ extension OutageRound {
         self.init(holds: holds)
         restsOnProbes = view.member(below: FeatureLevel.waits) == nil
         appliesOwnHolds = view.appliesOwnHolds
-        guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.roster.isBlind else { return }
+        guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.targetSet.isBlind else { return }
         let all: ProberSet = ProberSet(names: nil, in: view.membership)
         let ready: [TargetReport] = reports.filter { $0.isReady && all.voters.contains($0.observer) }
         if restsOnProbes { weigh(ready, after: view, all: all, at: time) }
         let now: Int64 = ledger.timeline.now + Int64(clamping: time.millisecondsSince(view.clusterTime ?? time)).packable
         for index in ledger.open where notes.count < Self.maximumNotes && ledger.tracks[index].isDown {
             let id: TargetID = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
-            guard let details = ledger.tracks[index].details, let position = view.roster.position(of: id) else { continue }
-            let set: ProberSet = view.roster.proberNames(at: position).map { ProberSet(names: $0, in: view.membership) } ?? all
+            guard let details = ledger.tracks[index].details, let position = view.targetSet.position(of: id) else { continue }
+            let set: ProberSet = view.targetSet.proberNames(at: position).map { ProberSet(names: $0, in: view.membership) } ?? all
             guard let sight = Sight(of: id, details, in: ready, set) else { continue }
             let isNews: Bool =
                 switch sight {

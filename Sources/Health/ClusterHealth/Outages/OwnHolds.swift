@@ -42,6 +42,6 @@ extension ClusterHealthView {
     /// Whether the label `quorum_alert_for` has an effect. The leader writes this into its next `OutageRound`.
     public var appliesOwnHolds: Bool { member(below: FeatureLevel.ownHolds) == nil }
 
-    /// The holds of `Roster.ownHolds`, or none while a member is too old for them.
-    public var activeOwnHolds: OwnHolds { appliesOwnHolds ? roster.ownHolds : OwnHolds([]) }
+    /// The holds of `TargetSet.ownHolds`, or none while a member is too old for them.
+    public var activeOwnHolds: OwnHolds { appliesOwnHolds ? targetSet.ownHolds : OwnHolds([]) }
 }

@@ -50,11 +50,11 @@ extension ClusterHealthView {
         return ledger.open.compactMap { index in
             let id = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
             guard let details = ledger.tracks[index].details, details.page == nil, !details.isCovered, details.wait != .maintenance,
-                let position = roster.position(of: id)
+                let position = targetSet.position(of: id)
             else { return nil }
             let situation = PageRule.Situation(
-                isInMaintenance: false, hasData: true, isFlapping: roster.rows[position].isFlapping(at: later),
-                intervalMilliseconds: roster.targets[position].intervalMilliseconds,
+                isInMaintenance: false, hasData: true, isFlapping: targetSet.rows[position].isFlapping(at: later),
+                intervalMilliseconds: targetSet.targets[position].intervalMilliseconds,
                 ownHoldMilliseconds: ownHolds.milliseconds(at: position))
             return rule.mayPageWithoutNewProbe(details, situation) ? id : nil
         }

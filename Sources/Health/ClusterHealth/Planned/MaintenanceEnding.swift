@@ -24,25 +24,28 @@ public struct MaintenanceEnding: Equatable, Sendable {
 
     /// - Parameter onlyPlans: the flag `--planned`, which cancels only plans that have not begun.
     public init(
-        of subject: MaintenancePlan.Subject, onlyPlans: Bool, in roster: Roster, members: Membership?, at time: ClusterTime
-    ) throws(RosterRefusal) {
-        let all: [MaintenancePlan] = roster.schedule.plans.filter { !$0.isRecurring && $0.start < $0.end && $0.subject.isSame(as: subject) }
+        of subject: MaintenancePlan.Subject, onlyPlans: Bool, in targetSet: TargetSet, members: Membership?, at time: ClusterTime
+    ) throws(TargetSetRefusal) {
+        let all: [MaintenancePlan] = targetSet.schedule.plans.filter {
+            !$0.isRecurring && $0.start < $0.end && $0.subject.isSame(as: subject)
+        }
         let (waiting, running): ([MaintenancePlan], [MaintenancePlan]) = (all.filter { $0.given == nil }, all.filter { $0.given != nil })
-        let chosen: [Int] = roster.targets.indices.filter { subject.covers(roster.targets[$0]) }
+        let chosen: [Int] = targetSet.targets.indices.filter { subject.covers(targetSet.targets[$0]) }
         let named: Membership.Member? = members?.members.first { subject == .member($0.id) }
         // Check the time, because a member's maintenance stays in the Raft configuration after it has expired.
         let isHeld: Bool =
             named?.maintenance.map { $0.holds(at: time) || all.isEmpty }
-            ?? chosen.contains { roster.maintenance(of: roster.rows[$0].id, at: time) != nil }
+            ?? chosen.contains { targetSet.maintenance(of: targetSet.rows[$0].id, at: time) != nil }
         if isHeld, !onlyPlans {
-            targets = chosen.map { roster.targets[$0].name }
+            targets = chosen.map { targetSet.targets[$0].name }
             member = running.contains { $0.given == named?.maintenance } ? nil : named?.id
             // If the command names one target, do not cancel the running plans. They may also cover another target that had this name
             // before it was renamed.
             if case .target = subject { cancelled = [] } else { cancelled = running }
             let wasPlanned: Bool =
                 !running.isEmpty
-                || roster.schedule.plans.contains { plan in plan.given != nil && chosen.contains { plan.includes(roster.targets[$0]) } }
+                || targetSet.schedule.plans.contains { plan in plan.given != nil && chosen.contains { plan.includes(targetSet.targets[$0]) }
+                }
             summary = .released(count: UInt32(max(1, chosen.count)), wasPlanned: wasPlanned, next: waiting.first?.start)
         } else if let first = running.first, !onlyPlans {
             cancelled = running
@@ -51,7 +54,7 @@ public struct MaintenanceEnding: Equatable, Sendable {
             cancelled = waiting
             summary = .cancelled(count: UInt32(waiting.count), first: first.start)
         } else {
-            throw onlyPlans ? .noPlanWaiting : .notInMaintenance(named?.name ?? chosen.first.map { roster.targets[$0].name } ?? "it")
+            throw onlyPlans ? .noPlanWaiting : .notInMaintenance(named?.name ?? chosen.first.map { targetSet.targets[$0].name } ?? "it")
         }
     }
 }

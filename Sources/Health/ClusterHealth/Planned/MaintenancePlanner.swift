@@ -11,7 +11,7 @@ public struct MaintenancePlanner: Equatable, Sendable {
 
     /// What the leader must propose.
     public enum Step: Equatable, Sendable {
-        case roster(RosterChange)
+        case targetSet(TargetSetChange)
         /// Changes a member's maintenance, which is part of the Raft configuration. The member's plan is updated in a later step.
         case membership(MembershipChange)
     }
@@ -32,7 +32,7 @@ public struct MaintenancePlanner: Equatable, Sendable {
     /// - Parameter view: the view, with every entry of the log applied.
     /// - Returns: nil if the view already matches the plans.
     public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> Step? {
-        let schedule: MaintenanceSchedule = view.roster.schedule
+        let schedule: MaintenanceSchedule = view.targetSet.schedule
         guard !schedule.plans.isEmpty || !schedule.exemptions.isEmpty else { return nil }
         let distance: Int64 = wall.milliseconds &- Int64(truncatingIfNeeded: time.milliseconds)
         let slack: UInt64 = (MaintenancePlan.marginMilliseconds - MaintenancePlan.toleranceMilliseconds) / 2
@@ -40,16 +40,17 @@ public struct MaintenancePlanner: Equatable, Sendable {
         rest = nil
         if let step = Self.step(view, time: time, wall: wall) { return step }
         let times: [WallTime] = schedule.plans.map { $0.given == nil ? $0.start : $0.end }
-        let all: [Membership.Maintenance?] = view.roster.maintained.map(\.maintenance) + (view.membership?.members ?? []).map(\.maintenance)
+        let all: [Membership.Maintenance?] =
+            view.targetSet.maintained.map(\.maintenance) + (view.membership?.members ?? []).map(\.maintenance)
         let expiry: UInt64? = all.compactMap { $0?.endMilliseconds }.filter { $0 > time.milliseconds }.min()
         rest = Rest(wall: times.min() ?? wall, milliseconds: expiry ?? .max, distance: distance)
         return nil
     }
 
     private static func step(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> Step? {
-        let (roster, members): (Roster, [Membership.Member]) = (view.roster, view.membership?.members ?? [])
-        let given: [Membership.Maintenance] = roster.schedule.plans.compactMap(\.given)
-        var after: MaintenanceSchedule = roster.schedule
+        let (targetSet, members): (TargetSet, [Membership.Member]) = (view.targetSet, view.membership?.members ?? [])
+        let given: [Membership.Maintenance] = targetSet.schedule.plans.compactMap(\.given)
+        var after: MaintenanceSchedule = targetSet.schedule
         after.plans = after.plans.compactMap { advance($0, in: view, time: time, wall: wall) }
         let running: [MaintenancePlan] = after.plans.filter { $0.given != nil }.sorted { $0.end > $1.end }
         after.exemptions.removeAll { exemption in !running.contains { $0.start <= exemption.start } }
@@ -61,20 +62,20 @@ public struct MaintenancePlanner: Equatable, Sendable {
             return .membership(.maintain(member.id, own.first))
         }
 
-        var change: RosterChange = RosterChange()
-        change.schedule = after == roster.schedule ? nil : after
-        guard !running.isEmpty || !given.isEmpty else { return change.schedule.map { _ in .roster(change) } }
-        change.maintained = zip(roster.rows, roster.targets).compactMap { row, target in
-            let current: Membership.Maintenance? = roster.maintenance(of: row.id, at: time)
+        var change: TargetSetChange = TargetSetChange()
+        change.schedule = after == targetSet.schedule ? nil : after
+        guard !running.isEmpty || !given.isEmpty else { return change.schedule.map { _ in .targetSet(change) } }
+        change.maintained = zip(targetSet.rows, targetSet.targets).compactMap { row, target in
+            let current: Membership.Maintenance? = targetSet.maintenance(of: row.id, at: time)
             guard current.map(given.contains) ?? true else { return nil }
             let (exemption, key): (WallTime?, UInt64) = (after.exemption(of: target), NameKey.of(target.name))
             let next: Membership.Maintenance? = running.first { plan in
                 if let exemption, plan.start <= exemption { return false }
                 return plan.includes(target, key: key)
             }?.given
-            return next == current ? nil : RosterChange.Maintained(target: row.id, maintenance: next)
+            return next == current ? nil : TargetSetChange.Maintained(target: row.id, maintenance: next)
         }
-        return change == RosterChange() ? nil : .roster(change)
+        return change == TargetSetChange() ? nil : .targetSet(change)
     }
 
     /// The plan, updated to the current time. Nil if the plan is over.
@@ -92,7 +93,7 @@ public struct MaintenancePlanner: Equatable, Sendable {
         } else if !plan.isRecurring, plan.given == nil {
             // If the plan names one target, choose that name even if no such target is in the list when the plan starts.
             let names: [String] =
-                if case .target(let name) = plan.subject { [name] } else { view.roster.targets.filter(plan.covers).map(\.name) }
+                if case .target(let name) = plan.subject { [name] } else { view.targetSet.targets.filter(plan.covers).map(\.name) }
             next.chosen = NameKey.all(of: names)
         }
         return next

@@ -37,7 +37,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     public var upcoming: [MaintenancePlan] { plans.filter { $0.given == nil && $0.start < $0.end } }
 
     /// The schedule with an operator's plan added. The plan replaces a waiting plan with the same subject and start.
-    func adding(_ plan: MaintenancePlan, at wall: WallTime) throws(RosterRefusal) -> MaintenanceSchedule {
+    func adding(_ plan: MaintenancePlan, at wall: WallTime) throws(TargetSetRefusal) -> MaintenanceSchedule {
         guard wall < plan.end else { throw .planIsOver }
         let others: [MaintenancePlan] = plans.filter {
             $0.isRecurring || $0.given != nil || $0.start != plan.start || !$0.subject.isSame(as: plan.subject)
@@ -47,7 +47,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     }
 
     /// The schedule without the operator's plans in `cancelled`. If a plan has begun since the caller saw it as waiting, that plan stays.
-    func cancelling(_ cancelled: [MaintenancePlan]) throws(RosterRefusal) -> MaintenanceSchedule {
+    func cancelling(_ cancelled: [MaintenancePlan]) throws(TargetSetRefusal) -> MaintenanceSchedule {
         let left: MaintenanceSchedule = withdrawing { plan in
             !plan.isRecurring && cancelled.contains { $0.isSame(as: plan) && ($0.given != nil || plan.given == nil) }
         }

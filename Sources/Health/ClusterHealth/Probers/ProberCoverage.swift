@@ -14,7 +14,7 @@ public struct ProberCoverage: Equatable, Sendable {
     public let troubled: [String]
     /// The minimum number of probers that must agree on a verdict.
     public let fewest: Int
-    /// Whether too few probers are left for a verdict. The targets are then unknown, or will be after `RosterTiming.blindAfter`.
+    /// Whether too few probers are left for a verdict. The targets are then unknown, or will be after `TargetSetTiming.blindAfter`.
     public let isLacking: Bool
 
     /// The names of the probers that are unavailable. Troubled probers count only while `isLacking` is true.
@@ -22,22 +22,23 @@ public struct ProberCoverage: Equatable, Sendable {
 }
 
 extension ClusterHealthView {
-    /// The coverage of each group in `Roster.proberGroups`. Empty if no target names its probers.
+    /// The coverage of each group in `TargetSet.proberGroups`. Empty if no target names its probers.
     ///
     /// - Complexity: O(groups × members), and O(targets) while a prober has trouble.
-    public var proberCoverage: [ProberCoverage] { roster.hasNamedProbers ? roster.proberGroups.map(coverage) : [] }
+    public var proberCoverage: [ProberCoverage] { targetSet.hasNamedProbers ? targetSet.proberGroups.map(coverage) : [] }
 
     /// The voters that probe a target.
-    public func probers(ofTargetAt position: Int) -> ProberSet { ProberSet(names: roster.proberNames(at: position), in: membership) }
+    public func probers(ofTargetAt position: Int) -> ProberSet { ProberSet(names: targetSet.proberNames(at: position), in: membership) }
 
     private func coverage(of group: ProberGroup) -> ProberCoverage {
         let set: ProberSet = ProberSet(names: group.names, in: membership)
         func names(where isWanted: (NodeID) -> Bool) -> [String] { set.voters.filter(isWanted).compactMap { rows[$0]?.name }.sorted() }
         let (present, down): ([String], [String]) = (names { rows[$0]?.isUp != false }, names { rows[$0]?.isUp == false })
-        let troubled: [String] = names { rows[$0]?.isUp != false && roster.warnings.probers[$0] != nil }
+        let troubled: [String] = names { rows[$0]?.isUp != false && targetSet.warnings.probers[$0] != nil }
         let isLacking: Bool =
             present.count < set.fewest
-            || (present.count - troubled.count < set.fewest && (roster.isBlind || group.positions.allSatisfy { roster.rows[$0].hasNoData }))
+            || (present.count - troubled.count < set.fewest
+                && (targetSet.isBlind || group.positions.allSatisfy { targetSet.rows[$0].hasNoData }))
         return ProberCoverage(
             group: group, present: present, down: down, absent: (group.names ?? []).filter { !present.contains($0) && !down.contains($0) },
             troubled: troubled, fewest: set.fewest, isLacking: isLacking)

@@ -2,11 +2,11 @@
 public struct ProberGroup: Equatable, Sendable {
     /// The names of the probers, sorted. Nil for the group that all voters probe.
     public let names: [String]?
-    /// The positions of the group's targets in the roster, ascending. There is at least one.
+    /// The positions of the group's targets in the target set, ascending. There is at least one.
     public let positions: [Int]
 }
 
-/// The targets of a roster, grouped by their probers. The groups are derived from the labels, so they are neither stored nor sent.
+/// The targets of a target set, grouped by their probers. The groups are derived from the labels, so they are neither stored nor sent.
 struct ProberGroups: Equatable, Sendable {
     /// The groups. The one that all voters probe comes first, and the others are sorted by their probers' names.
     private(set) var all: [ProberGroup] = []
@@ -59,12 +59,12 @@ extension Target {
         return words.isEmpty ? nil : words.indices.filter { $0 == 0 || words[$0 - 1] != words[$0] }.map { words[$0] }
     }
 
-    /// The probers that the target's label names, or nil for all voters. For a target in a roster, use `Roster.proberNames(at:)` instead,
-    /// because the label may not be in effect yet.
+    /// The probers that the target's label names, or nil for all voters. For a target in a target set, use `TargetSet.proberNames(at:)`
+    /// instead, because the label may not be in effect yet.
     public var proberNames: [String]? { labels.first { $0.name == Target.probersLabel }.flatMap { Target.proberNames(in: $0.value) } }
 }
 
-extension Roster {
+extension TargetSet {
     /// The targets, grouped by their probers. Every target is in exactly one group.
     public var proberGroups: [ProberGroup] { groupsByProbers.all }
 

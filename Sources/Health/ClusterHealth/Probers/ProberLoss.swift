@@ -44,8 +44,9 @@ extension ClusterHealthView {
     private func loss(_ coverage: ProberCoverage) -> ProberLoss? {
         guard coverage.isLacking, let names = coverage.group.names, let time = clusterTime else { return nil }
         let positions: [Int] = coverage.group.positions.filter { position in
-            let row: TargetRow = roster.rows[position]
-            return (roster.isBlind || row.hasNoData || row.isUp == nil) && !row.isMissing && roster.maintenance(of: row.id, at: time) == nil
+            let row: TargetRow = targetSet.rows[position]
+            return (targetSet.isBlind || row.hasNoData || row.isUp == nil) && !row.isMissing
+                && targetSet.maintenance(of: row.id, at: time) == nil
         }
         guard !positions.isEmpty else { return nil }
         var (reasons, unplanned): ([String], Int) = ([], 0)
@@ -61,6 +62,6 @@ extension ClusterHealthView {
 
     private func absence(of node: NodeID, _ row: MemberRow) -> String {
         if row.isUp == false { return row.state == .maintenance ? "down for maintenance" : "down" }
-        return roster.warnings.probers[node].flatMap { $0 == .notReady ? nil : $0.label } ?? "not ready"
+        return targetSet.warnings.probers[node].flatMap { $0 == .notReady ? nil : $0.label } ?? "not ready"
     }
 }

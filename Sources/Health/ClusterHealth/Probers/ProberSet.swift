@@ -15,7 +15,7 @@ public struct ProberSet: Equatable, Sendable {
     /// Whether this is the set of all voters, which probes the targets without `quorum_probers`. A label that names every voter gives the
     /// same set.
     public let isAll: Bool
-    /// The set's voters, as a bit mask like `RosterRound.fit`.
+    /// The set's voters, as a bit mask like `TargetSetRound.fit`.
     let bits: UInt8
 
     /// - Parameter names: the names of the probers, or nil for all voters.
@@ -47,7 +47,7 @@ public struct ProberSet: Equatable, Sendable {
     }
 }
 
-extension Roster {
+extension TargetSet {
     /// Each prober set that has targets, with the positions of those targets in ascending order. The set of all voters comes first.
     func proberSets(in members: Membership?) -> [(set: ProberSet, positions: [Int])] {
         var sets: [(set: ProberSet, positions: [Int])] = []

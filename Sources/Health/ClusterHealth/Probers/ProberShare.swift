@@ -19,9 +19,9 @@ public struct ProberShare: Equatable, Sendable {
     public init() {}
 
     /// - Complexity: O(targets × log targets)
-    public init(of voter: NodeID, in roster: Roster, members: Membership?) {
-        for (set, positions) in roster.proberSets(in: members) where !set.isAll {
-            let targets: [TargetID] = positions.map { roster.rows[$0].id }
+    public init(of voter: NodeID, in targetSet: TargetSet, members: Membership?) {
+        for (set, positions) in targetSet.proberSets(in: members) where !set.isAll {
+            let targets: [TargetID] = positions.map { targetSet.rows[$0].id }
             if let turn = set.voters.firstIndex(of: voter) {
                 parts.append(Part(set: set, turn: turn, targets: targets))
             } else {
@@ -31,10 +31,10 @@ public struct ProberShare: Equatable, Sendable {
         skipped.sort()
     }
 
-    /// The targets that the voter probes, sorted by ID. Their `Target.Check` labels are removed while `Roster.hasWaitingChecks` is true.
-    public func targets(of roster: Roster) -> [(TargetID, Target)] {
-        zip(roster.rows, roster.targets).compactMap { row, target in
-            skipped.position(of: row.id) == nil ? (row.id, roster.hasWaitingChecks ? target.withoutChecks : target) : nil
+    /// The targets that the voter probes, sorted by ID. Their `Target.Check` labels are removed while `TargetSet.hasWaitingChecks` is true.
+    public func targets(of targetSet: TargetSet) -> [(TargetID, Target)] {
+        zip(targetSet.rows, targetSet.targets).compactMap { row, target in
+            skipped.position(of: row.id) == nil ? (row.id, targetSet.hasWaitingChecks ? target.withoutChecks : target) : nil
         }
     }
 }

@@ -2,7 +2,7 @@ import RaftCore
 
 /// Identifies the content of a target list.
 public struct ListDigest: Hashable, Sendable {
-    /// A weak checksum of the list: two small edits can cancel each other out. This is the value that users see. `Roster.chain` includes
+    /// A weak checksum of the list: two small edits can cancel each other out. This is the value that users see. `TargetSet.chain` includes
     /// this checksum, and does not include `sha256`.
     public var checksum: UInt64
     /// The SHA-256 of the list. Nil if a node of version 0.2.0 has passed the digest on, because that version drops this field. So some

@@ -27,7 +27,7 @@ public struct ProberTiming: Equatable, Sendable {
     }
 
     /// - Parameter timeout: returns the timeout of a target's module, according to this prober's module file.
-    public init(_ defaults: RosterTiming, for targets: [Target], timeout: (Target) -> Duration?) {
+    public init(_ defaults: TargetSetTiming, for targets: [Target], timeout: (Target) -> Duration?) {
         self.init(interval: defaults.interval, timeout: defaults.timeout, urlInterval: defaults.urlInterval, modules: [])
         for target in targets where !target.module.isEmpty && modules.position(of: target.module, by: \.name) == nil {
             guard let timeout = timeout(target) else { continue }
@@ -37,7 +37,7 @@ public struct ProberTiming: Equatable, Sendable {
     }
 
     /// - Parameter defaults: the leader's own timing. This prober's intervals and timeout override it.
-    func timing(of target: Target, defaults: RosterTiming) -> TargetTiming {
+    func timing(of target: Target, defaults: TargetSetTiming) -> TargetTiming {
         let moduleTimeout = modules.position(of: target.module, by: \.name).map { modules[$0].timeout }
         return TargetTiming(
             of: target, moduleTimeout: moduleTimeout,

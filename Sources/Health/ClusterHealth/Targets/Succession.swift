@@ -5,29 +5,29 @@ import RaftCore
 /// Two targets are twins if they have the same address, kind of probe, module, hostname, probers and checks. The probers must match,
 /// because a private address may lead to different machines from different probers.
 ///
-/// A new target starts with its twin's history and maintenance. The twin must still be in the roster when the new target is added, but may
-/// be removed by that same change. If one change replaces a target by one with a new name, their checks may differ.
+/// A new target starts with its twin's history and maintenance. The twin must still be in the target set when the new target is added, but
+/// may be removed by that same change. If one change replaces a target by one with a new name, their checks may differ.
 struct Succession {
     /// Each new target that has a twin, sorted by the new target's ID.
     private var twins: [(new: TargetID, old: TargetID)] = []
     /// The removed targets that were in maintenance, sorted by ID.
-    private var leftInMaintenance: [RosterChange.Maintained] = []
+    private var leftInMaintenance: [TargetSetChange.Maintained] = []
     /// The ID and the `NameKey` of each removed target, sorted by ID.
     private var removed: [(id: TargetID, key: UInt64)] = []
 
     init() {}
 
-    /// - Parameter roster: the roster before the change.
+    /// - Parameter targetSet: the target set before the change.
     /// - Complexity: O(targets × log added)
-    init(_ roster: Roster, _ change: RosterChange, at time: ClusterTime) {
+    init(_ targetSet: TargetSet, _ change: TargetSetChange, at time: ClusterTime) {
         // Leave out maintenance that a plan has assigned. If the target returns while the plan still runs, the plan covers it again.
-        leftInMaintenance = roster.maintained.filter { item in
+        leftInMaintenance = targetSet.maintained.filter { item in
             change.removed.position(of: item.target) != nil && item.maintenance?.holds(at: time) == true
-                && !roster.schedule.plans.contains { $0.given == item.maintenance }
+                && !targetSet.schedule.plans.contains { $0.given == item.maintenance }
         }
-        removed = change.removed.compactMap { id in roster.position(of: id).map { (id, NameKey.of(roster.targets[$0].name)) } }
-        twins = zip(roster.ids(ofAdded: change), roster.twins(ofAdded: change)).compactMap { id, twin in
-            twin.map { (id, roster.rows[$0].id) }
+        removed = change.removed.compactMap { id in targetSet.position(of: id).map { (id, NameKey.of(targetSet.targets[$0].name)) } }
+        twins = zip(targetSet.ids(ofAdded: change), targetSet.twins(ofAdded: change)).compactMap { id, twin in
+            twin.map { (id, targetSet.rows[$0].id) }
         }
     }
 
@@ -41,9 +41,9 @@ struct Succession {
     }
 }
 
-extension Roster {
+extension TargetSet {
     /// How many targets `change` renames. To rename a target is to replace it by a twin (see `Succession`) with another name.
-    public func renames(in change: RosterChange) -> Int {
+    public func renames(in change: TargetSetChange) -> Int {
         let names = change.added.map(\.name).sorted()
         let gone = change.removed.compactMap(position(of:)).map { targets[$0] }
         let formerNames = gone.map(\.name).sorted()
@@ -58,17 +58,17 @@ extension Roster {
         }
     }
 
-    fileprivate func names(after change: RosterChange) -> [String] {
+    fileprivate func names(after change: TargetSetChange) -> [String] {
         zip(rows, targets).filter { change.removed.position(of: $0.0.id) == nil }.map(\.1.name) + change.added.map(\.name)
     }
 
-    fileprivate func ids(ofAdded change: RosterChange) -> [TargetID] {
+    fileprivate func ids(ofAdded change: TargetSetChange) -> [TargetID] {
         change.added.indices.map { TargetID(lastID.rawValue &+ UInt32($0 + 1)) }
     }
 
     /// For each added target, the position of its twin (see `Succession`), or nil. If there are several twins, the newest one that is being
     /// removed or is missing (`TargetRow.isMissing`) is chosen, and otherwise the oldest one.
-    fileprivate func twins(ofAdded change: RosterChange) -> [Int?] {
+    fileprivate func twins(ofAdded change: TargetSetChange) -> [Int?] {
         guard !change.added.isEmpty else { return [] }
         let added = ProbeIndex(change.added)
         var chosen = [Int?](repeating: nil, count: added.groupSizes.count)
@@ -99,11 +99,11 @@ extension ClusterHealthView {
     /// Adds to `change` the maintenance that targets inherit from a twin (see `Succession`), or from a removed target of the same name.
     ///
     /// The leader writes the inherited maintenance into the log entry, so that replicas of earlier versions reach the same view.
-    public func handOnMaintenance(in change: inout RosterChange, at time: ClusterTime) {
+    public func handOnMaintenance(in change: inout TargetSetChange, at time: ClusterTime) {
         var renames: [(former: String, new: String)] = []
         let leaving = change.removed.compactMap { id in
-            roster.maintenance(of: id, at: time).flatMap { maintenance in
-                roster.position(of: id).map { (roster.targets[$0], id, maintenance) }
+            targetSet.maintenance(of: id, at: time).flatMap { maintenance in
+                targetSet.position(of: id).map { (targetSet.targets[$0], id, maintenance) }
             }
         }
         if !leaving.isEmpty {
@@ -112,27 +112,28 @@ extension ClusterHealthView {
             for (target, id, maintenance) in leaving.reversed() {
                 if let group = index.group(of: target) { inherited[group] = (id, maintenance) }
             }
-            for (row, target) in zip(roster.rows, roster.targets) where change.removed.position(of: row.id) == nil {
+            for (row, target) in zip(targetSet.rows, targetSet.targets) where change.removed.position(of: row.id) == nil {
                 // Only a twin that is newer than the removed target inherits its maintenance.
                 guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id else { continue }
-                if let former = roster.position(of: heritage.from) { renames.append((roster.targets[former].name, target.name)) }
-                guard roster.maintenance(of: row.id, at: time) == nil else { continue }
-                change.maintained.append(RosterChange.Maintained(target: row.id, maintenance: heritage.maintenance))
+                if let former = targetSet.position(of: heritage.from) { renames.append((targetSet.targets[former].name, target.name)) }
+                guard targetSet.maintenance(of: row.id, at: time) == nil else { continue }
+                change.maintained.append(TargetSetChange.Maintained(target: row.id, maintenance: heritage.maintenance))
             }
         }
-        for ((position, id), twin) in zip(roster.ids(ofAdded: change).enumerated(), roster.twins(ofAdded: change)) {
-            if let twin { renames.append((roster.targets[twin].name, change.added[position].name)) }
+        for ((position, id), twin) in zip(targetSet.ids(ofAdded: change).enumerated(), targetSet.twins(ofAdded: change)) {
+            if let twin { renames.append((targetSet.targets[twin].name, change.added[position].name)) }
             let former: Membership.Maintenance? =
                 if let twin {
-                    roster.maintenance(of: roster.rows[twin].id, at: time)
+                    targetSet.maintenance(of: targetSet.rows[twin].id, at: time)
                 } else {
                     uptime?.targets.maintenance(ofDeparted: change.added[position].name)
                 }
             guard let maintenance = former, maintenance.holds(at: time) else { continue }
-            change.maintained.append(RosterChange.Maintained(target: id, maintenance: maintenance))
+            change.maintained.append(TargetSetChange.Maintained(target: id, maintenance: maintenance))
         }
-        let schedule: MaintenanceSchedule = (change.schedule ?? roster.schedule).following(renames, listed: roster.names(after: change))
-        if schedule != roster.schedule { change.schedule = schedule }
+        let schedule: MaintenanceSchedule = (change.schedule ?? targetSet.schedule).following(
+            renames, listed: targetSet.names(after: change))
+        if schedule != targetSet.schedule { change.schedule = schedule }
     }
 }
 

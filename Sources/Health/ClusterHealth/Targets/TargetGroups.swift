@@ -3,7 +3,7 @@ public struct TargetGroup: Equatable, Sendable {
     public var label: Target.Label
     /// How many targets of the group are in each state, indexed by the state's raw value.
     public fileprivate(set) var counts: [Int]
-    /// The roster position of the group's down target with the median failure time. That target's time and reason are shown for the group.
+    /// The position of the group's down target with the median failure time. That target's time and reason are shown for the group.
     public fileprivate(set) var typical: Int?
 
     fileprivate init(_ label: Target.Label) {
@@ -21,7 +21,7 @@ public struct TargetGroup: Equatable, Sendable {
     }
 }
 
-extension RosterOverview {
+extension TargetSetOverview {
     /// Groups the targets at `positions` by their value of the label `name`, worst group first. Targets without the label are left out.
     ///
     /// - Parameter fewest: the minimum size of a group. Smaller groups are left out.
@@ -51,7 +51,7 @@ extension RosterOverview {
     /// first.
     ///
     /// A group qualifies if at least half of its targets are down. It also qualifies if it contains at least a quarter of all down targets,
-    /// and its share of down targets is at least twice that of the whole roster.
+    /// and its share of down targets is at least twice that of the whole target set.
     ///
     /// - Complexity: O(targets) while any is down, otherwise O(1).
     public var explanation: [TargetGroup] { groups(in: .down, where: explains) }
@@ -64,15 +64,17 @@ extension RosterOverview {
     /// Finds the label that best summarises the targets in `state`, and returns the groups by that label. A display shows one line for a
     /// group instead of one for each target, and the best label is the one that saves the most lines.
     private func groups(in state: TargetState, where isWorthIt: (TargetGroup) -> Bool) -> [TargetGroup] {
-        guard count(state) >= RosterOverview.fewest else { return [] }
+        guard count(state) >= TargetSetOverview.fewest else { return [] }
         let affected = states.indices.filter { states[$0] == state }
         var names: [String] = []
         for position in affected {
-            for label in roster.targets[position].labels where !label.isSetting && !names.contains(label.name) { names.append(label.name) }
+            for label in targetSet.targets[position].labels where !label.isSetting && !names.contains(label.name) {
+                names.append(label.name)
+            }
         }
         var best: (weight: Double, groups: [TargetGroup]) = (0, [])
         for name in names.sorted() {
-            let suspects = groups(of: affected, by: name, fewest: RosterOverview.fewest)
+            let suspects = groups(of: affected, by: name, fewest: TargetSetOverview.fewest)
             guard !suspects.isEmpty else { continue }
             let groups = whole(suspects, madeOf: state).filter(isWorthIt)
             // The weight is the number of lines that the groups save. Each group's saving is multiplied by the fraction of its targets that
@@ -107,7 +109,7 @@ extension RosterOverview {
         }
     }
 
-    private func value(of name: String, at position: Int) -> String? { roster.targets[position].label(name) }
+    private func value(of name: String, at position: Int) -> String? { targetSet.targets[position].label(name) }
 
     /// The minimum size of a group. Two targets that are down may share a label by chance.
     private static let fewest = 3
@@ -132,7 +134,7 @@ extension RosterOverview {
     }
 
     private func typical(of positions: [Int]) -> Int? {
-        let down = positions.filter { states[$0] == .down }.sorted { roster.rows[$0].since < roster.rows[$1].since }
+        let down = positions.filter { states[$0] == .down }.sorted { targetSet.rows[$0].since < targetSet.rows[$1].since }
         return down.isEmpty ? nil : down[down.count / 2]
     }
 }

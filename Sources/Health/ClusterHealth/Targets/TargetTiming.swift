@@ -13,7 +13,7 @@ public struct TargetTiming: Equatable, Sendable {
     public var confirmation: Duration { pace / 2 }
 
     /// - Parameter moduleTimeout: the `timeout` in the module file. If the target has its own timeout too, the shorter one applies.
-    public init(of target: Target, moduleTimeout: Duration? = nil, defaults: RosterTiming) {
+    public init(of target: Target, moduleTimeout: Duration? = nil, defaults: TargetSetTiming) {
         let usual: Duration = defaults.urlInterval.flatMap { target.isURL ? $0 : nil } ?? defaults.interval
         interval = target.intervalMilliseconds == 0 ? usual : .milliseconds(target.intervalMilliseconds)
         pace = min(interval, defaults.longestPace)
@@ -33,13 +33,13 @@ public struct TargetTiming: Equatable, Sendable {
 extension Target {
     private static let urlSchemes: [String] = ["http://", "https://", "ws://", "wss://"]
 
-    /// Whether the target's address is a URL, so that `RosterTiming.urlInterval` applies. The module's definition is not consulted, because
-    /// the leader must compute the same interval as each prober, and their module files may differ.
+    /// Whether the target's address is a URL, so that `TargetSetTiming.urlInterval` applies. The module's definition is not consulted,
+    /// because the leader must compute the same interval as each prober, and their module files may differ.
     var isURL: Bool {
         module.isEmpty ? probe == .http : Target.urlSchemes.contains { address.utf8.starts(with: $0.utf8) { $0 | 0x20 == $1 } }
     }
 }
 
-extension RosterTiming {
+extension TargetSetTiming {
     var longestPace: Duration { second * 5 }
 }

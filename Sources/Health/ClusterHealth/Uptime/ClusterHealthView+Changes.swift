@@ -3,17 +3,17 @@ extension ClusterHealthView {
     /// and probe settings, whose history the new target inherits (see `Succession`).
     ///
     /// - Parameter old: the view before that entry.
-    /// - Returns: each new target's position in this view's roster, and its twin's position in the old roster.
+    /// - Returns: each new target's position in this view's target set, and its twin's position in the old target set.
     public func twins(since old: ClusterHealthView) -> [(new: Int, old: Int)] {
-        guard roster.lastID > old.roster.lastID, !old.roster.rows.isEmpty, let clusterTime else { return [] }
-        let added: [Int] = roster.rows.indices.filter { roster.rows[$0].id > old.roster.lastID }
-        var change: RosterChange = RosterChange()
-        change.added = added.map { roster.targets[$0] }
-        change.removed = old.roster.rows.map(\.id).filter { roster.position(of: $0) == nil }
-        let succession: Succession = Succession(old.roster, change, at: clusterTime)
+        guard targetSet.lastID > old.targetSet.lastID, !old.targetSet.rows.isEmpty, let clusterTime else { return [] }
+        let added: [Int] = targetSet.rows.indices.filter { targetSet.rows[$0].id > old.targetSet.lastID }
+        var change: TargetSetChange = TargetSetChange()
+        change.added = added.map { targetSet.targets[$0] }
+        change.removed = old.targetSet.rows.map(\.id).filter { targetSet.position(of: $0) == nil }
+        let succession: Succession = Succession(old.targetSet, change, at: clusterTime)
         return added.compactMap { position in
-            guard let twin = succession.twin(of: UInt64(roster.rows[position].id.rawValue)) else { return nil }
-            return old.roster.position(of: TargetID(UInt32(truncatingIfNeeded: twin))).map { (position, $0) }
+            guard let twin = succession.twin(of: UInt64(targetSet.rows[position].id.rawValue)) else { return nil }
+            return old.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: twin))).map { (position, $0) }
         }
     }
 }

@@ -25,7 +25,7 @@ extension ClusterHealthView {
         history.skip(wallTime.milliseconds &- (earlier.wallTime ?? wallTime).milliseconds)
         history.dropDetails()
         history.record(rows, at: clusterTime, wall: wallTime)
-        history.record(roster, Succession(), at: clusterTime, wall: wallTime)
+        history.record(targetSet, Succession(), at: clusterTime, wall: wallTime)
         uptime = history
         return true
     }
@@ -37,8 +37,8 @@ extension ClusterHealthView {
         let isNew = (round.uptime ?? (uptime == nil ? UptimeHistory() : nil)).map { offer($0) } ?? false
         if isNew { uptime?.installedAt = round.clusterTime }
         keepOutageDetails(round.outages?.holds)
-        if let clusterTime, let wallTime { uptime?.advance(to: round, from: clusterTime, wall: wallTime, isBlind: roster.isBlind) }
-        if round.unwatched != nil || round.roster?.isBlind != nil { uptime?.targets.breakRuns() }
+        if let clusterTime, let wallTime { uptime?.advance(to: round, from: clusterTime, wall: wallTime, isBlind: targetSet.isBlind) }
+        if round.unwatched != nil || round.targetSet?.isBlind != nil { uptime?.targets.breakRuns() }
         let time: ClusterTime = max(round.clusterTime, clusterTime ?? round.clusterTime)
         if let outages = round.outages { uptime?.take(outages, at: time) }
         return isNew
@@ -51,9 +51,9 @@ extension ClusterHealthView {
         guard let time = clusterTime else { return }
         uptime?.record(rows, at: time, wall: round.wallTime)
         // A round does not say that a target's maintenance has expired, so compare the times here.
-        let hasExpiry = roster.maintained.contains { $0.maintenance?.holds(at: previous ?? time) != $0.maintenance?.holds(at: time) }
-        let haveTargetsChanged: Bool = round.roster != nil || isNew || hasExpiry
-        if haveTargetsChanged { uptime?.record(roster, succession, at: time, wall: round.wallTime) }
+        let hasExpiry = targetSet.maintained.contains { $0.maintenance?.holds(at: previous ?? time) != $0.maintenance?.holds(at: time) }
+        let haveTargetsChanged: Bool = round.targetSet != nil || isNew || hasExpiry
+        if haveTargetsChanged { uptime?.record(targetSet, succession, at: time, wall: round.wallTime) }
         decidePages(after: round, haveTargetsChanged: haveTargetsChanged)
     }
 }

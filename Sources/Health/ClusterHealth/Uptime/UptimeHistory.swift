@@ -177,18 +177,18 @@ public struct UptimeHistory: Equatable, Sendable {
     }
 
     /// - Complexity: O(targets), with a small constant.
-    mutating func record(_ roster: Roster, _ succession: Succession, at time: ClusterTime, wall: WallTime) {
-        let readings = roster.rows.map { row in
+    mutating func record(_ targetSet: TargetSet, _ succession: Succession, at time: ClusterTime, wall: WallTime) {
+        let readings = targetSet.rows.map { row in
             UptimeLedger.Reading(
                 id: UInt64(row.id.rawValue), isUp: row.hasNoData ? nil : row.isUp,
-                isInMaintenance: roster.maintenance(of: row.id, at: time) != nil)
+                isInMaintenance: targetSet.maintenance(of: row.id, at: time) != nil)
         }
         targets.record(
-            readings, succession, at: time, wall: wall.milliseconds.packable, name: { roster.targets[$0].name },
-            reason: { roster.rows[$0].problem?.label },
+            readings, succession, at: time, wall: wall.milliseconds.packable, name: { targetSet.targets[$0].name },
+            reason: { targetSet.rows[$0].problem?.label },
             details: { [keepsDetails] position, details, wasInMaintenance in
                 guard keepsDetails else { return }
-                var outage: Outage.Details = details ?? Outage.Details(roster.rows[position], since: wall, heldSince: time)
+                var outage: Outage.Details = details ?? Outage.Details(targetSet.rows[position], since: wall, heldSince: time)
                 if wasInMaintenance { (outage.followsMaintenance, outage.isUnconfirmed) = (true, true) }
                 details = outage
             })

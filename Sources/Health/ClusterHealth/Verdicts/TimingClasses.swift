@@ -1,11 +1,11 @@
 import RaftCore
 
-/// Groups a roster's targets into classes by the intervals and timeouts that one prober uses for them. For each class, `Limits` says how
-/// long the leader may delay a verdict.
+/// Groups a target set's targets into classes by the intervals and timeouts that one prober uses for them. For each class, `Limits` says
+/// how long the leader may delay a verdict.
 struct TimingClasses {
     /// The limits of each class, sorted by `Limits.cycle`.
     let limits: [Limits]
-    /// For each row of the roster, the index of its target's class in `limits`.
+    /// For each row of the target set, the index of its target's class in `limits`.
     let ofRow: [Int]
 
     /// The waits for one class, in tenths of a second. A target's "silence" is the time since its last response. That response came one
@@ -61,7 +61,7 @@ struct TimingClasses {
     }
 
     /// - Complexity: O(targets × log targets), and O(targets) when neighbours have the same timing.
-    init(_ targets: [Target], of prober: ProberTiming?, defaults: RosterTiming) {
+    init(_ targets: [Target], of prober: ProberTiming?, defaults: TargetSetTiming) {
         let prober = prober ?? ProberTiming(interval: defaults.interval, timeout: defaults.timeout, modules: [])
         var runs: [(limits: Limits, count: Int)] = []
         for position in targets.indices {

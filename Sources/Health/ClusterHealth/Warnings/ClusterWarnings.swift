@@ -44,7 +44,7 @@ extension ClusterHealthView {
     }
 }
 
-extension Roster {
+extension TargetSet {
     /// The visible warnings of a target. A target in maintenance has none.
     public func warnings(of target: TargetID, at time: ClusterTime) -> TargetWarnings {
         guard let item = warnings.item(of: target), maintenance(of: target, at: time) == nil else { return [] }

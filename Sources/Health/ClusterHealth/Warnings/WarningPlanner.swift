@@ -5,14 +5,15 @@ import RaftCore
 /// - A majority of a target's `ProberSet` raises a warning, and a majority clears it. Absent probers count towards the total, so that a
 ///   restart cannot flip the vote.
 /// - One prober that has lost the target is enough to raise `partial`, if another prober reaches the target. Clearing `partial` takes all
-///   voting probers, who must be a majority. A prober that is absent or abstains delays the clearing for up to `RosterTiming.restartGrace`.
+///   voting probers, who must be a majority. A prober that is absent or abstains delays the clearing for up to
+///   `TargetSetTiming.restartGrace`.
 /// - A warning lasts at least a minute. While a target is down or in maintenance, only its warning `certificate` is raised or cleared.
 /// - While a target is unknown, only `certificate` and `partial` are raised or cleared. `partial` matters then, because the target may lack
 ///   a verdict just because its probers disagree.
 /// - Once a target has been down for ten minutes, all its warnings except `certificate` are cleared.
 /// - A `ProberTrouble` is committed only after it has lasted some time, and the same holds for its end.
 struct WarningPlanner: Equatable, Sendable {
-    private let timing: RosterTiming
+    private let timing: TargetSetTiming
     private var nextLook: MonotonicInstant?
     /// When the targets' warnings may change next. Changes are batched, because each round with a change carries all warnings.
     private var nextChange: MonotonicInstant?
@@ -33,7 +34,7 @@ struct WarningPlanner: Equatable, Sendable {
         let since: MonotonicInstant
     }
 
-    init(timing: RosterTiming) { self.timing = timing }
+    init(timing: TargetSetTiming) { self.timing = timing }
 
     /// The warnings for the next round, or nil if the committed warnings stay as they are.
     ///
@@ -43,7 +44,8 @@ struct WarningPlanner: Equatable, Sendable {
     ///   - down: the voters whose nodes are down.
     /// - Complexity: O(targets × probers), at most once a second.
     mutating func plan(
-        _ roster: Roster, reports: [TargetReport], juries: [RosterRule.Jury], voters: [NodeID], down: [NodeID], time: ClusterTime,
+        _ targetSet: TargetSet, reports: [TargetReport], juries: [TargetVerdictRule.Jury], voters: [NodeID], down: [NodeID],
+        time: ClusterTime,
         known: TargetWarnings, at now: MonotonicInstant
     ) -> ClusterWarnings? {
         guard now >= nextLook ?? now else { return nil }
@@ -56,17 +58,17 @@ struct WarningPlanner: Equatable, Sendable {
             let report: TargetReport? = reports.first { $0.observer == voter }
             let votes: Bool = juries.allSatisfy { !$0.set.voters.contains(voter) || $0.places.contains { $0.report.observer == voter } }
             let found: ProberTrouble? = down.contains(voter) ? nil : trouble(report, votes: votes)
-            warnings.probers[voter] = settle(found, of: voter, committed: roster.warnings.probers[voter], at: now)
+            warnings.probers[voter] = settle(found, of: voter, committed: targetSet.warnings.probers[voter], at: now)
         }
-        warnings.targets = roster.warnings.targets
+        warnings.targets = targetSet.warnings.targets
         if now >= nextChange ?? now {
             warnings.targets = juries.flatMap { jury in
                 let awaitsProber: Bool = incomplete.contains { $0.set.isSame(as: jury.set) && now < $0.since + timing.restartGrace }
-                return judge(roster, jury, known, awaitsProber: awaitsProber, time: time)
+                return judge(targetSet, jury, known, awaitsProber: awaitsProber, time: time)
             }.sorted { $0.target < $1.target }
-            if warnings.targets != roster.warnings.targets { nextChange = now + timing.second * (2 + warnings.targets.count / 500) }
+            if warnings.targets != targetSet.warnings.targets { nextChange = now + timing.second * (2 + warnings.targets.count / 500) }
         }
-        let isNews: Bool = noteVersions(of: reports) || warnings != roster.warnings
+        let isNews: Bool = noteVersions(of: reports) || warnings != targetSet.warnings
         nextLook = now + timing.second
         return isNews ? warnings : nil
     }
@@ -87,7 +89,9 @@ struct WarningPlanner: Equatable, Sendable {
         return now >= finding.since + wait ? found : committed
     }
 
-    private func judge(_ roster: Roster, _ jury: RosterRule.Jury, _ known: TargetWarnings, awaitsProber: Bool, time: ClusterTime)
+    private func judge(
+        _ targetSet: TargetSet, _ jury: TargetVerdictRule.Jury, _ known: TargetWarnings, awaitsProber: Bool, time: ClusterTime
+    )
         -> [ClusterWarnings.Item]
     {
         let (voting, majority): ([TargetReport], Int) = (jury.places.map(\.report), jury.set.majority)
@@ -95,16 +99,17 @@ struct WarningPlanner: Equatable, Sendable {
         var cursors: [TargetReport.Cursor] = voting.map { _ in TargetReport.Cursor() }
         var opinions: [WarningOpinion] = voting.map { _ in WarningOpinion() }
         var items: [ClusterWarnings.Item] = []
-        for row in jury.positions.lazy.map({ roster.rows[$0] }) {
+        for row in jury.positions.lazy.map({ targetSet.rows[$0] }) {
             var raisedByAny: TargetWarnings = []
             for position in voting.indices {
                 opinions[position] = voting[position].opinion(of: row.id, from: &cursors[position])
                 raisedByAny.formUnion(opinions[position].raises)
             }
-            let former: ClusterWarnings.Item? = roster.warnings.item(of: row.id)
+            let former: ClusterWarnings.Item? = targetSet.warnings.item(of: row.id)
             if former == nil, raisedByAny.isEmpty { continue }
             // If no source lists the target any more (`isMissing`), judge only its certificate. It was probably switched off on purpose.
-            let isJudged: Bool = row.isUp != false && !roster.isBlind && !row.isMissing && roster.maintenance(of: row.id, at: time) == nil
+            let isJudged: Bool =
+                row.isUp != false && !targetSet.isBlind && !row.isMissing && targetSet.maintenance(of: row.id, at: time) == nil
             let judged: TargetWarnings = !isJudged ? .certificate : row.isUp == nil || row.hasNoData ? [.certificate, .partial] : known
             let age: UInt64 = time.millisecondsSince(row.since)
             let mayClear: Bool = former.map { time.millisecondsSince($0.raisedAt) >= minute } ?? false

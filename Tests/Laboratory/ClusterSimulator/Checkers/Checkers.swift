@@ -59,8 +59,8 @@ struct Checkers {
         ledger = Ledger(founding: founding)
         bounds = Bounds(limits: configuration.raft.limits)
         honesty = ObserverHonesty(configuration.observer)
-        targets.evidence.freshness = configuration.roster.second * 3
-        targets.evidence.blindAfter = configuration.roster.interval * 3
+        targets.evidence.freshness = configuration.targetSet.second * 3
+        targets.evidence.blindAfter = configuration.targetSet.interval * 3
         evidence = VerdictEvidence(freshness: configuration.rounds.reportFreshness)
         stickyVote = StickyVote(electionTimeout: configuration.raft.electionTimeout)
         stalledDisk = StalledDisk(configuration.raft)

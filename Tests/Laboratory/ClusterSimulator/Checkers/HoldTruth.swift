@@ -28,10 +28,10 @@ struct HoldTruth {
         let former: [TargetID: (verdictAt: ClusterTime, since: ClusterTime)] = waiting
         lastLook = time
         waiting = [:]
-        for (position, target) in view.roster.targets.enumerated() {
-            let id: TargetID = view.roster.rows[position].id
+        for (position, target) in view.targetSet.targets.enumerated() {
+            let id: TargetID = view.targetSet.rows[position].id
             let outage: Outage.Details? = view.outage(ofTargetAt: position)
-            let isExcused: Bool = view.roster.maintenance(of: id, at: time) != nil || outage?.wait == .duplicate
+            let isExcused: Bool = view.targetSet.maintenance(of: id, at: time) != nil || outage?.wait == .duplicate
             if isExcused { excused.insert(TargetWorld.server(named: target.name)) }
             guard let outage else { continue }
             // A page has the label that the target had when the page became due.

@@ -43,7 +43,7 @@ struct ObserverHonesty {
             observers[id]?.heard[peer, default: Heard()].tookPartUntil = waitsToHeal ? last : nil
         case .dialRefused(let peer): observers[id]?.heard[peer, default: Heard()].refused = true
         case .linkClosed, .sample, .written, .deadline, .proofRequested, .proofAbandoned, .bootstrap, .changeMembership, .join,
-            .transferLeadership, .requestAbandoned, .targetsObserved, .changeRoster, .snapshotEncoded, .heldBack, .released, .stopping,
+            .transferLeadership, .requestAbandoned, .targetsObserved, .changeTargetSet, .snapshotEncoded, .heldBack, .released, .stopping,
             .greeted,
             .finished, .slept, .leaderAbandoned:
             break

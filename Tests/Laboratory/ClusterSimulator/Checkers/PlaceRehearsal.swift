@@ -9,7 +9,7 @@ import RaftCore
 enum PlaceRehearsal {
     private static let servers = [TargetID(1), TargetID(2), TargetID(3)]
 
-    static func check(_ timing: RosterTiming, _ random: inout RandomSource) throws(Violation) {
+    static func check(_ timing: TargetSetTiming, _ random: inout RandomSource) throws(Violation) {
         let interval = timing.interval.wholeNanoseconds
         var now = MonotonicInstant(nanoseconds: 1 << 40)
         func wall() -> WallTime { WallTime(milliseconds: now.nanoseconds / RunPlan.millisecond) }

@@ -8,11 +8,11 @@ enum PlannedTruth {
 
     /// - Parameter view: the leader's, before the round.
     static func proposed(_ round: HealthRound, _ view: ClusterHealthView) throws(Violation) {
-        let roster: Roster = view.roster
-        guard roster.requiredLevel >= FeatureLevel.plans else { return }
-        if let change = round.roster?.change { return try check(change, in: round, roster) }
-        let running: [MaintenancePlan] = roster.schedule.plans.filter { $0.start <= round.wallTime && round.wallTime < $0.end }
-        for plan in roster.schedule.plans {
+        let targetSet: TargetSet = view.targetSet
+        guard targetSet.requiredLevel >= FeatureLevel.plans else { return }
+        if let change = round.targetSet?.change { return try check(change, in: round, targetSet) }
+        let running: [MaintenancePlan] = targetSet.schedule.plans.filter { $0.start <= round.wallTime && round.wallTime < $0.end }
+        for plan in targetSet.schedule.plans {
             guard round.wallTime < plan.end, (plan.given != nil) == running.contains(plan) else { throw fail("\(plan) is due", round) }
             guard let given = plan.given else { continue }
             let left: Int64 = Int64(given.endMilliseconds) - Int64(round.clusterTime.milliseconds)
@@ -20,13 +20,13 @@ enum PlannedTruth {
                 throw fail("\(plan) ends elsewhen", round)
             }
         }
-        for (row, target) in zip(roster.rows, roster.targets) {
-            let exemption: WallTime = roster.schedule.exemption(of: target) ?? WallTime(milliseconds: .min)
+        for (row, target) in zip(targetSet.rows, targetSet.targets) {
+            let exemption: WallTime = targetSet.schedule.exemption(of: target) ?? WallTime(milliseconds: .min)
             let windows: [MaintenancePlan] = running.filter { plan in
                 guard case .labels(let labels) = plan.subject else { return false }
                 return plan.isRecurring && exemption < plan.start && labels.allSatisfy(target.labels.contains)
             }
-            guard let maintenance = roster.maintenance(of: row.id, at: round.clusterTime) else {
+            guard let maintenance = targetSet.maintenance(of: row.id, at: round.clusterTime) else {
                 let name: UInt64 = NameKey.of(target.name)
                 let plan: MaintenancePlan? = running.first {
                     ($0.subject == .target(target.name) || $0.chosen.contains(name)) && exemption < $0.start
@@ -40,30 +40,36 @@ enum PlannedTruth {
         }
     }
 
-    /// `off` ends what is running and leaves the plans that wait. With `--planned`, or when nothing runs, it cancels those and ends nothing.
+    /// `off` ends what is running and leaves the plans that wait. With `--planned`, or when nothing runs, it cancels those and ends
+    /// nothing.
     static func ended(
         _ subject: MaintenancePlan.Subject, onlyPlans: Bool, before: ClusterHealthView, after: ClusterHealthView
     ) throws(Violation) {
         let time: ClusterTime = after.clusterTime ?? ClusterTime(milliseconds: 0)
         func isRunning(in view: ClusterHealthView) -> Bool {
-            let own: [MaintenancePlan] = view.roster.schedule.plans.filter { !$0.isRecurring && $0.subject == subject && $0.given != nil }
+            let own: [MaintenancePlan] = view.targetSet.schedule.plans.filter {
+                !$0.isRecurring && $0.subject == subject && $0.given != nil
+            }
             if case .member(let id) = subject, let held = view.membership?.member(id)?.maintenance, held.holds(at: time) {
                 // The next entry ends what a withdrawn plan has given.
                 return !own.contains { $0.given == held && $0.start == $0.end }
             }
-            return zip(view.roster.rows, view.roster.targets).contains {
-                subject.covers($1) && view.roster.maintenance(of: $0.id, at: time) != nil
+            return zip(view.targetSet.rows, view.targetSet.targets).contains {
+                subject.covers($1) && view.targetSet.maintenance(of: $0.id, at: time) != nil
             }
         }
-        let (waited, waiting): ([MaintenancePlan], [MaintenancePlan]) = (before.roster.schedule.upcoming, after.roster.schedule.upcoming)
-        let hasBegun: Bool = before.roster.schedule.plans.contains {
+        let (waited, waiting): ([MaintenancePlan], [MaintenancePlan]) = (
+            before.targetSet.schedule.upcoming, after.targetSet.schedule.upcoming
+        )
+        let hasBegun: Bool = before.targetSet.schedule.plans.contains {
             !$0.isRecurring && $0.subject == subject && $0.given != nil && $0.start < $0.end
         }
         let ends: Bool = !onlyPlans && (isRunning(in: before) || hasBegun)
         let isRight: Bool =
             ends
             ? waiting == waited && !isRunning(in: after)
-            : waiting == waited.filter { $0.isRecurring || $0.subject != subject } && after.roster.maintained == before.roster.maintained
+            : waiting == waited.filter { $0.isRecurring || $0.subject != subject }
+                && after.targetSet.maintained == before.targetSet.maintained
         guard isRight else {
             throw Violation("planned-maintenance", "off does not \(ends ? "only end" : "only cancel") that of \(subject)")
         }
@@ -78,12 +84,12 @@ enum PlannedTruth {
         }
     }
 
-    private static func check(_ change: RosterChange, in round: HealthRound, _ roster: Roster) throws(Violation) {
+    private static func check(_ change: TargetSetChange, in round: HealthRound, _ targetSet: TargetSet) throws(Violation) {
         for item in change.maintained where item.maintenance?.reason.hasPrefix(windowPrefix) == true {
-            guard let former = roster.maintenance(of: item.target, at: round.clusterTime), !former.reason.hasPrefix(windowPrefix) else {
+            guard let former = targetSet.maintenance(of: item.target, at: round.clusterTime), !former.reason.hasPrefix(windowPrefix) else {
                 continue
             }
-            guard roster.schedule.plans.contains(where: { $0.given == former }) else { throw fail("a window replaces \(former)", round) }
+            guard targetSet.schedule.plans.contains(where: { $0.given == former }) else { throw fail("a window replaces \(former)", round) }
         }
     }
 

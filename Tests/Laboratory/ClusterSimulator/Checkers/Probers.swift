@@ -21,10 +21,10 @@ struct Probers {
         isAll = voters == all && fewest == min(2, all.count)
     }
 
-    /// Each target of a roster is in one.
-    static func all(in roster: Roster, among voters: [NodeID], _ members: Membership?) -> [Probers] {
+    /// Each target of a target set is in one.
+    static func all(in targetSet: TargetSet, among voters: [NodeID], _ members: Membership?) -> [Probers] {
         var all: [Probers] = []
-        for (row, target) in zip(roster.rows, roster.targets) {
+        for (row, target) in zip(targetSet.rows, targetSet.targets) {
             let own: Probers = Probers(of: target, among: voters, members)
             let known: Int? = all.firstIndex { $0.voters == own.voters && $0.fewest == own.fewest }
             if known == nil { all.append(own) }

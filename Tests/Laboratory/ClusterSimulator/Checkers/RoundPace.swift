@@ -22,7 +22,7 @@ struct RoundPace {
     mutating func proposed(
         _ round: HealthRound, in term: Term, by id: NodeID, _ view: ClusterHealthView, local: MonotonicInstant, at now: Int64
     ) throws(Violation) {
-        proposals.append((now, round.roster != nil || !round.decisions.isEmpty))
+        proposals.append((now, round.targetSet != nil || !round.decisions.isEmpty))
         if proposals.count > RoundPace.maximumProposals { proposals.removeFirst(RoundPace.maximumProposals / 2) }
         defer { last[id] = (term, local) }
         guard let before = last[id], before.term == term, local - before.at < interval else { return }
@@ -32,7 +32,7 @@ struct RoundPace {
         // A decision, an announced stop, news of watched servers, or a member that is down and comes into contact or falls out of it.
         let hasStop = round.samples.contains { $0.value.stopping != (view.rows[$0.id]?.sample?.stopping ?? false) }
         let isAnybodyDown = view.rows.contains { $0.value.isUp == false }
-        guard round.decisions.isEmpty, !hasStop, !isAnybodyDown, round.roster == nil else { return }
+        guard round.decisions.isEmpty, !hasStop, !isAnybodyDown, round.targetSet == nil else { return }
         throw Violation("round-pace", "\(id) proposes a round without need \(local - before.at) after another one")
     }
 }

@@ -54,30 +54,30 @@ struct TargetEvidence {
 
     /// A leader has made a round, after a look at the reports. One about a command is made without that look.
     ///
-    /// - Parameter roster: of the view that the round was drawn from.
+    /// - Parameter targetSet: of the view that the round was drawn from.
     mutating func looked(
-        by id: NodeID, in term: Term, _ roster: Roster, voters: [NodeID], _ members: Membership? = nil, local: MonotonicInstant
+        by id: NodeID, in term: Term, _ targetSet: TargetSet, voters: [NodeID], _ members: Membership? = nil, local: MonotonicInstant
     ) {
         let fresh = reports(at: id, in: term, of: voters, local: local)
         guard fresh.count >= Quorum.majority(of: voters.count) else { return }
-        for set in Probers.all(in: roster, among: voters, members) where certain(fresh, set).count >= set.fewest {
+        for set in Probers.all(in: targetSet, among: voters, members) where certain(fresh, set).count >= set.fewest {
             leaders[id]?.couldJudge[set.key] = local
         }
     }
 
     /// A leader has put a round into its log.
     ///
-    /// - Parameter roster: of the view that the round was drawn from.
+    /// - Parameter targetSet: of the view that the round was drawn from.
     func proposed(
-        _ part: RosterRound, in entry: LogEntry, by id: NodeID, _ roster: Roster, voters: [NodeID], _ members: Membership? = nil,
+        _ part: TargetSetRound, in entry: LogEntry, by id: NodeID, _ targetSet: TargetSet, voters: [NodeID], _ members: Membership? = nil,
         local: MonotonicInstant
     ) throws(Violation) {
         let hasMarks = !part.verdicts.isEmpty || !part.dataLost.isEmpty || !part.dataRegained.isEmpty || part.warnings != nil
-        let isNews = part.change.map { $0 != RosterChange() } ?? (part.isBlind.map { $0 != roster.isBlind } ?? hasMarks)
+        let isNews = part.change.map { $0 != TargetSetChange() } ?? (part.isBlind.map { $0 != targetSet.isBlind } ?? hasMarks)
         guard isNews else { throw Violation("log-growth", "entry \(entry.index) of \(id) changes nothing about watched servers") }
         guard part.change == nil else { return }
         let fresh = reports(at: id, in: entry.term, of: voters, local: local)
-        let sets: [Probers] = Probers.all(in: roster, among: voters, members)
+        let sets: [Probers] = Probers.all(in: targetSet, among: voters, members)
         // Without the reports of a majority, no state is known.
         let isHeard = fresh.count >= Quorum.majority(of: voters.count)
         let losesSets: Bool = sets.count > 1 && part.isBlind == nil && part.dataRegained.isEmpty && part.warnings == nil
@@ -85,7 +85,7 @@ struct TargetEvidence {
             throw fail(id, entry, "judges servers by the reports of \(fresh.count) places of \(voters.count)")
         }
         for set in sets {
-            let objection: String? = objectionToGivingUp(set, isHeard ? fresh : [], by: id, wasBlind: roster.isBlind, local: local)
+            let objection: String? = objectionToGivingUp(set, isHeard ? fresh : [], by: id, wasBlind: targetSet.isBlind, local: local)
             if part.isBlind == true, let objection { throw fail(id, entry, "says that no place can judge, and \(objection)") }
             for target in part.dataLost where set.has(target) && !set.own(fresh).contains(where: { lacksResult($0, of: target) }) {
                 guard let objection = sets.count > 1 ? objection : "it has only one set" else { continue }

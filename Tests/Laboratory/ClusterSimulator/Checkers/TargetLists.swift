@@ -37,18 +37,18 @@ struct TargetLists {
         var maintenance: Membership.Maintenance
 
         /// The servers among these that are aside, and will be for a while.
-        static func among(_ names: [String], in roster: Roster, at milliseconds: UInt64) -> [Held] {
-            roster.maintained.compactMap { item in
+        static func among(_ names: [String], in targetSet: TargetSet, at milliseconds: UInt64) -> [Held] {
+            targetSet.maintained.compactMap { item in
                 guard let maintenance = item.maintenance, maintenance.endMilliseconds > milliseconds,
-                    let position = roster.position(of: item.target), names.contains(roster.targets[position].name)
+                    let position = targetSet.position(of: item.target), names.contains(targetSet.targets[position].name)
                 else { return nil }
-                return Held(name: roster.targets[position].name, maintenance: maintenance)
+                return Held(name: targetSet.targets[position].name, maintenance: maintenance)
             }
         }
     }
 
     /// The changes that leaders have put into their logs.
-    private var proposals: [Place: RosterChange] = [:]
+    private var proposals: [Place: TargetSetChange] = [:]
     /// Up to this index, the entries are taken.
     private var seen: UInt64 = 0
     private var files: [NodeID: ListDigest] = [:]
@@ -88,7 +88,7 @@ struct TargetLists {
 
     mutating func askedToDropSource(ticket: UInt64) { commands[ticket] = .dropSource }
 
-    mutating func proposed(_ change: RosterChange, in entry: LogEntry) {
+    mutating func proposed(_ change: TargetSetChange, in entry: LogEntry) {
         proposals[Place(index: entry.index.rawValue, term: entry.term.rawValue)] = change
     }
 
@@ -105,7 +105,7 @@ struct TargetLists {
         }
     }
 
-    private mutating func take(_ change: RosterChange) throws(Violation) {
+    private mutating func take(_ change: TargetSetChange) throws(Violation) {
         let before = inForce.last?.digest
         if let file = change.file {
             guard written[file.node]?.contains(file.digest) == true else { throw fail("tells a file of \(file.node) that it never had") }
@@ -127,20 +127,20 @@ struct TargetLists {
 
     // MARK: The view
 
-    /// The roster at an index.
-    func shows(_ roster: Roster, at index: UInt64) throws(Violation) {
-        for item in roster.maintained {
-            guard let maintenance = item.maintenance, let position = roster.position(of: item.target) else { continue }
-            let name = roster.targets[position].name
+    /// The target set at an index.
+    func shows(_ targetSet: TargetSet, at index: UInt64) throws(Violation) {
+        for item in targetSet.maintained {
+            guard let maintenance = item.maintenance, let position = targetSet.position(of: item.target) else { continue }
+            let name = targetSet.targets[position].name
             // A twin, which has another name for the same server, inherits it.
             let servers = (aside[maintenance.reason] ?? []).map(TargetWorld.server(named:))
             guard !servers.contains(TargetWorld.server(named: name)) else { continue }
             throw Violation("request", "\(name) is in maintenance at \(index) by '\(maintenance.reason)', which was not about it")
         }
         let wanted = inForce.last { $0.index <= index }?.digest
-        guard roster.list?.digest == wanted else { throw fail("at \(index), another list is in force than the newest that took effect") }
+        guard targetSet.list?.digest == wanted else { throw fail("at \(index), another list is in force than the newest that took effect") }
         guard let list = wanted.flatMap({ lists[$0] }) else { return }
-        let own = zip(roster.rows, roster.targets).filter { !$0.0.isImported }.map(\.1)
+        let own = zip(targetSet.rows, targetSet.targets).filter { !$0.0.isImported }.map(\.1)
         guard own.sorted(by: { $0.name < $1.name }) == list.targets else {
             throw fail("at \(index), other servers are watched than the list in force has")
         }

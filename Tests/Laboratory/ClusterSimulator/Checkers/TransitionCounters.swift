@@ -20,8 +20,8 @@ struct TransitionCounters {
                 throw Violation("transition-counters", "transitions of \(row.name) fell at \(index)")
             }
         }
-        for row in view.roster.rows where view.roster.revision != before.view.roster.revision {
-            guard let old = before.view.roster.position(of: row.id).map({ before.view.roster.rows[$0] }) else { continue }
+        for row in view.targetSet.rows where view.targetSet.revision != before.view.targetSet.revision {
+            guard let old = before.view.targetSet.position(of: row.id).map({ before.view.targetSet.rows[$0] }) else { continue }
             guard old.timesUp <= row.timesUp, old.timesDown <= row.timesDown else {
                 throw Violation("transition-counters", "transitions of \(row.id) fell at \(index)")
             }

@@ -134,20 +134,20 @@ struct UptimeTruth {
             // A new member gets its history with the next round.
             if totals.length > 0 { accounts["node \(id)"] = Account(totals: totals, state: state, hasReturned: isNew) }
         }
-        for (position, shown) in RosterOverview(view.roster, at: time).states.enumerated() {
+        for (position, shown) in TargetSetOverview(view.targetSet, at: time).states.enumerated() {
             let state: KeyPath<UptimeTotals, Int64> =
-                switch view.roster.isBlind ? .unknown : shown {
+                switch view.targetSet.isBlind ? .unknown : shown {
                 case .up, .flapping: \.up
                 case .down: \.down
                 case .maintenance: \.maintenance
                 case .unknown: \.noData
                 }
-            let totals = history.targets.totals(of: UInt64(view.roster.rows[position].id.rawValue), last: .max)
+            let totals = history.targets.totals(of: UInt64(view.targetSet.rows[position].id.rawValue), last: .max)
             let outage: Outage.Details? = view.outage(ofTargetAt: position)
             let isUnconfirmed: Bool = outage?.isUnconfirmed ?? false
-            accounts[view.roster.targets[position].name] = Account(
+            accounts[view.targetSet.targets[position].name] = Account(
                 totals: totals, state: isUnconfirmed ? \.noData : state, respondsAgain: outage?.respondsAgain ?? false,
-                isUnconfirmed: isUnconfirmed, target: view.roster.rows[position].id)
+                isUnconfirmed: isUnconfirmed, target: view.targetSet.rows[position].id)
         }
         return accounts
     }

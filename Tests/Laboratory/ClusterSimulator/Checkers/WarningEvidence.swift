@@ -4,19 +4,19 @@ import RaftCore
 /// Every change of a warning follows from the reports that reached the leader, and no warning ends within a minute.
 enum WarningEvidence {
     /// - Parameters:
-    ///   - roster: of the view that the round was drawn from.
+    ///   - targetSet: of the view that the round was drawn from.
     ///   - fresh: the voters' reports that count.
     ///   - members: nil when no target has named probers.
     static func check(
-        _ warnings: ClusterWarnings, at time: ClusterTime, _ roster: Roster, _ fresh: [TargetReport], voters count: Int,
+        _ warnings: ClusterWarnings, at time: ClusterTime, _ targetSet: TargetSet, _ fresh: [TargetReport], voters count: Int,
         _ members: Membership? = nil, minute: Duration
     ) throws(Violation) {
-        guard warnings != roster.warnings else { throw Violation("log-growth", "a round repeats the warnings") }
-        for (row, target) in zip(roster.rows, roster.targets) {
+        guard warnings != targetSet.warnings else { throw Violation("log-growth", "a round repeats the warnings") }
+        for (row, target) in zip(targetSet.rows, targetSet.targets) {
             let set: Probers? = members.map { Probers(of: target, among: $0.voters, $0) }
             let voters: Int = set?.voters.count ?? count
             let (former, new): (ClusterWarnings.Item?, TargetWarnings) = (
-                roster.warnings.item(of: row.id), warnings.item(of: row.id)?.kinds ?? []
+                targetSet.warnings.item(of: row.id), warnings.item(of: row.id)?.kinds ?? []
             )
             let opinions: [WarningOpinion] = (set?.own(fresh) ?? fresh).filter { !$0.skipped.contains(row.id) }.compactMap { report in
                 var next: Int = 0
@@ -30,7 +30,7 @@ enum WarningEvidence {
                     throw Violation("warning-evidence", "\(label) of \(row.id) changes by \(agreeing) of \(voters) voters")
                 }
                 let isJudged: Bool = row.isUp ?? (kind == .partial)
-                guard kind == .certificate || (isJudged && roster.maintenance(of: row.id, at: time) == nil) else {
+                guard kind == .certificate || (isJudged && targetSet.maintenance(of: row.id, at: time) == nil) else {
                     throw Violation("warning-evidence", "\(label) of \(row.id) changes while it is not up, or in maintenance")
                 }
                 if !isRaised, let former, .milliseconds(time.millisecondsSince(former.raisedAt) + 1) < minute {
@@ -39,7 +39,7 @@ enum WarningEvidence {
                 }
             }
         }
-        for (prober, trouble) in warnings.probers where trouble != roster.warnings.probers[prober] {
+        for (prober, trouble) in warnings.probers where trouble != targetSet.warnings.probers[prober] {
             let report: TargetReport? = fresh.first { $0.observer == prober }
             let isShown: Bool =
                 switch trouble {

@@ -13,7 +13,7 @@ extension Simulator {
         switch command {
         case .changeMembership(let change): try self.command(command, .change(change), at: slot)
         case .transferLeadership: try self.command(command, .transfer, at: slot)
-        case .changeRoster: break
+        case .changeTargetSet: break
         }
     }
 

@@ -22,7 +22,7 @@ extension Simulator {
             subject: .labels(rack), start: WallTime(milliseconds: start), end: WallTime(milliseconds: start + length),
             reason: RequestOracle.reason(of: targets.lastTicket))
         var meant: [Int] = servers(inRackOf: server)
-        let command: RosterCommand
+        let command: TargetSetCommand
         var asked: Int = slot
         switch targets.random.number(below: 14) {
         case 0, 8: command = .plan(plan)
@@ -38,7 +38,7 @@ extension Simulator {
             guard let leading = leadingSlot, machines[leading].isRunning else { return }
             let names: [String] = meant.map(TargetWorld.name(of:))
             checkers.targets.lists.asked(toPlan: plan.reason, for: names, ticket: targets.lastTicket)
-            try feed(.command(.changeRoster(.plan(plan)), ticket: targets.lastTicket, within: .seconds(10)), to: leading)
+            try feed(.command(.changeTargetSet(.plan(plan)), ticket: targets.lastTicket, within: .seconds(10)), to: leading)
             if targets.random.number(below: 3) > 0 { try setServersAside(names, for: duration, at: leading) }
             guard machines[slot].isRunning else { return }
             targets.lastTicket += 1
@@ -67,7 +67,7 @@ extension Simulator {
         checkers.targets.lists.asked(toPlan: plan.reason, for: meant.map(TargetWorld.name(of:)), ticket: targets.lastTicket)
         checkers.targets.planCommands[targets.lastTicket] = command
         tell(asked, "is told \(command)")
-        try feed(.command(.changeRoster(command), ticket: targets.lastTicket, within: .seconds(10)), to: asked)
+        try feed(.command(.changeTargetSet(command), ticket: targets.lastTicket, within: .seconds(10)), to: asked)
         try changeNotices(at: slot)
     }
 
@@ -81,7 +81,7 @@ extension Simulator {
             ? .add(text: text, target: "", seconds: nil) : .end(id: targets.shown.notices.lastID, deletes: false)
         checkers.targets.lists.asked(toPlan: text, for: [], ticket: targets.lastTicket)
         tell(slot, "is told \(command)")
-        try feed(.command(.changeRoster(.notice(command)), ticket: targets.lastTicket, within: .seconds(10)), to: slot)
+        try feed(.command(.changeTargetSet(.notice(command)), ticket: targets.lastTicket, within: .seconds(10)), to: slot)
     }
 
     /// Once there are plans, two processes in three have a maintenance file.

@@ -18,7 +18,8 @@ extension Simulator {
         targets.shown.position(of: row.id).map { TargetWorld.server(named: targets.shown.targets[$0].name) } ?? 0
     }
 
-    /// Whether enough probers of a set run, and each has a way to all of its targets. Otherwise some may abstain, and no verdict is promised.
+    /// Whether enough probers of a set run, and each has a way to all of its targets. Otherwise some may abstain, and no verdict is
+    /// promised.
     func canDecide(_ set: Probers) -> Bool {
         let slots: [Int] = running(set)
         return slots.count >= set.fewest
@@ -35,7 +36,7 @@ extension Simulator {
     }
 
     /// Notes an edit of a label.
-    mutating func noteProbers(since former: Roster) {
+    mutating func noteProbers(since former: TargetSet) {
         guard targets.plan.probers != .all, targets.shown.targets != former.targets else { return }
         targets.probersChangedAt = now
         let edited: Int = zip(targets.shown.rows, targets.shown.targets).count { row, target in

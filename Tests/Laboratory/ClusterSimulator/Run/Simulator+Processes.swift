@@ -183,7 +183,7 @@ extension Simulator {
         let proposedAt = (newestApplied.rawValue + 1...index.rawValue)
             .compactMap { checkers.scrapes.proposedAt($0, checkers.ledger.committed[Int($0) - 1].entry.term) }.min()
         newestApplied = index
-        if targets.plan.isOn { try noteRoster(view.roster, at: index) }
+        if targets.plan.isOn { try noteTargetSet(view.targetSet, at: index) }
         for (member, row) in view.rows {
             let from = newestStates[member] ?? .unknown
             guard from != row.state, let slot = slot(of: member) else { continue }
@@ -260,7 +260,7 @@ extension Simulator {
         case .answerLookup(let ticket, let finding): lookupAnswer = (ticket, finding)
         case .watch(let order): watch(order, from: slot)
         case .requestProbes(let requests): ask(requests, of: slot)
-        case .transition, .unwatched, .rosterEvent, .trust: break
+        case .transition, .unwatched, .targetSetEvent, .trust: break
         }
     }
 

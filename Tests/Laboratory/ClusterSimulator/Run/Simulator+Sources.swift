@@ -39,6 +39,6 @@ extension Simulator {
         targets.lastTicket += 1
         checkers.targets.lists.askedToDropSource(ticket: targets.lastTicket)
         tell(slot, "is told to drop \(source)")
-        try feed(.command(.changeRoster(.dropSource(source)), ticket: targets.lastTicket, within: .seconds(10)), to: slot)
+        try feed(.command(.changeTargetSet(.dropSource(source)), ticket: targets.lastTicket, within: .seconds(10)), to: slot)
     }
 }

@@ -46,7 +46,7 @@ extension Simulator {
         }
         if targets.places[slot]?.servers.isEmpty == true { beginWarmUp(slot) }
         let share: ProberShare = order.share
-        let own: [(TargetID, Target)] = share.targets(of: order.roster)
+        let own: [(TargetID, Target)] = share.targets(of: order.targetSet)
         let (ids, listed): ([TargetID], [Target]) = (own.map(\.0), own.map(\.1))
         // A node may get a target back before these end. Its prober no longer knows them then.
         targets.places[slot]?.underWay.removeAll { ids.isEmpty || share.skipped.contains($0.target) }
@@ -54,10 +54,10 @@ extension Simulator {
         let thresholds: [WarningThresholds] = Array(repeating: targets.plan.thresholds, count: ids.count)
         let timings = listed.map { targets.plan.timing(of: $0, on: slot) }
         targets.places[slot]?.servers = ids.indices.map { (ids[$0], TargetWorld.server(named: listed[$0].name), timings[$0]) }
-        targets.places[slot]?.skipped = order.roster.rows.map(\.id).filter { !ids.contains($0) }
+        targets.places[slot]?.skipped = order.targetSet.rows.map(\.id).filter { !ids.contains($0) }
         targets.places[slot]?.prober.watch(
             ids, timings: timings, thresholds: thresholds, settings: settings, maintained: order.maintained, share: share,
-            knownThrough: order.roster.lastID, turn: order.turn, of: order.places,
+            knownThrough: order.targetSet.lastID, turn: order.turn, of: order.places,
             at: moment.monotonic,
             wall: moment.wall)
         checkers.targets.opinions.watches(ids, from: slot)
@@ -79,11 +79,11 @@ extension Simulator {
     func checkOrder(_ slot: Int, _ published: ReplicaSnapshot) throws(Violation) {
         let isVoter = published.view.membership?.member(machines[slot].identity.id)?.role == .voter
         let place = targets.places[slot].flatMap { $0.boot == machines[slot].boot ? $0 : nil }
-        let (watched, roster) = (place?.servers ?? [], published.view.roster)
-        var wanted: [TargetRow] = isVoter ? roster.rows : []
+        let (watched, targetSet) = (place?.servers ?? [], published.view.targetSet)
+        var wanted: [TargetRow] = isVoter ? targetSet.rows : []
         if isVoter, targets.plan.probers != .all {
             let own: [NodeID] = [machines[slot].identity.id]
-            wanted = zip(wanted, roster.targets).filter { Probers(of: $1, among: own, published.view.membership).voters == own }.map(\.0)
+            wanted = zip(wanted, targetSet.targets).filter { Probers(of: $1, among: own, published.view.membership).voters == own }.map(\.0)
         }
         guard watched.count != wanted.count || zip(watched, wanted).contains(where: { $0.target != $1.id }) else { return }
         throw Violation("watch-order", "\(machines[slot].name) probes \(watched.map(\.target)), its view has \(wanted.map(\.id))")
@@ -213,7 +213,7 @@ extension Simulator {
         let list = targets.lists[position]
         checkers.targets.lists.asked(for: list, ticket: targets.lastTicket)
         tell(slot, "is told to watch list \(position)")
-        let command = OperatorRequest.Command.changeRoster(.apply(list, at: machines[slot].name))
+        let command = OperatorRequest.Command.changeTargetSet(.apply(list, at: machines[slot].name))
         try feed(.command(command, ticket: targets.lastTicket, within: .seconds(10)), to: slot)
     }
 
@@ -231,7 +231,7 @@ extension Simulator {
         checkers.targets.lists.asked(
             toSetAside: names, isBack ? nil : maintenance, ticket: targets.lastTicket, held: isBack ? heldServers(names) : [])
         tell(slot, "is told to \(isBack ? "take back" : "set aside") \(names)")
-        let command = OperatorRequest.Command.changeRoster(.maintain(names, isBack ? nil : maintenance))
+        let command = OperatorRequest.Command.changeTargetSet(.maintain(names, isBack ? nil : maintenance))
         try feed(.command(command, ticket: targets.lastTicket, within: .seconds(10)), to: slot)
     }
 
@@ -244,25 +244,25 @@ extension Simulator {
 
     // MARK: Verdicts
 
-    /// Tells what the roster at a newly reached index says other than the one before.
-    mutating func noteRoster(_ roster: Roster, at index: LogIndex) throws(Violation) {
-        guard roster.revision != targets.shown.revision else { return }
+    /// Tells what the target set at a newly reached index says other than the one before.
+    mutating func noteTargetSet(_ targetSet: TargetSet, at index: LogIndex) throws(Violation) {
+        guard targetSet.revision != targets.shown.revision else { return }
         let former = targets.shown
-        targets.shown = roster
+        targets.shown = targetSet
         noteProbers(since: former)
-        let raised: Int = roster.warnings.targets.count { !(former.warnings.item(of: $0.target)?.kinds ?? []).isSuperset(of: $0.kinds) }
+        let raised: Int = targetSet.warnings.targets.count { !(former.warnings.item(of: $0.target)?.kinds ?? []).isSuperset(of: $0.kinds) }
         report.faults.count(.warningRaised, raised)
         let waiting: [String] = former.schedule.upcoming.map(\.reason)
-        report.faults.count(.planBegun, roster.schedule.plans.count { $0.given != nil && waiting.contains($0.reason) })
-        try checkers.targets.lists.shows(roster, at: index.rawValue)
-        for (row, target) in zip(roster.rows, roster.targets) {
+        report.faults.count(.planBegun, targetSet.schedule.plans.count { $0.given != nil && waiting.contains($0.reason) })
+        try checkers.targets.lists.shows(targetSet, at: index.rawValue)
+        for (row, target) in zip(targetSet.rows, targetSet.targets) {
             guard let old = former.position(of: row.id).map({ former.rows[$0] }), old.isUp != row.isUp, let isUp = row.isUp else {
                 continue
             }
             if trace != nil { trace?("\(now / 1_000)us #\(report.events) \(target.name) is called \(isUp ? "up" : "down") at \(index)") }
             try checkUndisturbed(row, named: target.name, wasKnown: old.isUp != nil, isUp: isUp)
         }
-        if roster.isBlind, !former.isBlind { try checkBlindness() }
+        if targetSet.isBlind, !former.isBlind { try checkBlindness() }
         if isDecided { heap.push(.phaseEnds(number: phaseNumber), at: now) }
     }
 }

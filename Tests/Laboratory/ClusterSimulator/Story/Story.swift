@@ -104,16 +104,16 @@ public struct Story {
 
     /// The sources and the targets in the newest view.
     private func sources() -> [String] {
-        guard let roster = simulator?.targets.shown, let words = simulator?.storyWords(0) else { return [] }
-        let sources = roster.sources.map { source in
-            "  \(source.name) lists \(roster.count(of: source).listed) through \(words.name(of: source.reporter))"
+        guard let targetSet = simulator?.targets.shown, let words = simulator?.storyWords(0) else { return [] }
+        let sources = targetSet.sources.map { source in
+            "  \(source.name) lists \(targetSet.count(of: source).listed) through \(words.name(of: source.reporter))"
                 + (source.failure.map { ", stale: \($0)" } ?? "")
         }
-        let targets = zip(roster.rows, roster.targets).map { row, target in
+        let targets = zip(targetSet.rows, targetSet.targets).map { row, target in
             "\(target.name) \(row.isUp.map { $0 ? "up" : "down" } ?? "unknown")"
                 + (row.isMissing ? " (missed \(row.listing.missedPolls))" : "")
         }
-        return sources + ["  revision \(roster.revision): " + targets.joined(separator: ", ")]
+        return sources + ["  revision \(targetSet.revision): " + targets.joined(separator: ", ")]
     }
 
     private mutating func changes(of subject: String, to lines: [PortraitLine]) -> [PortraitLine] {
@@ -135,14 +135,14 @@ public struct Story {
 
     /// The watched servers as people are told of them.
     private static func overview(of view: ClusterHealthView) -> [PortraitLine] {
-        guard let time = view.clusterTime, !view.roster.isUnused else { return [] }
-        let overview = RosterOverview(view.roster, at: time)
+        guard let time = view.clusterTime, !view.targetSet.isUnused else { return [] }
+        let overview = TargetSetOverview(view.targetSet, at: time)
         let counts = TargetState.allCases.filter { overview.count($0) > 0 }.map { "\(overview.count($0)) \($0)" }
         let groups = [("explained by", overview.explanation), ("aside", overview.putAside)].map { name, groups in
             PortraitLine(
                 path: "servers \(name)", text: groups.map { "\($0.label.name)=\($0.label.value) \($0.counts)" }.joined(separator: ", "))
         }
-        let worst = overview.positions(matching: TargetFilter()).prefix(5).map { view.roster.targets[$0].name }
+        let worst = overview.positions(matching: TargetFilter()).prefix(5).map { view.targetSet.targets[$0].name }
         let lines = [
             PortraitLine(path: "servers", text: counts.joined(separator: ", ")),
             PortraitLine(path: "servers worst first", text: worst.joined(separator: " ")),

@@ -41,7 +41,7 @@ struct StoryNews {
         case .log(let fact): "\(fact)"
         case .transition(let transition): words.text(of: transition)
         case .unwatched(let gap): words.text(of: gap)
-        case .rosterEvent(let event): words.text(of: event)
+        case .targetSetEvent(let event): words.text(of: event)
         case .divergenceSuspected(let reason): "suspects that views differ: \(reason)"
         case .keepReplacedHistory: "saves the history that its leader replaces"
         case .connect(let endpoints): "holds connections with \(endpoints.map { $0.name ?? $0.address }.joined(separator: " "))"
@@ -52,7 +52,7 @@ struct StoryNews {
         case .answerProof(_, .proven(let state)): "serves the view of entry \(state.appliedIndex)"
         case .answerProof(_, .failed(let reason)): "serves no view: \(reason)"
         case .answerLookup(_, let finding): "finds \(finding)"
-        case .watch(let order): "probes \(order.roster.rows.count) servers as place \(order.turn) of \(order.places)"
+        case .watch(let order): "probes \(order.targetSet.rows.count) servers as place \(order.turn) of \(order.places)"
         case .requestProbes(let requests):
             "is asked for probes of \(requests.awaited.count + requests.rechecks.count + requests.lookups.count) servers"
         case .stopAnnounced: "has told the others that it stops"

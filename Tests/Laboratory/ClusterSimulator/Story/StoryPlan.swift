@@ -40,7 +40,7 @@ extension TargetPlan {
         self.count = count
         self.racks = racks
         hasFiles = false
-        timing = try RosterTiming(interval: .milliseconds(2_500))
+        timing = try TargetSetTiming(interval: .milliseconds(2_500))
         faults = []
     }
 }

@@ -34,7 +34,7 @@ struct StoryWords {
         case let member as Membership.Member: text(of: member)
         case let transition as ClusterHealthView.Transition: text(of: transition)
         case let gap as Unwatched: text(of: gap)
-        case let event as RosterEvent: text(of: event)
+        case let event as TargetSetEvent: text(of: event)
         case let target as Target: text(of: target)
         case let row as TargetRow: text(of: row)
         case let exception as TargetException:
@@ -82,7 +82,7 @@ struct StoryWords {
 
     func text(of gap: Unwatched) -> String { "no view from \(clock(gap.from.milliseconds)) to \(clock(gap.to.milliseconds))" }
 
-    func text(of event: RosterEvent) -> String {
+    func text(of event: TargetSetEvent) -> String {
         let labels = event.labels.map { " \($0.name)=\($0.value)" }.joined()
         let problem = event.problem.map { " (\($0.label))" } ?? ""
         return "\(event.kind): \(event.count) servers \(event.names.joined(separator: " "))\(labels)\(problem)"

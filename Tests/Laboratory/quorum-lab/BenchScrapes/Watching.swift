@@ -45,9 +45,9 @@ struct Watching {
         round += 1
         if changed > 0 { revision += 1 }
         for number in 0..<changed { rows[number] = Watching.row(number, isUp: !(rows[number].isUp ?? false), changes: UInt32(round)) }
-        let mark = RosterChange.ListMark(
+        let mark = TargetSetChange.ListMark(
             digest: ListDigest(checksum: 1), source: "a", isByHand: false, wallTime: WallTime(milliseconds: Watching.start))
-        let roster = Roster(
+        let targetSet = TargetSet(
             rows: rows, targets: targets, lastID: TargetID(UInt32(rows.count)), list: mark, files: NodeMap(), maintained: [],
             isBlind: false, events: [], revision: revision, chain: 0)
         let members = ["a", "b", "c"].enumerated().map { number, name in
@@ -57,7 +57,7 @@ struct Watching {
         view.view = ClusterHealthView(
             membership: Membership(clusterID: ClusterID(high: 1, low: 2), members: members), rows: NodeMap(),
             clusterTime: ClusterTime(milliseconds: UInt64(Watching.start) + round * 1_000),
-            wallTime: WallTime(milliseconds: Watching.start + Int64(round) * 1_000), transitions: [], roster: roster ?? Roster())
+            wallTime: WallTime(milliseconds: Watching.start + Int64(round) * 1_000), transitions: [], targetSet: targetSet ?? TargetSet())
         view.index = LogIndex(round)
     }
 

@@ -23,7 +23,7 @@ struct BenchWarningsCommand: ParsableCommand {
         var flagged: Set<TargetID> = []
         for _ in 0..<hours * 3_600 * 2 / 5 {
             cluster.advance(by: .milliseconds(2_500), failuresInAThousand: UInt64(failures))
-            flagged.formUnion(cluster.view.roster.warnings.targets.map(\.target))
+            flagged.formUnion(cluster.view.targetSet.warnings.targets.map(\.target))
         }
         print("\(cluster.probes) probes, \(cluster.failed) failed; \(flagged.count) of \(targets) targets had a warning")
         if !flagged.isEmpty { throw ExitCode.failure }
@@ -36,19 +36,20 @@ private struct VirtualCluster {
     private let voters: [NodeID] = [NodeID(1), NodeID(2), NodeID(3)]
     private var now: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
     private var probers: [Prober] = []
-    private var planner: RosterPlanner
+    private var planner: TargetVerdictPlanner
     private var random: RandomSource = RandomSource(seed: 1)
 
     init(targets: Int) {
-        planner = RosterPlanner(leadingSince: now)
+        planner = TargetVerdictPlanner(leadingSince: now)
         let members: [Membership.Member] = voters.map { Membership.Member(id: $0, name: "\($0)", role: .voter, address: "", webURL: "") }
         view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: members))
-        var change: RosterChange = RosterChange()
+        var change: TargetSetChange = TargetSetChange()
         change.added = (0..<targets).map { Target(name: "t\($0)", address: "t\($0):80") }
-        apply(RosterRound(change: change))
+        apply(TargetSetRound(change: change))
         for turn in voters.indices {
             var prober: Prober = Prober(timing: .standard, startedAt: now)
-            prober.watch(view.roster.rows.map(\.id), knownThrough: view.roster.lastID, turn: turn, of: voters.count, at: now, wall: wall)
+            prober.watch(
+                view.targetSet.rows.map(\.id), knownThrough: view.targetSet.lastID, turn: turn, of: voters.count, at: now, wall: wall)
             probers.append(prober)
         }
     }
@@ -74,9 +75,9 @@ private struct VirtualCluster {
         if let part = planner.plan(view, time: time, at: now) { apply(part) }
     }
 
-    private mutating func apply(_ part: RosterRound) {
+    private mutating func apply(_ part: TargetSetRound) {
         var round: HealthRound = HealthRound(clusterTime: time, wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
-        round.roster = part
+        round.targetSet = part
         _ = view.apply(round)
     }
 }

@@ -45,12 +45,12 @@ enum AgedStores {
             var round = HealthRound(
                 clusterTime: ClusterTime(milliseconds: start.milliseconds + UInt64(offset)),
                 wallTime: WallTime(milliseconds: end.milliseconds - length + offset), ruleVersion: 0, settings: VerdictSettings())
-            round.roster = RosterRound(fit: 7, verdicts: verdicts)
+            round.targetSet = TargetSetRound(fit: 7, verdicts: verdicts)
             round.outages = OutageRound(holds: PageHolds())
             round.uptime = offset == 0 ? UptimeHistory() : nil
             _ = view.apply(round)
         }
-        let byHour = Dictionary(grouping: view.roster.rows.map(\.id)) { Int($0.rawValue % 168) }
+        let byHour = Dictionary(grouping: view.targetSet.rows.map(\.id)) { Int($0.rawValue % 168) }
         for (hour, offset) in stride(from: 0, to: length, by: 3_600_000).enumerated() {
             let targets = byHour[hour % 168] ?? []
             apply(at: offset, targets.map { TargetVerdict(target: $0, problem: .refused, places: 7) })

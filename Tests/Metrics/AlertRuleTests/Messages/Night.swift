@@ -74,7 +74,7 @@ struct Night {
     mutating func wait(_ seconds: Int) throws {
         now += seconds
         let (former, view): ([Alert], ClusterHealthView) = (rules.firing, try view())
-        let titles: [String] = view.roster.targets.map { target in target.labels.first(where: \.isSetting)?.value ?? target.name }
+        let titles: [String] = view.targetSet.targets.map { target in target.labels.first(where: \.isSetting)?.value ?? target.name }
         let probes: OwnProbes = OwnProbes(
             recent: RecentProbes(), certificates: certificateExpiry.map { ShownCertificates(expiry: Int64($0)) },
             thresholds: WarningThresholds())
@@ -114,8 +114,8 @@ struct Night {
             let labels: [Target.Label] = server.labels.sorted { $0.key < $1.key }.map { Target.Label(name: $0, value: $1) }
             return Target(name: server.name, address: "\(server.name):\(server.port)", labels: labels)
         }
-        let maintained: [RosterChange.Maintained] = listed.filter(\.server.isInMaintenance).map {
-            RosterChange.Maintained(target: $0.id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
+        let maintained: [TargetSetChange.Maintained] = listed.filter(\.server.isInMaintenance).map {
+            TargetSetChange.Maintained(target: $0.id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
         }
         var warnings: ClusterWarnings = ClusterWarnings()
         warnings.targets = listed.filter(\.server.isSlow).map { ClusterWarnings.Item(target: $0.id, kinds: .slow, raisedAt: time(0)) }
@@ -128,11 +128,11 @@ struct Night {
                 clusterID: ClusterID(high: 1, low: 1),
                 members: [Membership.Member(id: NodeID(1), name: row.name, role: row.role, address: row.address, webURL: "")])
         }
-        let roster: Roster? = Roster(
+        let targetSet: TargetSet? = TargetSet(
             rows: rows, targets: targets, lastID: TargetID(UInt32(servers.count)), list: nil, files: NodeMap(), maintained: maintained,
             isBlind: false, events: [], revision: 0, chain: 0, warnings: warnings)
         return ClusterHealthView(
             membership: membership, rows: members, clusterTime: time(now), wallTime: wall(now), transitions: [],
-            roster: try #require(roster))
+            targetSet: try #require(targetSet))
     }
 }

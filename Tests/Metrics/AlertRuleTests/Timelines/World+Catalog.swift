@@ -85,7 +85,7 @@ extension World {
         var facts: ViewFacts = ViewFacts(
             view: view, term: Term(UInt64(seen.term)), index: LogIndex(UInt64(node.applied)), tracking: tracking)
         facts.targetTitles = titles
-        facts.targetCertificates = zip(view.roster.rows, view.roster.targets).compactMap { row, target in
+        facts.targetCertificates = zip(view.targetSet.rows, view.targetSet.targets).compactMap { row, target in
             guard seen.servers.hasSeenCertificates, let expiry = seen.servers.certificates[target.name] else { return nil }
             return ViewFacts.TargetCertificate(target: row.id, expiry: Self.wall(expiry))
         }

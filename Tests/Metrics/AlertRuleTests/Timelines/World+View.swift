@@ -63,7 +63,7 @@ extension World {
                 hasNoData: standing.state.up == nil && !isNew)
         }
         let maintained = zip(targetRows, standings).filter { $1.value.state.name == "maintenance" }.map { row, _ in
-            RosterChange.Maintained(target: row.id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
+            TargetSetChange.Maintained(target: row.id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
         }
         var warnings: ClusterWarnings = ClusterWarnings()
         warnings.targets = zip(targetRows, targets).compactMap { row, target in
@@ -72,27 +72,28 @@ extension World {
             return kinds.isEmpty ? nil : ClusterWarnings.Item(target: row.id, kinds: kinds, raisedAt: now)
         }
         for (node, row) in rows { warnings.probers[node] = ProberTrouble.allCases.first { $0.label == servers.probers[row.name] } }
-        let list: RosterChange.ListMark = RosterChange.ListMark(
+        let list: TargetSetChange.ListMark = TargetSetChange.ListMark(
             digest: ListDigest(checksum: 1), source: "a", isByHand: true, wallTime: wall(1))
-        let stored = Roster(
+        let stored = TargetSet(
             rows: targetRows, targets: targets, lastID: TargetID(UInt32(targets.count)), list: targets.isEmpty ? nil : list,
             files: NodeMap(),
             maintained: maintained,
             isBlind: servers.isBlind, events: [], revision: 0, chain: 0,
             requiredLevel: targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.watchedServers,
             warnings: warnings)
-        let roster: Roster = try #require(stored)
+        let targetSet: TargetSet = try #require(stored)
         var recorder: ClusterHealthView = ClusterHealthView(
-            membership: nil, rows: NodeMap(), clusterTime: former?.clusterTime, wallTime: former?.wallTime, transitions: [], roster: roster,
+            membership: nil, rows: NodeMap(), clusterTime: former?.clusterTime, wallTime: former?.wallTime, transitions: [],
+            targetSet: targetSet,
             uptime: former?.uptime)
         var round: HealthRound = HealthRound(
             clusterTime: now, wallTime: wall(clock), ruleVersion: 0, settings: VerdictSettings())
-        round.roster = RosterRound()
+        round.targetSet = TargetSetRound()
         if history != nil { round.outages = OutageRound(holds: PageHolds()) }
         _ = recorder.apply(round)
         let view = ClusterHealthView(
             membership: membership(members), rows: rows, clusterTime: now,
-            wallTime: wall(clock), transitions: [], unwatchedMilliseconds: UInt64(seen.unwatched) * 1_000, roster: roster,
+            wallTime: wall(clock), transitions: [], unwatchedMilliseconds: UInt64(seen.unwatched) * 1_000, targetSet: targetSet,
             uptime: recorder.uptime, handovers: UInt64(seen.handovers ?? 0), unplannedElections: UInt64(seen.unplannedElections ?? 0))
         return (view, targets.map { servers.titles[$0.name] ?? $0.name })
     }

@@ -2,8 +2,9 @@ public import RaftCore
 
 /// The target set with the state of each target, as a part of the replicated view.
 ///
-/// Until a round changes the roster, its `requiredLevel` is 0. So a cluster without targets can include old versions that have no roster.
-public struct Roster: Equatable, Sendable {
+/// Until a round changes the target set, its `requiredLevel` is 0. So a cluster without targets can include old versions that have no
+/// target set.
+public struct TargetSet: Equatable, Sendable {
     /// The state of each target, sorted by target ID.
     public private(set) var rows: [TargetRow] = []
     /// The targets, in the same order as `rows`.
@@ -11,13 +12,13 @@ public struct Roster: Equatable, Sendable {
     /// The greatest ID that any target has had.
     public private(set) var lastID = TargetID(0)
     /// The digest and origin of the active list. Nil before the first list.
-    public private(set) var list: RosterChange.ListMark?
+    public private(set) var list: TargetSetChange.ListMark?
     /// The digest of each node's own target file, as that node last reported it.
     public private(set) var files = NodeMap<ListDigest>()
     /// The servers from which targets are imported, ascending by slot.
     public private(set) var sources: [TargetSource] = []
     /// The targets that were put in maintenance, sorted by ID. Some of these maintenances may have ended.
-    public private(set) var maintained: [RosterChange.Maintained] = []
+    public private(set) var maintained: [TargetSetChange.Maintained] = []
     /// The planned maintenance of both targets and members.
     public private(set) var schedule: MaintenanceSchedule = MaintenanceSchedule()
     public private(set) var notices: Notices = Notices()
@@ -26,13 +27,13 @@ public struct Roster: Equatable, Sendable {
     /// The committed warnings, including those that are hidden because their target is in maintenance.
     public internal(set) var warnings: ClusterWarnings = ClusterWarnings()
     /// The latest events, oldest first. At most `maximumEvents` are kept.
-    public private(set) var events: [RosterEvent] = []
-    /// A counter that increases with every change of the roster.
+    public private(set) var events: [TargetSetEvent] = []
+    /// A counter that increases with every change of the target set.
     public private(set) var revision: UInt64 = 0
     /// A running checksum of the changes and verdicts, without the no-data marks, warnings and incidents. Replicas in the same state have
     /// the same value.
     public private(set) var chain: UInt64 = 0
-    /// The lowest `FeatureLevel` that understands this roster. It never decreases.
+    /// The lowest `FeatureLevel` that understands this target set. It never decreases.
     public private(set) var requiredLevel: UInt32 = 0
     private(set) var groupsByProbers: ProberGroups = ProberGroups()
     public private(set) var dependencies: Dependencies = Dependencies([])
@@ -45,13 +46,13 @@ public struct Roster: Equatable, Sendable {
 
     public init() {}
 
-    /// Restores a stored roster.
+    /// Restores a stored target set.
     ///
     /// - Parameter rows: the rows, sorted by ID, in the same order as `targets`.
     /// - Returns: nil if rows and targets differ in number, the rows are out of order, or a row's ID exceeds `lastID`.
     public init?(
-        rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<ListDigest>,
-        maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,
+        rows: [TargetRow], targets: [Target], lastID: TargetID, list: TargetSetChange.ListMark?, files: NodeMap<ListDigest>,
+        maintained: [TargetSetChange.Maintained], isBlind: Bool, events: [TargetSetEvent], revision: UInt64, chain: UInt64,
         requiredLevel: UInt32 = FeatureLevel.watchedServers, sources: [TargetSource] = [],
         warnings: ClusterWarnings = ClusterWarnings(), schedule: MaintenanceSchedule = MaintenanceSchedule(), notices: Notices = Notices()
     ) {
@@ -70,17 +71,17 @@ public struct Roster: Equatable, Sendable {
         self.schedule = schedule
         self.notices = notices
         self.isBlind = isBlind
-        self.events = Array(events.suffix(Roster.maximumEvents))
+        self.events = Array(events.suffix(TargetSet.maximumEvents))
         self.revision = revision
         self.chain = chain
         self.requiredLevel = requiredLevel
         readSettings()
     }
 
-    /// Whether no round has ever changed the roster.
+    /// Whether no round has ever changed the target set.
     public var isUnused: Bool { revision == 0 }
 
-    /// Whether the roster has ever had a list, a source or a target. Planned maintenance of members alone does not count.
+    /// Whether the target set has ever had a list, a source or a target. Planned maintenance of members alone does not count.
     public var hasHadTargets: Bool { list != nil || !sources.isEmpty || lastID.rawValue > 0 }
 
     /// The position of a target; nil when there is none with this ID.
@@ -103,21 +104,23 @@ public struct Roster: Equatable, Sendable {
 
     // MARK: Applying
 
-    /// What a round did to the roster.
+    /// What a round did to the target set.
     public struct Outcome: Equatable, Sendable {
-        public var events: [RosterEvent] = []
+        public var events: [TargetSetEvent] = []
         /// Why the round's verdicts do not follow from their evidence; nil when they do.
         public var divergence: String?
 
         public init() {}
     }
 
-    /// Applies the part of a round that concerns the roster.
+    /// Applies the part of a round that concerns the target set.
     ///
     /// - Parameters:
     ///   - members: the membership before the round.
     ///   - history: the uptime history. It shows whether a target was already down before an edit of the list gave it a new row.
-    mutating func apply(_ round: RosterRound, members: Membership?, history: UptimeLedger? = nil, at time: ClusterTime, wallTime: WallTime)
+    mutating func apply(
+        _ round: TargetSetRound, members: Membership?, history: UptimeLedger? = nil, at time: ClusterTime, wallTime: WallTime
+    )
         -> Outcome
     {
         var outcome = Outcome()
@@ -132,11 +135,11 @@ public struct Roster: Equatable, Sendable {
             self.isBlind = isBlind
             checksum.add(isBlind ? 1 : 0)
             outcome.events.append(
-                RosterEvent(kind: isBlind ? .blind : .sighted, count: UInt32(rows.count), clusterTime: time, wallTime: wallTime))
+                TargetSetEvent(kind: isBlind ? .blind : .sighted, count: UInt32(rows.count), clusterTime: time, wallTime: wallTime))
         }
         outcome.divergence = round.verdicts.first { verdict in
             let set: ProberSet = ProberSet(names: position(of: verdict.target).flatMap(proberNames(at:)), in: members)
-            return !RosterRule.isJustified(verdict, fit: round.fit, set: set)
+            return !TargetVerdictRule.isJustified(verdict, fit: round.fit, set: set)
         }.map {
             "the verdict about \($0.target) does not follow from its evidence"
         }
@@ -152,7 +155,7 @@ public struct Roster: Equatable, Sendable {
             warnings = kept
         }
         chain = checksum.value
-        events.removeFirst(max(0, events.count - Roster.maximumEvents))
+        events.removeFirst(max(0, events.count - TargetSet.maximumEvents))
         return outcome
     }
 
@@ -178,7 +181,7 @@ public struct Roster: Equatable, Sendable {
 
     private mutating func apply(
         _ verdicts: [TargetVerdict], _ history: UptimeLedger?, at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum
-    ) -> [RosterEvent] {
+    ) -> [TargetSetEvent] {
         var changed: (up: [Int], down: [Int]) = ([], [])
         let incident: WallTime? = Incident.open(among: rows, at: time, wallTime: wallTime)
         var outage: Int? = incident == nil ? nil : events.lastIndex { $0.kind == .down }
@@ -211,34 +214,34 @@ public struct Roster: Equatable, Sendable {
         if let down { remember(down, joining: outage) }
         if let up {
             let follows: Bool =
-                events.last.map { $0.kind == .up && time.millisecondsSince($0.clusterTime) < RosterEvent.joiningMilliseconds } ?? false
+                events.last.map { $0.kind == .up && time.millisecondsSince($0.clusterTime) < TargetSetEvent.joiningMilliseconds } ?? false
             remember(up, joining: follows ? events.count - 1 : nil)
         }
         return [down, up].compactMap { $0 }
     }
 
-    private mutating func remember(_ event: RosterEvent, joining position: Int?) {
+    private mutating func remember(_ event: TargetSetEvent, joining position: Int?) {
         if let position { events[position] = events[position].joined(with: event) } else { events.append(event) }
     }
 
-    private func event(_ kind: RosterEvent.Kind, _ positions: [Int], at time: ClusterTime, _ wallTime: WallTime) -> RosterEvent? {
+    private func event(_ kind: TargetSetEvent.Kind, _ positions: [Int], at time: ClusterTime, _ wallTime: WallTime) -> TargetSetEvent? {
         guard let first = positions.first else { return nil }
         var common = targets[first].labels
         for position in positions.dropFirst() where !common.isEmpty { common.removeAll { !targets[position].labels.contains($0) } }
-        // Drop the labels that every target in the roster has, because they do not distinguish the targets of this event.
+        // Drop the labels that every target in the target set has, because they do not distinguish the targets of this event.
         common.removeAll { label in targets.allSatisfy { $0.labels.contains(label) } }
-        var event: RosterEvent = RosterEvent(
-            kind: kind, count: UInt32(positions.count), names: positions.prefix(RosterEvent.maximumNames).map { targets[$0].name },
+        var event: TargetSetEvent = TargetSetEvent(
+            kind: kind, count: UInt32(positions.count), names: positions.prefix(TargetSetEvent.maximumNames).map { targets[$0].name },
             labels: common, problem: rows[first].problem, clusterTime: time, wallTime: wallTime)
         for position in positions where positions.count > 1 {
-            if let problem = rows[position].problem { event.add(RosterEvent.Cause(reason: problem.label, count: 1)) }
+            if let problem = rows[position].problem { event.add(TargetSetEvent.Cause(reason: problem.label, count: 1)) }
         }
         return event
     }
 
     private mutating func apply(
-        _ change: RosterChange, at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum
-    ) -> [RosterEvent] {
+        _ change: TargetSetChange, at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum
+    ) -> [TargetSetEvent] {
         let former = remove(change.removed, &checksum)
         for relabelled in change.relabelled {
             guard let position = position(of: relabelled.target) else { continue }
@@ -257,7 +260,7 @@ public struct Roster: Equatable, Sendable {
             rows.append(TargetRow(id: lastID, at: time, wallTime: wallTime, former: namesake?.row))
             rows[rows.count - 1].listing.sources = change.source?.bit ?? 0
             if let maintenance = namesake?.maintenance {
-                maintained.append(RosterChange.Maintained(target: lastID, maintenance: maintenance))
+                maintained.append(TargetSetChange.Maintained(target: lastID, maintenance: maintenance))
             }
             targets.append(target)
             target.add(to: &checksum)
@@ -285,13 +288,13 @@ public struct Roster: Equatable, Sendable {
         guard let list = change.list else { return [] }
         self.list = list
         checksum.add(list.digest.checksum)
-        var event: RosterEvent = RosterEvent(
+        var event: TargetSetEvent = TargetSetEvent(
             kind: .list, count: UInt32(rows.count { !$0.isImported }), clusterTime: time, wallTime: wallTime)
         event.removed = UInt32(clamping: former.count - change.added.count { former.position(of: $0.name, by: \.name) != nil })
         return [event]
     }
 
-    private mutating func applySources(of change: RosterChange, _ checksum: inout WordChecksum) {
+    private mutating func applySources(of change: TargetSetChange, _ checksum: inout WordChecksum) {
         for item in change.listings {
             guard let position = position(of: item.target) else { continue }
             rows[position].listing = item.listing

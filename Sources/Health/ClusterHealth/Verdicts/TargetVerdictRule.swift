@@ -13,7 +13,7 @@ import RaftCore
 /// - While one prober reaches a target, others that get no response may have lost their own uplink. Such a prober's vote counts only if the
 ///   prober is not isolated, and only once the target has been silent for long enough that an isolation would have shown.
 /// - A target has no data when too few probers are left for a verdict, because the others have had no result for as long as
-///   `RosterTiming.blindAfter`.
+///   `TargetSetTiming.blindAfter`.
 /// - Targets that die together go down together. So the verdicts of newly lost targets wait while another target is about to be lost, which
 ///   means that enough probers saw its last probe fail. The wait ends at the latest when enough probers have found one of the lost targets
 ///   silent for `TimingClasses.Limits.together`. No verdict waits for a target that fails intermittently or has another interval. A target
@@ -22,7 +22,7 @@ import RaftCore
 ///   double the detection time. So they go down later, and join the `Incident` of the first targets.
 ///
 /// A change of leader does not extend the wait, because the reports say how long each target has been silent.
-enum RosterRule {
+enum TargetVerdictRule {
     /// Whether `verdict` lists enough probers in its support, and all of them belong to the target's `set` and are allowed to vote.
     static func isJustified(_ verdict: TargetVerdict, fit: UInt8, set: ProberSet) -> Bool {
         let voting: UInt8 = fit & set.bits & ~verdict.abstaining
@@ -34,7 +34,7 @@ enum RosterRule {
     /// One `ProberSet`, its targets, and the probers in it that vote right now.
     struct Jury {
         let set: ProberSet
-        /// The positions of the set's targets in the roster, ascending.
+        /// The positions of the set's targets in the target set, ascending.
         let positions: [Int]
         /// The probers that vote, each with its report.
         let places: [Place]
@@ -47,7 +47,7 @@ enum RosterRule {
     struct Finding: Equatable, Sendable {
         /// The verdicts to commit now, sorted by target.
         var verdicts: [TargetVerdict] = []
-        /// The probers that vote in any jury, as a bit mask like `RosterRound.fit`.
+        /// The probers that vote in any jury, as a bit mask like `TargetSetRound.fit`.
         var fit: UInt8 = 0
         /// The targets that change to "no data", because too few probers get a result for them. They are in no particular order.
         var dataLost: [TargetID] = []
@@ -77,11 +77,11 @@ enum RosterRule {
     ///
     /// - Parameter juries: only juries that have enough probers for a verdict.
     /// - Complexity: O(targets × places)
-    static func judge(_ roster: Roster, juries: [Jury], timing: RosterTiming) -> Finding {
+    static func judge(_ targetSet: TargetSet, juries: [Jury], timing: TargetSetTiming) -> Finding {
         var finding = Finding()
         var cohorts: [Cohort] = []
         finding.fit = juries.reduce(0) { $0 | $1.fit }
-        for jury in juries { judge(roster, jury, timing, &finding, &cohorts) }
+        for jury in juries { judge(targetSet, jury, timing, &finding, &cohorts) }
         for cohort in cohorts where !cohort.lost.isEmpty {
             let waitsForOthers: Bool = cohort.someoneFollows && cohort.waitTenths > 0
             if waitsForOthers {
@@ -94,7 +94,9 @@ enum RosterRule {
         return finding
     }
 
-    private static func judge(_ roster: Roster, _ jury: Jury, _ timing: RosterTiming, _ finding: inout Finding, _ cohorts: inout [Cohort]) {
+    private static func judge(
+        _ targetSet: TargetSet, _ jury: Jury, _ timing: TargetSetTiming, _ finding: inout Finding, _ cohorts: inout [Cohort]
+    ) {
         let (places, needed, noResult) = (jury.places, jury.needed, timing.blindAfter.tenths)
         var cursors = places.map { TargetReport.Cursor(skippedTenths: $0.skippingTenths) }
         let abstaining: UInt8 = finding.fit & jury.set.bits & ~jury.fit
@@ -102,7 +104,7 @@ enum RosterRule {
             TargetVerdict(target: target, problem: problem, places: places, abstaining: abstaining)
         }
         for position in jury.positions {
-            let row = roster.rows[position]
+            let row = targetSet.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, noResult: noResult)
             if evidence.withoutResult != 0 { finding.count(withoutResult: evidence.withoutResult, in: jury) }
             let isReached: Bool = evidence.reaching.nonzeroBitCount >= needed
@@ -174,7 +176,7 @@ private struct TargetEvidence {
     private(set) var reaching: UInt8 = 0
     private(set) var lost: UInt8 = 0
     private(set) var failing: UInt8 = 0
-    /// The probers that have had no result for this target for `RosterTiming.blindAfter`.
+    /// The probers that have had no result for this target for `TargetSetTiming.blindAfter`.
     private(set) var withoutResult: UInt8 = 0
     /// For each prober that has lost the target, how long the target has been silent, in tenths of a second.
     private var silences: [UInt32] = []
@@ -185,7 +187,7 @@ private struct TargetEvidence {
 
     /// - Parameter cursors: for each of `places`, the position in its report at which the search for `target` continues.
     init(
-        of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [TargetReport.Cursor], noResult: UInt32
+        of target: TargetID, at position: Int, _ places: [TargetVerdictRule.Place], _ cursors: inout [TargetReport.Cursor], noResult: UInt32
     ) {
         // Use indices, because copying a `Place` retains each array of its report, which would cost more than the rest of this loop.
         for number in places.indices where target <= places[number].report.knownThrough {

@@ -2,10 +2,10 @@ public import RaftCore
 
 /// Runs on the leader. It keeps each prober's latest report, and decides what the next round says about targets.
 ///
-/// Each new leader creates its own planner. The planner examines the targets only when a report has arrived, the roster has changed or a
-/// wait has ended, so other inputs cost nothing.
-public struct RosterPlanner: Equatable, Sendable {
-    public let timing: RosterTiming
+/// Each new leader creates its own planner. The planner examines the targets only when a report has arrived, the target set has changed or
+/// a wait has ended, so other inputs cost nothing.
+public struct TargetVerdictPlanner: Equatable, Sendable {
+    public let timing: TargetSetTiming
     private let leadingSince: MonotonicInstant
     private var reports = NodeMap<ProberPanel.Arrival>()
     private var benches: [Bench] = []
@@ -30,7 +30,7 @@ public struct RosterPlanner: Equatable, Sendable {
     }
 
     /// - Parameter lastView: when this node last applied a round of an earlier leader.
-    public init(timing: RosterTiming = .standard, leadingSince: MonotonicInstant, lastView: MonotonicInstant? = nil) {
+    public init(timing: TargetSetTiming = .standard, leadingSince: MonotonicInstant, lastView: MonotonicInstant? = nil) {
         self.lastView = lastView
         warner = WarningPlanner(timing: timing)
         self.timing = timing
@@ -48,13 +48,13 @@ public struct RosterPlanner: Equatable, Sendable {
         lookAgain = min(lookAgain, instant + timing.second / 20 * (report.exceptions.count / 2_000))
     }
 
-    /// Schedules a new pass over the reports, because they may lead to other verdicts now that the roster has changed.
-    public mutating func rosterChanged(at instant: MonotonicInstant) { lookAgain = min(lookAgain, instant) }
+    /// Schedules a new pass over the reports, because they may lead to other verdicts now that the target set has changed.
+    public mutating func targetSetChanged(at instant: MonotonicInstant) { lookAgain = min(lookAgain, instant) }
 
     /// When `plan` may next return a round even if no new report arrives.
     var nextDue: MonotonicInstant { lookAgain }
 
-    /// The reports that are younger than `RosterTiming.reportFreshness`.
+    /// The reports that are younger than `TargetSetTiming.reportFreshness`.
     public func reports(at now: MonotonicInstant) -> [TargetReport] {
         reports.filter { now < $0.value.at + timing.reportFreshness }.map(\.value.report)
     }
@@ -75,45 +75,45 @@ public struct RosterPlanner: Equatable, Sendable {
     /// - Parameters:
     ///   - view: the view, with every entry of the log applied.
     ///   - time: the cluster time of the round.
-    public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, at now: MonotonicInstant) -> RosterRound? {
-        let (roster, voters): (Roster, [NodeID]) = (view.roster, view.membership?.voters ?? [])
+    public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, at now: MonotonicInstant) -> TargetSetRound? {
+        let (targetSet, voters): (TargetSet, [NodeID]) = (view.targetSet, view.membership?.voters ?? [])
         guard now >= lookAgain else { return nil }
         (lookAgain, tolerance) = (.never, nil)
-        guard !roster.rows.isEmpty else { return nil }
+        guard !targetSet.rows.isEmpty else { return nil }
         let fresh = reports.filter { now < $0.value.at + timing.reportFreshness }
         // Look again when the oldest report goes stale, because the remaining reports may then lead to other verdicts.
         if let oldest = fresh.map(\.value.at).min() { lookAgain = oldest + timing.reportFreshness }
-        let heard: [ProberPanel.Heard] = heard(fresh.map(\.value), of: voters, roster)
+        let heard: [ProberPanel.Heard] = heard(fresh.map(\.value), of: voters, targetSet)
         let hasMajority: Bool = heard.count >= Quorum.majority(of: voters.count)
-        let sets: [(set: ProberSet, positions: [Int])] = roster.proberSets(in: view.membership)
+        let sets: [(set: ProberSet, positions: [Int])] = targetSet.proberSets(in: view.membership)
         benches = sets.map { set, _ in
             benches.first { $0.set.isSame(as: set) } ?? Bench(set: set, panel: ProberPanel(timing: timing, lastView: lastView))
         }
-        var juries: [RosterRule.Jury] = []
+        var juries: [TargetVerdictRule.Jury] = []
         for (number, (set, positions)) in sets.enumerated() {
             let all: ProberPanel? = number > 0 && sets[0].set.isAll ? benches[0].panel : nil
             let places =
-                hasMajority ? benches[number].panel.voting(heard, of: set.voters, roster.rows, positions, beside: all, at: now) : []
-            juries.append(RosterRule.Jury(set: set, positions: positions, places: places))
+                hasMajority ? benches[number].panel.voting(heard, of: set.voters, targetSet.rows, positions, beside: all, at: now) : []
+            juries.append(TargetVerdictRule.Jury(set: set, positions: positions, places: places))
         }
-        var round: RosterRound = verdicts(roster, juries, heard: hasMajority ? heard.map(\.arrival.report.observer) : [], at: now)
+        var round: TargetSetRound = verdicts(targetSet, juries, heard: hasMajority ? heard.map(\.arrival.report.observer) : [], at: now)
         if hasMajority {
             lastView = now
             round.warnings = warner.plan(
-                roster, reports: fresh.map(\.value.report), juries: juries, voters: voters,
+                targetSet, reports: fresh.map(\.value.report), juries: juries, voters: voters,
                 down: voters.filter { view.rows[$0]?.isUp == false }, time: time, known: view.knownWarnings, at: now)
         }
-        return round == RosterRound() ? nil : round
+        return round == TargetSetRound() ? nil : round
     }
 
-    private func heard(_ fresh: [ProberPanel.Arrival], of voters: [NodeID], _ roster: Roster) -> [ProberPanel.Heard] {
+    private func heard(_ fresh: [ProberPanel.Arrival], of voters: [NodeID], _ targetSet: TargetSet) -> [ProberPanel.Heard] {
         var heard: [ProberPanel.Heard] = []
         for (position, voter) in voters.prefix(UInt8.bitWidth).enumerated() {
             guard let arrival = fresh.first(where: { $0.report.observer == voter }) else { continue }
             let known = heard.first { $0.classes != nil && $0.arrival.report.timing == arrival.report.timing }?.classes
             let classes: TimingClasses? =
                 arrival.report.exceptions.isEmpty
-                ? nil : known ?? TimingClasses(roster.targets, of: arrival.report.timing, defaults: timing)
+                ? nil : known ?? TimingClasses(targetSet.targets, of: arrival.report.timing, defaults: timing)
             heard.append(ProberPanel.Heard(arrival: arrival, bit: 1 << UInt8(position), classes: classes))
         }
         return heard
@@ -121,9 +121,10 @@ public struct RosterPlanner: Equatable, Sendable {
 
     /// - Parameter juries: the voting probers of each set, in the same order as `benches`.
     /// - Returns: an empty round if nothing changes.
-    private mutating func verdicts(_ roster: Roster, _ juries: [RosterRule.Jury], heard: [NodeID], at now: MonotonicInstant) -> RosterRound
+    private mutating func verdicts(_ targetSet: TargetSet, _ juries: [TargetVerdictRule.Jury], heard: [NodeID], at now: MonotonicInstant)
+        -> TargetSetRound
     {
-        var (able, blind): ([RosterRule.Jury], [RosterRule.Jury]) = ([], [])
+        var (able, blind): ([TargetVerdictRule.Jury], [TargetVerdictRule.Jury]) = ([], [])
         let allHeard: MonotonicInstant = leadingSince + timing.reportFreshness
         for (number, jury) in juries.enumerated() {
             let deadline: MonotonicInstant
@@ -139,20 +140,20 @@ public struct RosterPlanner: Equatable, Sendable {
                 continue
             }
             if now < deadline { lookAgain = min(lookAgain, deadline) }
-            if now >= deadline || roster.isBlind { blind.append(jury) }
+            if now >= deadline || targetSet.isBlind { blind.append(jury) }
         }
-        guard blind.count < juries.count else { return RosterRound(isBlind: roster.isBlind ? nil : true) }
-        let finding = RosterRule.judge(roster, juries: able, timing: timing)
+        guard blind.count < juries.count else { return TargetSetRound(isBlind: targetSet.isBlind ? nil : true) }
+        let finding = TargetVerdictRule.judge(targetSet, juries: able, timing: timing)
         tolerance = finding.tolerance
         if let wait = finding.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
-        var round = RosterRound(isBlind: roster.isBlind ? false : nil, verdicts: finding.verdicts)
-        let unprobed: [TargetID] = blind.flatMap { $0.positions.compactMap { roster.rows[$0].hasNoData ? nil : roster.rows[$0].id } }
+        var round = TargetSetRound(isBlind: targetSet.isBlind ? false : nil, verdicts: finding.verdicts)
+        let unprobed: [TargetID] = blind.flatMap { $0.positions.compactMap { targetSet.rows[$0].hasNoData ? nil : targetSet.rows[$0].id } }
         (round.dataLost, round.dataRegained) = ((finding.dataLost + unprobed).sorted(), finding.dataRegained.sorted())
-        guard round != RosterRound() else { return round }
-        if !roster.isBlind, finding.verdicts.allSatisfy(\.isUp) {
+        guard round != TargetSetRound() else { return round }
+        if !targetSet.isBlind, finding.verdicts.allSatisfy(\.isUp) {
             if let last = lastRecovery, now < last + timing.second {
                 lookAgain = min(lookAgain, last + timing.second)
-                return RosterRound()
+                return TargetSetRound()
             }
             lastRecovery = now
         }

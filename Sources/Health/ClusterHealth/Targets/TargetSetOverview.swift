@@ -1,10 +1,10 @@
 /// The states of all targets at one moment, with counting and filtering.
 ///
-///     let overview = RosterOverview(view.roster, at: time)
+///     let overview = TargetSetOverview(view.targetSet, at: time)
 ///     overview.count(.down)
 ///     overview.positions(matching: TargetFilter(states: [.down], text: "db"))
-public struct RosterOverview: Sendable {
-    public let roster: Roster
+public struct TargetSetOverview: Sendable {
+    public let targetSet: TargetSet
     /// The state of each target, at the position of its row.
     public let states: [TargetState]
     /// The visible warnings of each target, at the position of its row. A target in maintenance has none.
@@ -12,23 +12,23 @@ public struct RosterOverview: Sendable {
     private let counts: [Int]
 
     /// - Complexity: O(targets), with a small constant.
-    public init(_ roster: Roster, at time: ClusterTime) {
-        self.roster = roster
+    public init(_ targetSet: TargetSet, at time: ClusterTime) {
+        self.targetSet = targetSet
         var states: [TargetState] = []
         var counts = TargetState.allCases.map { _ in 0 }
-        states.reserveCapacity(roster.rows.count)
-        let maintained = roster.maintained.filter { $0.maintenance?.holds(at: time) ?? false }
+        states.reserveCapacity(targetSet.rows.count)
+        let maintained = targetSet.maintained.filter { $0.maintenance?.holds(at: time) ?? false }
         var next = 0
-        for row in roster.rows {
+        for row in targetSet.rows {
             while next < maintained.count, maintained[next].target < row.id { next += 1 }
             let isMaintained = next < maintained.count && maintained[next].target == row.id
-            let state = isMaintained ? .maintenance : TargetState(of: row, isBlind: roster.isBlind, at: time)
+            let state = isMaintained ? .maintenance : TargetState(of: row, isBlind: targetSet.isBlind, at: time)
             states.append(state)
             counts[Int(state.rawValue)] += 1
         }
         var warnings: [TargetWarnings] = Array(repeating: [], count: states.count)
-        for item in roster.warnings.targets {
-            if let position = roster.position(of: item.target), states[position] != .maintenance { warnings[position] = item.kinds }
+        for item in targetSet.warnings.targets {
+            if let position = targetSet.position(of: item.target), states[position] != .maintenance { warnings[position] = item.kinds }
         }
         self.states = states
         self.warnings = warnings
@@ -45,7 +45,7 @@ public struct RosterOverview: Sendable {
     public func isMost(_ some: Int, unknownAsDown: Int = 0) -> Bool {
         // If any target names its probers, include all unknown targets in the total. When a site loses its probers, all its targets become
         // unknown at once. Leaving them out could make a few down targets elsewhere look like a majority.
-        let unknown: Int = roster.hasNamedProbers ? count(.unknown) : unknownAsDown
+        let unknown: Int = targetSet.hasNamedProbers ? count(.unknown) : unknownAsDown
         return some > 2 && some * 100 >= (count(.down) + count(.up) + count(.flapping) + unknown) * 55
     }
 
@@ -53,11 +53,11 @@ public struct RosterOverview: Sendable {
     /// Within a rank, the target with the oldest `TargetRow.since` comes first.
     public func positions(matching filter: TargetFilter) -> [Int] {
         var found: [(order: UInt64, position: Int)] = []
-        for position in states.indices where filter.matches(roster.targets[position], states[position], warnings[position]) {
+        for position in states.indices where filter.matches(targetSet.targets[position], states[position], warnings[position]) {
             // The sort key has the rank in its top byte, and the time in the other 56 bits, which is plenty for milliseconds.
             let isWarned: Bool = states[position] == .up && !warnings[position].isEmpty
             let rank: UInt8 = isWarned ? 2 * TargetState.flapping.rawValue + 1 : 2 * states[position].rawValue
-            let order = UInt64(rank) << 56 | min(roster.rows[position].since.milliseconds, 1 << 56 - 1)
+            let order = UInt64(rank) << 56 | min(targetSet.rows[position].since.milliseconds, 1 << 56 - 1)
             found.append((order, position))
         }
         return found.sorted { $0 < $1 }.map(\.position)

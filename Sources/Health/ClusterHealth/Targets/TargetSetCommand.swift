@@ -1,12 +1,12 @@
 public import RaftCore
 
-/// A request to change the roster, which is sent to the leader.
-public enum RosterCommand: Equatable, Sendable {
+/// A request to change the target set, which is sent to the leader.
+public enum TargetSetCommand: Equatable, Sendable {
     /// Reports the content of a node's own target file. The content becomes the active list if the node has reported different content
     /// before, or if no list is active.
     case file(TargetList, of: NodeID, name: String)
-    /// Like `file`, but with only the list's digest. If the list would become active, the leader refuses with `RosterRefusal.listNeeded`.
-    /// The leader must have `FeatureLevel.decisions`.
+    /// Like `file`, but with only the list's digest. If the list would become active, the leader refuses with
+    /// `TargetSetRefusal.listNeeded`. The leader must have `FeatureLevel.decisions`.
     case offer(ListDigest, of: NodeID)
     /// An operator makes a list the active list. `at` is the name of the node that received the command.
     case apply(TargetList, at: String)
@@ -39,7 +39,7 @@ public enum RosterCommand: Equatable, Sendable {
 }
 
 /// Why a command changes nothing.
-public enum RosterRefusal: Error, Equatable, Sendable {
+public enum TargetSetRefusal: Error, Equatable, Sendable {
     case noSuchTarget(String)
     case notLeader
     /// Too many commands are already waiting.
@@ -70,16 +70,16 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     /// The plan to cancel has already begun, or was already cancelled.
     case noSuchPlan
     case noPlanWaiting
-    /// The list in a `RosterCommand.offer` would become active, so the leader needs the whole list and not only its digest.
+    /// The list in a `TargetSetCommand.offer` would become active, so the leader needs the whole list and not only its digest.
     case listNeeded
     case notice(Notices.Refusal)
 }
 
-extension Roster {
-    /// Translates a command into a change of this roster. Returns nil if nothing needs to change.
+extension TargetSet {
+    /// Translates a command into a change of this target set. Returns nil if nothing needs to change.
     public func change(
-        for command: RosterCommand, members: Membership?, at time: ClusterTime, wallTime: WallTime
-    ) throws(RosterRefusal) -> RosterChange? {
+        for command: TargetSetCommand, members: Membership?, at time: ClusterTime, wallTime: WallTime
+    ) throws(TargetSetRefusal) -> TargetSetChange? {
         switch command {
         case .apply(let wanted, let node):
             guard !isActive(wanted.digest) else { return nil }
@@ -87,14 +87,14 @@ extension Roster {
         case .file(let wanted, let node, let name):
             guard files[node] != wanted.digest else { return nil }
             let isNew: Bool = takesEffect(wanted.digest, of: node)
-            var change = isNew ? try change(to: wanted, source: name, isByHand: false, members, wallTime) : RosterChange()
-            change.file = RosterChange.File(node: node, digest: wanted.digest)
+            var change = isNew ? try change(to: wanted, source: name, isByHand: false, members, wallTime) : TargetSetChange()
+            change.file = TargetSetChange.File(node: node, digest: wanted.digest)
             return change
         case .offer(let digest, let node):
             guard files[node] != digest else { return nil }
             guard !takesEffect(digest, of: node) else { throw .listNeeded }
-            var change: RosterChange = RosterChange()
-            change.file = RosterChange.File(node: node, digest: digest)
+            var change: TargetSetChange = TargetSetChange()
+            change.file = TargetSetChange.File(node: node, digest: digest)
             return change
         case .poll(let report): return try change(for: report, members: members, at: time, wallTime: wallTime)
         case .dropSource(let name): return try change(dropping: name)
@@ -103,22 +103,22 @@ extension Roster {
             let ids = try ids(of: names)
             if maintenance == nil, ids.allSatisfy({ self.maintenance(of: $0, at: time) == nil }) { throw .notInMaintenance(first) }
             let released: [Int] = maintenance == nil ? ids.compactMap(position(of:)) : []
-            var change = self.change(to: schedule.exempting(released.map { targets[$0] })) ?? RosterChange()
-            change.maintained = ids.map { RosterChange.Maintained(target: $0, maintenance: maintenance) }
+            var change = self.change(to: schedule.exempting(released.map { targets[$0] })) ?? TargetSetChange()
+            change.maintained = ids.map { TargetSetChange.Maintained(target: $0, maintenance: maintenance) }
             return change
         case .plan(let plan): return change(to: try schedule.adding(plan, at: wallTime))
         case .cancel(let plans): return change(to: try schedule.cancelling(plans))
         case .windows(let occurrences, _): return change(to: schedule.replacingWindows(by: occurrences, at: wallTime))
         case .notice(let wish):
-            var change: RosterChange = RosterChange()
+            var change: TargetSetChange = TargetSetChange()
             change.notices = try notices.applying(wish, at: wallTime)
             return change.notices == notices ? nil : change
         case .end(let subject, let onlyPlans):
             let ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: self, members: members, at: time)
-            let released: RosterChange? = try change(for: .maintain(ending.targets, nil), members: members, at: time, wallTime: wallTime)
+            let released: TargetSetChange? = try change(for: .maintain(ending.targets, nil), members: members, at: time, wallTime: wallTime)
             guard !ending.cancelled.isEmpty else { return released }
             var left: MaintenanceSchedule = try (released?.schedule ?? schedule).cancelling(ending.cancelled)
-            // A member's maintenance is stored in the Raft configuration, and one log entry cannot change both that and the roster. So
+            // A member's maintenance is stored in the Raft configuration, and one log entry cannot change both that and the target set. So
             // record the maintenance in the cancelled plan's `given`, as if the plan had assigned it. `MaintenancePlanner` then ends it,
             // because the planner ends whatever a cancelled plan has assigned.
             if let own = ending.member.flatMap({ members?.member($0)?.maintenance }) {
@@ -126,7 +126,7 @@ extension Roster {
                     left.plans[position].given = own
                 }
             }
-            var both: RosterChange = released ?? RosterChange()
+            var both: TargetSetChange = released ?? TargetSetChange()
             both.schedule = left
             return both
         }
@@ -149,14 +149,14 @@ extension Roster {
         files[node].map { $0.differs(from: digest) || list?.digest == ListDigest(checksum: digest.checksum) } ?? false
     }
 
-    private func change(to wanted: MaintenanceSchedule) -> RosterChange? {
-        var change: RosterChange = RosterChange()
+    private func change(to wanted: MaintenanceSchedule) -> TargetSetChange? {
+        var change: TargetSetChange = TargetSetChange()
         change.schedule = wanted
         return wanted == schedule ? nil : change
     }
 
     /// - Returns: the IDs of the named targets, sorted.
-    private func ids(of names: [String]) throws(RosterRefusal) -> [TargetID] {
+    private func ids(of names: [String]) throws(TargetSetRefusal) -> [TargetID] {
         let wanted = names.sorted()
         let found = targets.indices.filter { wanted.position(of: targets[$0].name) != nil }
         if found.count < names.count {
@@ -166,14 +166,14 @@ extension Roster {
         return found.map { rows[$0].id }
     }
 
-    /// The change that turns the roster's targets into those of `wanted`. An imported target stays, unless the list has a target of the
+    /// The change that turns the target set's targets into those of `wanted`. An imported target stays, unless the list has a target of the
     /// same name.
     private func change(
         to wanted: TargetList, source: String, isByHand: Bool, _ members: Membership?, _ wallTime: WallTime
-    ) throws(RosterRefusal) -> RosterChange {
+    ) throws(TargetSetRefusal) -> TargetSetChange {
         for member in members?.members ?? [] where wanted.contains(member.name) { throw .nameOfMember(member.name) }
-        var change = RosterChange()
-        change.list = RosterChange.ListMark(digest: wanted.digest, source: source, isByHand: isByHand, wallTime: wallTime)
+        var change = TargetSetChange()
+        change.list = TargetSetChange.ListMark(digest: wanted.digest, source: source, isByHand: isByHand, wallTime: wallTime)
         let known = positionsByName
         var isWanted = rows.map(\.isImported)
         var next = 0
@@ -188,10 +188,10 @@ extension Roster {
             if !isWanted[known[next]] {
                 change.added.append(target)
             } else if max(requiredLevel, wanted.requiredLevel) >= FeatureLevel.modules {
-                if former != target { change.updated.append(RosterChange.Updated(id: row.id, target: target)) }
+                if former != target { change.updated.append(TargetSetChange.Updated(id: row.id, target: target)) }
                 change.set(TargetListing(), of: row)
             } else if former.labels != target.labels {
-                change.relabelled.append(RosterChange.Relabelled(target: row.id, labels: target.labels))
+                change.relabelled.append(TargetSetChange.Relabelled(target: row.id, labels: target.labels))
             }
         }
         change.removed = rows.indices.filter { !isWanted[$0] }.map { rows[$0].id }

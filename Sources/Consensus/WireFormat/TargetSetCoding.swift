@@ -1,11 +1,11 @@
 import ClusterHealth
 import RaftCore
 
-// The encoding of the target set ("roster") in rounds and in snapshots.
+// The encoding of the target set in rounds and in snapshots.
 
-func wireRosterRound(_ round: RosterRound) -> WireRosterRound {
+func wireTargetSetRound(_ round: TargetSetRound) -> WireRosterRound {
     var wire = WireRosterRound()
-    if let change = round.change { wire.change = wireRosterChange(change, level: round.requiredLevel) }
+    if let change = round.change { wire.change = wireTargetSetChange(change, level: round.requiredLevel) }
     if let isBlind = round.isBlind { wire.blind = isBlind }
     wire.fit = UInt32(round.fit)
     wire.targets = round.verdicts.map(\.target.rawValue)
@@ -20,13 +20,13 @@ func wireRosterRound(_ round: RosterRound) -> WireRosterRound {
     return wire
 }
 
-func readRosterRound(_ wire: WireRosterRound) throws(WireFormatError) -> RosterRound {
+func readTargetSetRound(_ wire: WireRosterRound) throws(WireFormatError) -> TargetSetRound {
     let field = "health_round.roster"
     let level = try readLevel(wire.requiredLevel, with: wire.change.addedTable, field + ".required_level")
     guard let fit = UInt8(exactly: wire.fit) else { throw .outOfRange(field: field + ".fit", value: UInt64(wire.fit)) }
     try checkTargets(wire.targets, field + ".targets", pairedWith: [wire.problems.count, wire.places.count])
-    var round = RosterRound(
-        change: wire.hasChange ? try readRosterChange(wire.change, field + ".change") : nil, isBlind: wire.hasBlind ? wire.blind : nil,
+    var round = TargetSetRound(
+        change: wire.hasChange ? try readTargetSetChange(wire.change, field + ".change") : nil, isBlind: wire.hasBlind ? wire.blind : nil,
         fit: fit)
     round.verdicts.reserveCapacity(wire.targets.count)
     let problems = try readProblems(wire.problems, wire.reasons, field + ".problems")
@@ -44,7 +44,7 @@ func readRosterRound(_ wire: WireRosterRound) throws(WireFormatError) -> RosterR
     return round
 }
 
-/// The value to encode for a required `FeatureLevel`. The lowest level is written as 0, because every roster needs at least that level
+/// The value to encode for a required `FeatureLevel`. The lowest level is written as 0, because every target set needs at least that level
 /// anyway.
 private func wireLevel(_ level: UInt32) -> UInt32 { level > FeatureLevel.watchedServers ? level : 0 }
 
@@ -59,7 +59,7 @@ private func readLevel(_ level: UInt32, with table: WireTargetTable, _ field: St
     return max(level, FeatureLevel.watchedServers)
 }
 
-private func wireRosterChange(_ change: RosterChange, level: UInt32) -> WireRosterChange {
+private func wireTargetSetChange(_ change: TargetSetChange, level: UInt32) -> WireRosterChange {
     var wire = WireRosterChange()
     wire.removed = change.removed.map(\.rawValue)
     wire.relabelled = change.relabelled.map { item in
@@ -82,19 +82,19 @@ private func wireRosterChange(_ change: RosterChange, level: UInt32) -> WireRost
     return wire
 }
 
-private func readRosterChange(_ wire: WireRosterChange, _ field: String) throws(WireFormatError) -> RosterChange {
+private func readTargetSetChange(_ wire: WireRosterChange, _ field: String) throws(WireFormatError) -> TargetSetChange {
     try checkTargets(wire.removed, field + ".removed", pairedWith: [])
     try checkTargets(wire.relabelled.map(\.target), field + ".relabelled", pairedWith: [])
     try checkTargets(wire.updated, field + ".updated", pairedWith: [wire.updatedTable.names.count])
-    var change = RosterChange()
+    var change = TargetSetChange()
     change.removed = wire.removed.map(TargetID.init)
     for item in wire.relabelled {
         let labels = try readLabels(item.labels, field + ".relabelled.labels")
-        change.relabelled.append(RosterChange.Relabelled(target: TargetID(item.target), labels: labels))
+        change.relabelled.append(TargetSetChange.Relabelled(target: TargetID(item.target), labels: labels))
     }
     change.added = try readTargets(wire.added, or: wire.addedTable, field + ".added")
     let updated = try readTable(wire.updatedTable, field + ".updated_table")
-    change.updated = zip(wire.updated, updated).map { RosterChange.Updated(id: TargetID($0), target: $1) }
+    change.updated = zip(wire.updated, updated).map { TargetSetChange.Updated(id: TargetID($0), target: $1) }
     change.listings = try readListings(wire.listings, field + ".listings")
     if wire.hasSource { change.source = try readSource(wire.source, field + ".source") }
     if wire.hasDroppedSource { change.droppedSource = try checkedName(wire.droppedSource, field + ".dropped_source") }
@@ -106,7 +106,7 @@ private func readRosterChange(_ wire: WireRosterChange, _ field: String) throws(
     return change
 }
 
-private func wireMark(_ list: RosterChange.ListMark) -> WireRosterChange.ListMark {
+private func wireMark(_ list: TargetSetChange.ListMark) -> WireRosterChange.ListMark {
     var wire = WireRosterChange.ListMark()
     (wire.digest, wire.sha256) = (list.digest.checksum, list.digest.sha256 ?? [])
     wire.source = list.source
@@ -115,8 +115,8 @@ private func wireMark(_ list: RosterChange.ListMark) -> WireRosterChange.ListMar
     return wire
 }
 
-private func readMark(_ wire: WireRosterChange.ListMark, _ field: String) throws(WireFormatError) -> RosterChange.ListMark {
-    RosterChange.ListMark(
+private func readMark(_ wire: WireRosterChange.ListMark, _ field: String) throws(WireFormatError) -> TargetSetChange.ListMark {
+    TargetSetChange.ListMark(
         digest: try readListDigest(wire.digest, wire.sha256, field), source: try checkedName(wire.source, field + ".source"),
         isByHand: wire.byHand,
         wallTime: WallTime(milliseconds: wire.wallTimeMilliseconds))
@@ -129,8 +129,8 @@ func wireFile(_ node: NodeID, _ digest: ListDigest) -> WireRosterChange.FileMark
     return wire
 }
 
-func readFile(_ wire: WireRosterChange.FileMark, _ field: String) throws(WireFormatError) -> RosterChange.File {
-    RosterChange.File(node: NodeID(wire.node), digest: try readListDigest(wire.digest, wire.sha256, field))
+func readFile(_ wire: WireRosterChange.FileMark, _ field: String) throws(WireFormatError) -> TargetSetChange.File {
+    TargetSetChange.File(node: NodeID(wire.node), digest: try readListDigest(wire.digest, wire.sha256, field))
 }
 
 private func readListDigest(_ checksum: UInt64, _ sha256: [UInt8], _ field: String) throws(WireFormatError) -> ListDigest {
@@ -138,7 +138,7 @@ private func readListDigest(_ checksum: UInt64, _ sha256: [UInt8], _ field: Stri
     return ListDigest(checksum: checksum, sha256: sha256.isEmpty ? nil : sha256)
 }
 
-private func wireMaintained(_ item: RosterChange.Maintained) -> WireRosterChange.Maintained {
+private func wireMaintained(_ item: TargetSetChange.Maintained) -> WireRosterChange.Maintained {
     var wire = WireRosterChange.Maintained()
     wire.target = item.target.rawValue
     if let maintenance = item.maintenance { wire.maintenance = wireMaintenance(maintenance) }
@@ -147,58 +147,58 @@ private func wireMaintained(_ item: RosterChange.Maintained) -> WireRosterChange
 
 private func readMaintained(
     _ wire: [WireRosterChange.Maintained], _ field: String
-) throws(WireFormatError) -> [RosterChange.Maintained] {
+) throws(WireFormatError) -> [TargetSetChange.Maintained] {
     try checkTargets(wire.map(\.target), field, pairedWith: [])
-    var items: [RosterChange.Maintained] = []
+    var items: [TargetSetChange.Maintained] = []
     for item in wire {
         let maintenance = item.hasMaintenance ? try readMaintenance(item.maintenance, field + ".maintenance") : nil
-        items.append(RosterChange.Maintained(target: TargetID(item.target), maintenance: maintenance))
+        items.append(TargetSetChange.Maintained(target: TargetID(item.target), maintenance: maintenance))
     }
     return items
 }
 
 // MARK: Snapshots
 
-func wireRoster(_ roster: Roster) -> WireRoster {
+func wireTargetSet(_ targetSet: TargetSet) -> WireRoster {
     var wire = WireRoster()
-    wire.ids = roster.rows.map(\.id.rawValue)
-    if roster.requiredLevel >= FeatureLevel.modules {
-        wire.table = wireTable(roster.targets)
+    wire.ids = targetSet.rows.map(\.id.rawValue)
+    if targetSet.requiredLevel >= FeatureLevel.modules {
+        wire.table = wireTable(targetSet.targets)
     } else {
-        wire.targets = roster.targets.map(wireTarget)
+        wire.targets = targetSet.targets.map(wireTarget)
     }
-    if let reasons = wireReasons(roster.rows.lazy.map(\.problem)) { wire.reasons = reasons }
-    wire.sources = roster.sources.map(wireSource)
-    wire.listings = roster.rows.filter(\.isImported).map { wireListing($0.listing, of: $0.id) }
-    wire.states = roster.rows.map { row in row.isUp.map { $0 ? 1 : 2 } ?? 0 }
-    wire.problems = roster.rows.map { wireProblem($0.problem) }
-    wire.sinceMilliseconds = roster.rows.map(\.since.milliseconds)
-    wire.sinceWallMilliseconds = roster.rows.map(\.sinceWall.milliseconds)
-    wire.timesUp = roster.rows.map(\.timesUp)
-    wire.timesDown = roster.rows.map(\.timesDown)
-    wire.changeWeights = roster.rows.map(\.storedChanges.weight)
-    wire.changedMilliseconds = roster.rows.map(\.storedChanges.at.milliseconds)
-    wire.lastID = roster.lastID.rawValue
-    if let list = roster.list { wire.list = wireMark(list) }
-    wire.files = roster.files.map { wireFile($0, $1) }
-    wire.maintained = roster.maintained.map(wireMaintained)
-    wire.blind = roster.isBlind
-    wire.events = roster.events.map(wireEvent)
-    wire.revision = roster.revision
-    wire.chain = roster.chain
-    let offsets = roster.rows.map { $0.sinceWall.milliseconds &- ($0.incident ?? $0.sinceWall).milliseconds }
+    if let reasons = wireReasons(targetSet.rows.lazy.map(\.problem)) { wire.reasons = reasons }
+    wire.sources = targetSet.sources.map(wireSource)
+    wire.listings = targetSet.rows.filter(\.isImported).map { wireListing($0.listing, of: $0.id) }
+    wire.states = targetSet.rows.map { row in row.isUp.map { $0 ? 1 : 2 } ?? 0 }
+    wire.problems = targetSet.rows.map { wireProblem($0.problem) }
+    wire.sinceMilliseconds = targetSet.rows.map(\.since.milliseconds)
+    wire.sinceWallMilliseconds = targetSet.rows.map(\.sinceWall.milliseconds)
+    wire.timesUp = targetSet.rows.map(\.timesUp)
+    wire.timesDown = targetSet.rows.map(\.timesDown)
+    wire.changeWeights = targetSet.rows.map(\.storedChanges.weight)
+    wire.changedMilliseconds = targetSet.rows.map(\.storedChanges.at.milliseconds)
+    wire.lastID = targetSet.lastID.rawValue
+    if let list = targetSet.list { wire.list = wireMark(list) }
+    wire.files = targetSet.files.map { wireFile($0, $1) }
+    wire.maintained = targetSet.maintained.map(wireMaintained)
+    wire.blind = targetSet.isBlind
+    wire.events = targetSet.events.map(wireEvent)
+    wire.revision = targetSet.revision
+    wire.chain = targetSet.chain
+    let offsets = targetSet.rows.map { $0.sinceWall.milliseconds &- ($0.incident ?? $0.sinceWall).milliseconds }
     if offsets.contains(where: { $0 != 0 }) { wire.incidentOffsetsMilliseconds = offsets }
-    wire.withoutData = roster.rows.filter(\.hasNoData).map(\.id.rawValue)
-    wire.requiredLevel = wireLevel(roster.requiredLevel)
-    if roster.warnings != ClusterWarnings() { wire.warnings = wireWarnings(roster.warnings) }
-    if roster.schedule != MaintenanceSchedule() { wire.schedule = wireSchedule(roster.schedule) }
-    if roster.notices != Notices() { wire.notices = wireNotices(roster.notices) }
+    wire.withoutData = targetSet.rows.filter(\.hasNoData).map(\.id.rawValue)
+    wire.requiredLevel = wireLevel(targetSet.requiredLevel)
+    if targetSet.warnings != ClusterWarnings() { wire.warnings = wireWarnings(targetSet.warnings) }
+    if targetSet.schedule != MaintenanceSchedule() { wire.schedule = wireSchedule(targetSet.schedule) }
+    if targetSet.notices != Notices() { wire.notices = wireNotices(targetSet.notices) }
     return wire
 }
 
-func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> Roster {
+func readTargetSet(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> TargetSet {
     let level = try readLevel(wire.requiredLevel, with: wire.table, field + ".required_level")
-    // Refuse revision 0. It stands for "no roster", so the next snapshot would leave these targets out.
+    // Refuse revision 0. It stands for "no target set", so the next snapshot would leave these targets out.
     guard wire.revision > 0 else { throw .missing(field: field + ".revision") }
     let offsets = wire.incidentOffsetsMilliseconds.isEmpty ? wire.ids.map { _ in 0 } : wire.incidentOffsetsMilliseconds
     try checkTargets(wire.withoutData, field + ".without_data", pairedWith: [])
@@ -233,20 +233,20 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
     }
     var files = try AscendingMembers<ListDigest>(field + ".files", count: wire.files.count)
     for file in wire.files { try files.append(NodeID(file.node), try readFile(file, field + ".files").digest) }
-    try checkedCount(wire.events.count, field + ".events", limit: Roster.maximumEvents)
-    var events: [RosterEvent] = []
+    try checkedCount(wire.events.count, field + ".events", limit: TargetSet.maximumEvents)
+    var events: [TargetSetEvent] = []
     for event in wire.events { events.append(try readEvent(event, field + ".events")) }
-    let roster = Roster(
+    let targetSet = TargetSet(
         rows: rows, targets: targets, lastID: TargetID(wire.lastID), list: wire.hasList ? try readMark(wire.list, field + ".list") : nil,
         files: files.map, maintained: try readMaintained(wire.maintained, field + ".maintained"), isBlind: wire.blind, events: events,
         revision: wire.revision, chain: wire.chain, requiredLevel: level, sources: try readSources(wire.sources, field + ".sources"),
         warnings: try readWarnings(wire.warnings, field + ".warnings"), schedule: try readSchedule(wire.schedule, field + ".schedule"),
         notices: try readNotices(wire.notices, field + ".notices"))
-    guard let roster else { throw .outOfRange(field: field + ".last_id", value: UInt64(wire.lastID)) }
-    return roster
+    guard let targetSet else { throw .outOfRange(field: field + ".last_id", value: UInt64(wire.lastID)) }
+    return targetSet
 }
 
-private func wireEvent(_ event: RosterEvent) -> WireRoster.Event {
+private func wireEvent(_ event: TargetSetEvent) -> WireRoster.Event {
     var wire = WireRoster.Event()
     wire.kind = wireCase(event.kind)
     wire.count = event.count
@@ -265,18 +265,18 @@ private func wireEvent(_ event: RosterEvent) -> WireRoster.Event {
     return wire
 }
 
-private func readEvent(_ wire: WireRoster.Event, _ field: String) throws(WireFormatError) -> RosterEvent {
-    try checkedCount(wire.names.count, field + ".names", limit: RosterEvent.maximumNames)
+private func readEvent(_ wire: WireRoster.Event, _ field: String) throws(WireFormatError) -> TargetSetEvent {
+    try checkedCount(wire.names.count, field + ".names", limit: TargetSetEvent.maximumNames)
     for name in wire.names { _ = try checkedName(name, field + ".names", limit: WireLimits.textBytes) }
-    try checkedCount(wire.causes.count, field + ".causes", limit: RosterEvent.maximumCauses)
+    try checkedCount(wire.causes.count, field + ".causes", limit: TargetSetEvent.maximumCauses)
     for cause in wire.causes { _ = try checkedText(cause.reason, field + ".causes", limit: WireLimits.textBytes) }
-    var event: RosterEvent = RosterEvent(
+    var event: TargetSetEvent = TargetSetEvent(
         kind: try checkedCase(wire.kind, field + ".kind"), count: wire.count, names: wire.names,
         labels: try readLabels(wire.labels, field + ".labels"),
         problem: try readProblem(wire.problem, reason: wire.reason, field + ".problem"),
         clusterTime: try checkedTime(wire.clusterTimeMilliseconds, field + ".cluster_time_milliseconds"),
         wallTime: WallTime(milliseconds: wire.wallTimeMilliseconds))
     event.removed = wire.removed
-    event.causes = wire.causes.map { RosterEvent.Cause(reason: $0.reason, count: $0.count) }
+    event.causes = wire.causes.map { TargetSetEvent.Cause(reason: $0.reason, count: $0.count) }
     return event
 }

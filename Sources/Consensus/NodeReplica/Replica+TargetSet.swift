@@ -2,15 +2,15 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// The target set ("roster"). Each voter probes the targets and reports to the leader, which puts verdicts and changes of the list into its
+// The target set. Each voter probes the targets and reports to the leader, which puts verdicts and changes of the list into its
 // rounds.
 
 /// The part of the next round that concerns targets, as the leader has planned it.
-struct PlannedRoster {
-    let part: RosterRound
-    /// The encoded form of `part`. This property and `wish` are set only if `part` carries out a queued `RosterCommand`.
-    var encoded: HealthRoundCoding.EncodedRoster?
-    var wish: RosterWishes.Wish?
+struct PlannedTargetSet {
+    let part: TargetSetRound
+    /// The encoded form of `part`. This property and `wish` are set only if `part` carries out a queued `TargetSetCommand`.
+    var encoded: HealthRoundCoding.EncodedTargetSet?
+    var wish: TargetSetWishes.Wish?
 }
 
 extension Replica {
@@ -19,13 +19,13 @@ extension Replica {
         targetReport = report
         targetReportSentTo = nil
         let instant = now
-        rosterPlanner?.received(report, at: instant)
+        verdictPlanner?.received(report, at: instant)
     }
 
-    mutating func changeRoster(_ command: RosterCommand, ticket: UInt64) {
-        guard raft.isLeader else { return effects.append(.answerRequest(ticket: ticket, .rosterRefused(.notLeader))) }
-        guard wishes.add(RosterWishes.Wish(ticket: ticket, command: command)) else {
-            return effects.append(.answerRequest(ticket: ticket, .rosterRefused(.tooMany)))
+    mutating func changeTargetSet(_ command: TargetSetCommand, ticket: UInt64) {
+        guard raft.isLeader else { return effects.append(.answerRequest(ticket: ticket, .targetSetRefused(.notLeader))) }
+        guard wishes.add(TargetSetWishes.Wish(ticket: ticket, command: command)) else {
+            return effects.append(.answerRequest(ticket: ticket, .targetSetRefused(.tooMany)))
         }
     }
 
@@ -44,38 +44,38 @@ extension Replica {
 
     /// Plans the part of the next round that concerns targets. Returns nil if no change is ready, or if a command has just caused a
     /// membership change, which the round must wait for.
-    mutating func planRoster(at time: ClusterTime) -> PlannedRoster? {
+    mutating func planTargetSet(at time: ClusterTime) -> PlannedTargetSet? {
         let verdictsFirst = wishes.hadTurn
         wishes.hadTurn = false
-        if verdictsFirst, let verdicts = planVerdicts(at: time) { return PlannedRoster(part: verdicts) }
+        if verdictsFirst, let verdicts = planVerdicts(at: time) { return PlannedTargetSet(part: verdicts) }
         while var wish = wishes.first, let draft = draft(of: wish.command, at: time) {
             switch draft {
             case .change(let part, let encoded, let ending):
                 (wishes.hadTurn, wish.ending) = (true, ending)
-                return PlannedRoster(part: part, encoded: encoded, wish: wish)
+                return PlannedTargetSet(part: part, encoded: encoded, wish: wish)
             case .unchanged(let ending):
                 if let member = ending?.member {
                     changeMembership(.maintain(member, nil), ticket: wish.ticket, ended: ending?.summary)
                 } else {
                     effects.append(.answerRequest(ticket: wish.ticket, .unchanged))
                 }
-            case .refused(let refusal): effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(refusal)))
+            case .refused(let refusal): effects.append(.answerRequest(ticket: wish.ticket, .targetSetRefused(refusal)))
             }
             wishes.removeFirst()
             guard mayPlan else { return nil }
         }
-        if !verdictsFirst, let verdicts = planVerdicts(at: time) { return PlannedRoster(part: verdicts) }
-        if let level = view.dueLevel { return PlannedRoster(part: view.roster.round(with: RosterChange(), level: level)) }
-        let stale: RosterChange? = sourcePlanner?.plan(view.roster, at: now, wallTime: moment.wall)
-        return stale.map { PlannedRoster(part: view.roster.round(with: $0, level: FeatureLevel.modules)) }
+        if !verdictsFirst, let verdicts = planVerdicts(at: time) { return PlannedTargetSet(part: verdicts) }
+        if let level = view.dueLevel { return PlannedTargetSet(part: view.targetSet.round(with: TargetSetChange(), level: level)) }
+        let stale: TargetSetChange? = sourcePlanner?.plan(view.targetSet, at: now, wallTime: moment.wall)
+        return stale.map { PlannedTargetSet(part: view.targetSet.round(with: $0, level: FeatureLevel.modules)) }
     }
 
     /// Plans the part of the next round that begins or ends a planned maintenance of targets. A member's maintenance is proposed at once
     /// instead, as a membership change.
-    mutating func planMaintenance(at time: ClusterTime) -> RosterRound? {
+    mutating func planMaintenance(at time: ClusterTime) -> TargetSetRound? {
         let (instant, view, wall): (MonotonicInstant, ClusterHealthView, WallTime) = (now, view, moment.wall)
         switch maintenancePlanner?.plan(view, time: time, wall: wall) {
-        case .roster(let change): return view.roster.round(with: change, level: FeatureLevel.plans)
+        case .targetSet(let change): return view.targetSet.round(with: change, level: FeatureLevel.plans)
         case .membership(let change):
             do {
                 _ = try raft.proposeMembership(change, now: instant)
@@ -88,36 +88,36 @@ extension Replica {
         }
     }
 
-    private mutating func planVerdicts(at time: ClusterTime) -> RosterRound? {
+    private mutating func planVerdicts(at time: ClusterTime) -> TargetSetRound? {
         let (instant, view) = (now, view)
-        return rosterPlanner?.plan(view, time: time, at: instant)
+        return verdictPlanner?.plan(view, time: time, at: instant)
     }
 
     /// Works out the change that the first waiting command makes. Returns nil while a job is computing the change. The leader keeps
     /// proposing rounds with verdicts meanwhile.
-    private mutating func draft(of command: RosterCommand, at time: ClusterTime) -> RosterDraft? {
+    private mutating func draft(of command: TargetSetCommand, at time: ClusterTime) -> TargetSetDraft? {
         let (view, instant) = (view, now)
         if let refusal = view.levelRefusal(of: command) { return .refused(refusal) }
         if let finished = wishes.takeDraft() { return finished }
         guard !wishes.isDrafting else { return nil }
         if case .poll(let report) = command, sourcePlanner?.admits(report, view: view, at: instant) != true { return .unchanged(nil) }
         if case .windows(_, let node) = command, node ?? id != view.windowsOwner(leader: id) { return .unchanged(nil) }
-        let request: RosterDraft.Request = RosterDraft.Request(
+        let request: TargetSetDraft.Request = TargetSetDraft.Request(
             command: command, view: view, members: raft.membership, time: time, wall: moment.wall)
-        guard isLong(command.list) else { return RosterDraft(request) }
+        guard isLong(command.list) else { return TargetSetDraft(request) }
         wishes.beginDrafting()
         effects.append(.run(Job(.draft(request))))
         return nil
     }
 
-    /// Called when the Raft core has refused to propose a round with a `RosterRound`. If the entry was too large, the command that the
+    /// Called when the Raft core has refused to propose a round with a `TargetSetRound`. If the entry was too large, the command that the
     /// round carried (`wish`) fails. After any other refusal, the command stays in the queue and is retried.
-    mutating func rosterNotProposed(_ refusal: ProposalRefusal, _ wish: RosterWishes.Wish?) {
+    mutating func targetSetNotProposed(_ refusal: ProposalRefusal, _ wish: TargetSetWishes.Wish?) {
         let instant = now
-        rosterPlanner?.rosterChanged(at: instant)
+        verdictPlanner?.targetSetChanged(at: instant)
         guard refusal == .tooLarge, let wish else { return }
         wishes.removeFirst()
-        effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(.tooLarge)))
+        effects.append(.answerRequest(ticket: wish.ticket, .targetSetRefused(.tooLarge)))
     }
 }
 

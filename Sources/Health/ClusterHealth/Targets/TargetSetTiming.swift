@@ -1,7 +1,7 @@
 import RaftCore
 
 /// The default intervals and timeouts for probing and judging targets.
-public struct RosterTiming: Equatable, Sendable {
+public struct TargetSetTiming: Equatable, Sendable {
     /// The time between two probes of a target by one prober.
     public private(set) var interval: Duration
     /// The interval for targets that are URLs, or nil to use `interval`. No timeout is derived from it.
@@ -17,7 +17,7 @@ public struct RosterTiming: Equatable, Sendable {
     /// - Throws: `HealthConfigurationError.outOfRange`
     public init(interval: Duration, timeout: Duration? = nil, second: Duration = .seconds(1)) throws(HealthConfigurationError) {
         try HealthConfigurationError.check(
-            interval, "watch interval", from: RosterTiming.range.lowerBound, to: RosterTiming.range.upperBound)
+            interval, "watch interval", from: TargetSetTiming.range.lowerBound, to: TargetSetTiming.range.upperBound)
         self.interval = interval
         self.timeout = timeout
         self.second = second
@@ -26,9 +26,9 @@ public struct RosterTiming: Equatable, Sendable {
     private init() { interval = .seconds(5) }
 
     /// The default timing, with an interval of five seconds.
-    public static let standard = RosterTiming()
+    public static let standard = TargetSetTiming()
 
-    func with(interval: Duration, urlInterval: Duration?, timeout: Duration?) -> RosterTiming {
+    func with(interval: Duration, urlInterval: Duration?, timeout: Duration?) -> TargetSetTiming {
         var other = self
         (other.interval, other.urlInterval, other.timeout) = (interval, urlInterval, timeout)
         return other

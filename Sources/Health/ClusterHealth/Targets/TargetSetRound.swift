@@ -1,10 +1,10 @@
 public import RaftCore
 
 /// The part of a `HealthRound` that is about targets. A round omits this part if nothing about the targets changes.
-public struct RosterRound: Equatable, Sendable {
+public struct TargetSetRound: Equatable, Sendable {
     /// A change of the target set or its settings. A round that has such a change has no verdicts.
-    public var change: RosterChange?
-    /// The new value of `Roster.isBlind`, or nil if that does not change.
+    public var change: TargetSetChange?
+    /// The new value of `TargetSet.isBlind`, or nil if that does not change.
     public var isBlind: Bool?
     /// The probers that could vote on at least some targets, as a bit mask. Bit n stands for the nth voter.
     public var fit: UInt8
@@ -19,7 +19,7 @@ public struct RosterRound: Equatable, Sendable {
     /// The least `FeatureLevel` that can apply this round.
     public var requiredLevel = FeatureLevel.watchedServers
 
-    public init(change: RosterChange? = nil, isBlind: Bool? = nil, fit: UInt8 = 0, verdicts: [TargetVerdict] = []) {
+    public init(change: TargetSetChange? = nil, isBlind: Bool? = nil, fit: UInt8 = 0, verdicts: [TargetVerdict] = []) {
         self.change = change
         self.isBlind = isBlind
         self.fit = fit
@@ -32,10 +32,10 @@ public struct TargetVerdict: Equatable, Sendable {
     public var target: TargetID
     /// Why the target is down, or nil if it is up.
     public var problem: TargetProblem?
-    /// The probers that agree with the verdict, as a bit mask like `RosterRound.fit`. For "down" these are the probers whose probes fail,
-    /// and for "up" those that reach the target.
+    /// The probers that agree with the verdict, as a bit mask like `TargetSetRound.fit`. For "down" these are the probers whose probes
+    /// fail, and for "up" those that reach the target.
     public var places: UInt8
-    /// The probers that abstain on this target, as a bit mask. They remain in `RosterRound.fit`, because they do vote on the targets of
+    /// The probers that abstain on this target, as a bit mask. They remain in `TargetSetRound.fit`, because they do vote on the targets of
     /// another `ProberSet`.
     public var abstaining: UInt8
 
@@ -49,8 +49,8 @@ public struct TargetVerdict: Equatable, Sendable {
     }
 }
 
-/// A change of the roster. The leader derives it from a command and the current roster.
-public struct RosterChange: Equatable, Sendable {
+/// A change of the target set. The leader derives it from a command and the current target set.
+public struct TargetSetChange: Equatable, Sendable {
     /// The targets to remove, sorted by ID.
     public var removed: [TargetID] = []
     /// Targets whose labels have changed, ascending.

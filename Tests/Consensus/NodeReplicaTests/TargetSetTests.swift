@@ -6,7 +6,7 @@ import WireFormat
 @testable import NodeReplica
 
 /// Watched servers, seen by whole replicas.
-@Suite struct RosterTests {
+@Suite struct TargetSetTests {
     private let list = TargetList((1...5).map { Target(name: "t\($0)", address: "t\($0):80") })
 
     /// Three nodes that watch the list, with a leader.
@@ -14,8 +14,8 @@ import WireFormat
         var cluster = try VirtualCluster(count: 3)
         #expect(cluster.run(for: .seconds(10)) { $0.leader != nil && $0.nodes.values.allSatisfy { $0.snapshot.caughtUp } })
         let leader = try #require(cluster.leader)
-        cluster.tell(leader, .changeRoster(.apply(list, at: "m1"), ticket: 1))
-        #expect(cluster.run(for: .seconds(1)) { $0.nodes.values.allSatisfy { $0.snapshot.view.roster.rows.count == 5 } })
+        cluster.tell(leader, .changeTargetSet(.apply(list, at: "m1"), ticket: 1))
+        #expect(cluster.run(for: .seconds(1)) { $0.nodes.values.allSatisfy { $0.snapshot.view.targetSet.rows.count == 5 } })
         #expect(cluster.nodes[leader]?.outcomes[1] != nil)
         return cluster
     }
@@ -29,7 +29,7 @@ import WireFormat
     }
 
     private func states(_ cluster: VirtualCluster, of node: NodeID) -> [Bool?] {
-        cluster.nodes[node]?.snapshot.view.roster.rows.map(\.isUp) ?? []
+        cluster.nodes[node]?.snapshot.view.targetSet.rows.map(\.isUp) ?? []
     }
 
     @Test func allNodesAgreeOnTheStatesOfWatchedServers() throws {
@@ -48,7 +48,7 @@ import WireFormat
     }
 
     private func newestRevision(_ cluster: VirtualCluster) -> UInt64? {
-        cluster.leader.flatMap { leader in cluster.nodes[leader]?.snapshot.view.roster.revision }
+        cluster.leader.flatMap { leader in cluster.nodes[leader]?.snapshot.view.targetSet.revision }
     }
 
     @Test func aNewLeaderGoesOnWithTheSameStates() throws {
@@ -69,22 +69,22 @@ import WireFormat
         #expect(cluster.divergences.isEmpty)
     }
 
-    @Test func theRosterSurvivesSnapshots() throws {
+    @Test func theTargetSetSurvivesSnapshots() throws {
         var limits = RaftConfiguration.Limits()
         limits.compactEntries = 10
         limits.tailEntries = 2
         var cluster = try VirtualCluster(count: 3, limits: limits)
         #expect(cluster.run(for: .seconds(10)) { $0.leader != nil })
         let leader = try #require(cluster.leader)
-        cluster.tell(leader, .changeRoster(.apply(list, at: "m1"), ticket: 1))
+        cluster.tell(leader, .changeTargetSet(.apply(list, at: "m1"), ticket: 1))
         let follower = try #require(cluster.nodes.nodes.first { $0 != leader })
-        #expect(cluster.run(for: .seconds(2)) { $0.nodes[follower]?.snapshot.view.roster.rows.count == 5 })
+        #expect(cluster.run(for: .seconds(2)) { $0.nodes[follower]?.snapshot.view.targetSet.rows.count == 5 })
         cluster.kill(follower)
         _ = cluster.run(for: .seconds(60))
         try cluster.restart(follower, number: 2)
         #expect(cluster.run(for: .seconds(5)) { $0.nodes[follower]?.snapshot.caughtUp == true })
         #expect(cluster.nodes[follower]?.snapshot.status.snapshotIndex ?? .zero > .zero)
-        #expect(cluster.nodes[follower]?.snapshot.view.roster == cluster.nodes[leader]?.snapshot.view.roster)
+        #expect(cluster.nodes[follower]?.snapshot.view.targetSet == cluster.nodes[leader]?.snapshot.view.targetSet)
         #expect(cluster.divergences.isEmpty)
     }
 
@@ -93,22 +93,22 @@ import WireFormat
         let leader = try #require(cluster.leader)
         var target = Target(name: "t6", address: "t6:80")
         target.labels = [Target.Label(name: String(repeating: "n", count: 300), value: "v")]
-        cluster.tell(leader, .changeRoster(.apply(TargetList([target]), at: "m1"), ticket: 7))
-        cluster.tell(leader, .changeRoster(.maintain(["t5"], nil), ticket: 8))
+        cluster.tell(leader, .changeTargetSet(.apply(TargetList([target]), at: "m1"), ticket: 7))
+        cluster.tell(leader, .changeTargetSet(.maintain(["t5"], nil), ticket: 8))
         #expect(cluster.run(for: .seconds(1)) { $0.nodes[leader]?.outcomes[8] != nil })
-        guard case .rosterRefused(.unreadable)? = cluster.nodes[leader]?.outcomes[7] else {
+        guard case .targetSetRefused(.unreadable)? = cluster.nodes[leader]?.outcomes[7] else {
             Issue.record("\(String(describing: cluster.nodes[leader]?.outcomes[7]))")
             return
         }
         #expect(cluster.divergences.isEmpty)
-        #expect(cluster.nodes[leader]?.snapshot.view.roster.rows.count == 5)
+        #expect(cluster.nodes[leader]?.snapshot.view.targetSet.rows.count == 5)
     }
 
-    @Test func aFollowerRefusesToChangeTheRoster() throws {
+    @Test func aFollowerRefusesToChangeTheTargetSet() throws {
         var cluster = try cluster()
         let follower = try #require(cluster.nodes.nodes.first { $0 != cluster.leader })
-        cluster.tell(follower, .changeRoster(.apply(TargetList([]), at: "m1"), ticket: 7))
-        #expect(cluster.nodes[follower]?.outcomes[7] == .rosterRefused(.notLeader))
+        cluster.tell(follower, .changeTargetSet(.apply(TargetList([]), at: "m1"), ticket: 7))
+        #expect(cluster.nodes[follower]?.outcomes[7] == .targetSetRefused(.notLeader))
     }
 
     @Test func aMemberWithAnOlderProgramKeepsTheClusterFromWatching() throws {
@@ -128,8 +128,8 @@ import WireFormat
                 _ = view.apply(round)
             }
         }
-        cluster.tell(leader, .changeRoster(.apply(list, at: "m1"), ticket: 1))
+        cluster.tell(leader, .changeTargetSet(.apply(list, at: "m1"), ticket: 1))
         #expect(cluster.run(for: .milliseconds(300)) { $0.nodes[leader]?.outcomes[1] != nil })
-        #expect(cluster.nodes[leader]?.outcomes[1] == .rosterRefused(.memberTooOld("m2")))
+        #expect(cluster.nodes[leader]?.outcomes[1] == .targetSetRefused(.memberTooOld("m2")))
     }
 }

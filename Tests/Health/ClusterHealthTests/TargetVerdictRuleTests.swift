@@ -3,9 +3,9 @@ import Testing
 
 @testable import ClusterHealth
 
-@Suite struct RosterRuleTests {
+@Suite struct TargetVerdictRuleTests {
     @Test func targetsAreUpOnceTwoPlacesReachThem() {
-        var cluster = RosterFixture(targets: 3)
+        var cluster = TargetSetFixture(targets: 3)
         #expect(cluster.isUp("t1") == nil)
         cluster.report(0)
         #expect(cluster.decide().isEmpty)
@@ -16,14 +16,14 @@ import Testing
     }
 
     @Test func onePlaceThatHasLostATargetDecidesNothing() {
-        var cluster = RosterFixture(targets: 3)
+        var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
         cluster.report(0, [cluster.lost("t2")])
         #expect(cluster.decide().isEmpty)
         cluster.report(1, [cluster.lost("t2", .silent, silence: 160)])
         #expect(cluster.decide() == ["t2"])
-        let row = cluster.view.roster.rows[1]
+        let row = cluster.view.targetSet.rows[1]
         #expect(row.isUp == false)
         // An answer tells more than silence.
         #expect(row.problem == .refused)
@@ -31,11 +31,11 @@ import Testing
     }
 
     @Test func reportsOfThousandsOfFailuresShareOneLookThatLaterOnesDoNotPutOff() {
-        var cluster: RosterFixture = RosterFixture(targets: 4_000)
+        var cluster: TargetSetFixture = TargetSetFixture(targets: 4_000)
         cluster.reportAll()
         cluster.decide()
         cluster.decide()
-        let failures: [TargetException] = cluster.view.roster.rows.map {
+        let failures: [TargetException] = cluster.view.targetSet.rows.map {
             TargetException(target: $0.id, stage: .lost, problem: .refused, silenceTenths: 75)
         }
         var verdicts: [Int] = []
@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test func aTargetIsUpAgainOnceAMajorityReachesIt() {
-        var cluster = RosterFixture(targets: 3)
+        var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
         cluster.reportAll([cluster.lost("t1")])
@@ -59,11 +59,11 @@ import Testing
         cluster.report(2)
         #expect(cluster.decide() == ["t1"])
         #expect(cluster.isUp("t1") == true)
-        #expect(cluster.view.roster.rows[0].timesUp == 2)
+        #expect(cluster.view.targetSet.rows[0].timesUp == 2)
     }
 
     @Test func aPlaceThatIsNotFitHasNoVoice() {
-        var cluster = RosterFixture(targets: 3)
+        var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
         cluster.report(0, [cluster.lost("t1")])
@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test func aReportThatIsTooOldHasNoVoice() {
-        var cluster = RosterFixture(targets: 1)
+        var cluster = TargetSetFixture(targets: 1)
         cluster.reportAll()
         cluster.decide()
         cluster.report(0, [cluster.lost("t1")])
@@ -87,11 +87,11 @@ import Testing
     }
 
     @Test func aPlaceThatDoesNotKnowATargetYetSaysNothingOfIt() {
-        var cluster = RosterFixture(targets: 1)
+        var cluster = TargetSetFixture(targets: 1)
         cluster.reportAll()
         cluster.decide()
-        let known = cluster.view.roster.lastID
-        cluster.put(RosterFixture.list(2), from: "a")
+        let known = cluster.view.targetSet.lastID
+        cluster.put(TargetSetFixture.list(2), from: "a")
         for place in 0...2 {
             let report = TargetReport(observer: cluster.voters[place], isFit: true, knownThrough: known)
             cluster.planner.received(report, at: cluster.now)
@@ -101,7 +101,7 @@ import Testing
     }
 
     @Test func targetsThatDieTogetherGoDownInOneRound() {
-        var cluster = RosterFixture(targets: 20)
+        var cluster = TargetSetFixture(targets: 20)
         cluster.reportAll()
         cluster.decide()
         cluster.reportAll([cluster.lost("t1"), cluster.failing("t2"), cluster.failing("t3")])
@@ -110,16 +110,16 @@ import Testing
         #expect(cluster.decide().isEmpty)
         cluster.reportAll([cluster.lost("t1"), cluster.lost("t2"), cluster.lost("t3")])
         #expect(cluster.decide() == ["t1", "t2", "t3"])
-        #expect(cluster.view.roster.events.last?.names == ["t1", "t2", "t3"])
-        #expect(cluster.view.roster.events.last?.count == 3)
-        #expect(cluster.view.roster.events.last?.labels == [Target.Label(name: "rack", value: "r0")])
+        #expect(cluster.view.targetSet.events.last?.names == ["t1", "t2", "t3"])
+        #expect(cluster.view.targetSet.events.last?.count == 3)
+        #expect(cluster.view.targetSet.events.last?.labels == [Target.Label(name: "rack", value: "r0")])
     }
 
     @Test func aTargetThatAlwaysFailsHoldsOthersUpForALimitedTime() {
-        var cluster = RosterFixture(targets: 20)
+        var cluster = TargetSetFixture(targets: 20)
         cluster.reportAll()
         cluster.decide()
-        let longest = RosterFixture.longestSilenceTenths
+        let longest = TargetSetFixture.longestSilenceTenths
         cluster.reportAll([cluster.lost("t1", silence: longest - 10), cluster.failing("t3")])
         #expect(cluster.decide().isEmpty)
         #expect(cluster.planner.nextDue == cluster.now + .seconds(1))
@@ -129,7 +129,7 @@ import Testing
 
     /// A place that has had no way to a rack for long would otherwise have the rack's death told server by server.
     @Test func theWaitCountsTheSilenceThatAMajorityShares() {
-        var cluster = RosterFixture(targets: 20)
+        var cluster = TargetSetFixture(targets: 20)
         cluster.reportAll()
         cluster.decide()
         cluster.report(0, [cluster.lost("t1", silence: 36_000), cluster.lost("t3", silence: 36_000)])
@@ -140,16 +140,16 @@ import Testing
     }
 
     @Test func aNewLeaderDoesNotStartTheWaitAnew() {
-        var cluster = RosterFixture(targets: 20)
+        var cluster = TargetSetFixture(targets: 20)
         cluster.reportAll()
         cluster.decide()
-        cluster.planner = RosterPlanner(leadingSince: cluster.now)
-        cluster.reportAll([cluster.lost("t1", silence: RosterFixture.longestSilenceTenths), cluster.failing("t3")])
+        cluster.planner = TargetVerdictPlanner(leadingSince: cluster.now)
+        cluster.reportAll([cluster.lost("t1", silence: TargetSetFixture.longestSilenceTenths), cluster.failing("t3")])
         #expect(cluster.decide() == ["t1"])
     }
 
     @Test func aTargetThatFailsNowAndThenHoldsNobodyUp() {
-        var cluster = RosterFixture(targets: 20)
+        var cluster = TargetSetFixture(targets: 20)
         cluster.reportAll()
         cluster.decide()
         let wavering = TargetException(target: cluster.id("t3"), stage: .wavering)
@@ -158,7 +158,7 @@ import Testing
     }
 
     @Test func recoveriesDoNotWaitForOthers() {
-        var cluster = RosterFixture(targets: 20)
+        var cluster = TargetSetFixture(targets: 20)
         cluster.reportAll([cluster.lost("t2")])
         cluster.decide()
         cluster.reportAll([cluster.lost("t1"), cluster.failing("t3")])
@@ -167,13 +167,13 @@ import Testing
     }
 
     @Test func targetsThatReturnOneAfterAnotherAreOneEventAndOneRoundASecond() {
-        var cluster = RosterFixture(targets: 5)
+        var cluster = TargetSetFixture(targets: 5)
         cluster.reportAll()
         cluster.decide()
         cluster.pass(seconds: 11)
         cluster.reportAll(["t1", "t2", "t3"].map { cluster.lost($0) })
         cluster.decide()
-        let before = cluster.view.roster.events.count
+        let before = cluster.view.targetSet.events.count
         // Their incident closes.
         cluster.pass(seconds: 61)
         cluster.reportAll(["t2", "t3"].map { cluster.lost($0) })
@@ -188,12 +188,12 @@ import Testing
         cluster.pass(seconds: 1)
         cluster.reportAll()
         #expect(cluster.decide() == ["t3", "t4"])
-        #expect(cluster.view.roster.events.dropFirst(before).map(\.kind) == [.up, .down, .up])
-        #expect(cluster.view.roster.events.last?.names == ["t2", "t3", "t4"])
+        #expect(cluster.view.targetSet.events.dropFirst(before).map(\.kind) == [.up, .down, .up])
+        #expect(cluster.view.targetSet.events.last?.names == ["t2", "t3", "t4"])
     }
 
     @Test func theStatesAreUnknownAfterALongTimeWithTooFewFitPlaces() {
-        var cluster = RosterFixture(targets: 3)
+        var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
         for _ in 0..<15 {
@@ -201,37 +201,37 @@ import Testing
             cluster.report(1, isFit: false)
             cluster.report(2, isFit: false)
             cluster.decide()
-            #expect(!cluster.view.roster.isBlind)
+            #expect(!cluster.view.targetSet.isBlind)
             cluster.pass(seconds: 1)
         }
         cluster.report(0)
         cluster.report(1, isFit: false)
         cluster.decide()
-        #expect(cluster.view.roster.isBlind)
-        #expect(cluster.view.roster.events.last?.kind == .blind)
+        #expect(cluster.view.targetSet.isBlind)
+        #expect(cluster.view.targetSet.events.last?.kind == .blind)
         // Underneath, nothing has changed.
         #expect(cluster.isUp("t1") == true)
         cluster.report(2)
         cluster.decide()
-        #expect(!cluster.view.roster.isBlind)
+        #expect(!cluster.view.targetSet.isBlind)
     }
 
     @Test func theStatesAreUnknownAlsoWhenMostPlacesSendNoReports() {
-        var cluster = RosterFixture(targets: 3)
+        var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
-        cluster.planner = RosterPlanner(leadingSince: cluster.now)
+        cluster.planner = TargetVerdictPlanner(leadingSince: cluster.now)
         for second in 0...19 {
             cluster.report(0)
             cluster.decide()
             // Three seconds in which the others may still be heard, and three intervals.
-            #expect(cluster.view.roster.isBlind == (second >= 18), "after \(second) s")
+            #expect(cluster.view.targetSet.isBlind == (second >= 18), "after \(second) s")
             cluster.pass(seconds: 1)
         }
     }
 
     @Test func theOnlyPlaceOfAClusterOfOneDecides() {
-        var cluster = RosterFixture(voters: 1, targets: 2)
+        var cluster = TargetSetFixture(voters: 1, targets: 2)
         cluster.report(0, [cluster.lost("t2")])
         #expect(cluster.decide() == ["t1", "t2"])
         #expect(cluster.isUp("t1") == true)
@@ -240,17 +240,17 @@ import Testing
 
     @Test(arguments: [(1, 1, 1), (1, 3, 2), (2, 3, 2), (3, 3, 2), (3, 5, 2), (4, 5, 3), (5, 5, 3), (7, 7, 4)])
     func aStrictMajorityOfTheFitPlacesDecidesAndAtLeastTwo(fit: Int, voters: Int, needed: Int) {
-        #expect(ProberSet(names: nil, in: RosterFixture(voters: voters, targets: 1).view.membership).needed(voting: fit) == needed)
+        #expect(ProberSet(names: nil, in: TargetSetFixture(voters: voters, targets: 1).view.membership).needed(voting: fit) == needed)
     }
 
     @Test func aVerdictWithoutEnoughEvidenceIsADivergence() {
-        var cluster = RosterFixture(targets: 1)
+        var cluster = TargetSetFixture(targets: 1)
         let id = cluster.id("t1")
-        let tooFew = RosterRound(fit: 0b111, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b001)])
+        let tooFew = TargetSetRound(fit: 0b111, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b001)])
         #expect(cluster.apply(tooFew).divergence != nil)
-        let unfit = RosterRound(fit: 0b001, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b110)])
+        let unfit = TargetSetRound(fit: 0b001, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b110)])
         #expect(cluster.apply(unfit).divergence != nil)
-        let sound = RosterRound(fit: 0b111, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b101)])
+        let sound = TargetSetRound(fit: 0b111, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b101)])
         #expect(cluster.apply(sound).divergence == nil)
     }
 }

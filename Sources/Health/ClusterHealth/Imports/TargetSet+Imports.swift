@@ -2,16 +2,16 @@ import RaftCore
 
 // The changes that polls and operators make to imported targets.
 
-extension Roster {
+extension TargetSet {
     /// - Returns: nil when the poll changes nothing.
     func change(
         for report: SourceReport, members: Membership?, at time: ClusterTime, wallTime: WallTime
-    ) throws(RosterRefusal) -> RosterChange? {
+    ) throws(TargetSetRefusal) -> TargetSetChange? {
         let former = source(named: report.source)
         var source = if let former { former } else { try newSource(for: report, wallTime: wallTime) }
-        var change = RosterChange()
+        var change = TargetSetChange()
         // Update `failure` only when the source becomes stale or recovers. Error texts differ between nodes and attempts, so each failed
-        // poll would otherwise change the roster.
+        // poll would otherwise change the target set.
         if source.isStale != (report.failure != nil) { (source.failure, source.since) = (report.failure, wallTime) }
         if report.failure == nil {
             source.intervalMilliseconds = report.intervalMilliseconds
@@ -21,7 +21,7 @@ extension Roster {
             change.added.removeLast(excess)
             source.skipped = UInt32(clamping: Int(report.skipped) + excess)
         }
-        guard source != former || change != RosterChange() else { return nil }
+        guard source != former || change != TargetSetChange() else { return nil }
         source.reporter = report.node
         change.source = source
         change.removed.sort()
@@ -31,9 +31,9 @@ extension Roster {
     }
 
     /// The change that removes a source, and also removes the targets that only this source lists.
-    func change(dropping name: String) throws(RosterRefusal) -> RosterChange {
+    func change(dropping name: String) throws(TargetSetRefusal) -> TargetSetChange {
         guard let source = source(named: name) else { throw .noSuchSource(name) }
-        var change = RosterChange()
+        var change = TargetSetChange()
         change.droppedSource = name
         for row in rows where row.listing.sources & source.bit != 0 {
             let others = row.listing.sources & ~source.bit
@@ -42,15 +42,15 @@ extension Roster {
         return change
     }
 
-    private func newSource(for report: SourceReport, wallTime: WallTime) throws(RosterRefusal) -> TargetSource {
+    private func newSource(for report: SourceReport, wallTime: WallTime) throws(TargetSetRefusal) -> TargetSource {
         let free = (0..<UInt8(TargetSource.maximumCount)).first { slot in !sources.contains { $0.slot == slot } }
         guard let free else { throw .tooManySources }
         return TargetSource(
             name: report.source, slot: free, reporter: report.node, intervalMilliseconds: report.intervalMilliseconds, since: wallTime)
     }
 
-    /// - Returns: the roster positions of the listed targets that were already imported, ascending.
-    private func list(_ list: TargetList, by source: TargetSource, _ members: Membership?, _ change: inout RosterChange) -> [Int] {
+    /// - Returns: the positions of the listed targets that were already imported, ascending.
+    private func list(_ list: TargetList, by source: TargetSource, _ members: Membership?, _ change: inout TargetSetChange) -> [Int] {
         guard !list.targets.isEmpty else { return [] }
         let rule = ImportRule(self, members: members, bit: source.bit)
         var (known, new): ([Int], [Target]) = ([], [])
@@ -64,18 +64,18 @@ extension Roster {
                 change.added.append(target)
             case .known(let position, let isUpdate):
                 known.append(position)
-                if isUpdate { change.updated.append(RosterChange.Updated(id: rows[position].id, target: target)) }
+                if isUpdate { change.updated.append(TargetSetChange.Updated(id: rows[position].id, target: target)) }
                 change.set(TargetListing(sources: rows[position].listing.current | source.bit), of: rows[position])
             }
         }
-        // Append new targets after the replacements, because the caller drops targets from the end of `added` if the roster is full.
+        // Append new targets after the replacements, because the caller drops targets from the end of `added` if the target set is full.
         change.added += new
         return known.sorted()
     }
 
     private func unlist(
         _ report: SourceReport, except listed: [Int], by source: inout TargetSource, wasStale: Bool, at time: ClusterTime,
-        _ change: inout RosterChange
+        _ change: inout TargetSetChange
     ) {
         // Of several polls in quick succession, only the first increases `missedPolls`. Such polls happen when a node restarts, or takes
         // over from another node.
@@ -105,7 +105,7 @@ extension Roster {
     }
 }
 
-extension RosterChange {
+extension TargetSetChange {
     mutating func set(_ listing: TargetListing, of row: TargetRow) {
         if listing != row.listing { listings.append(Listed(target: row.id, listing: listing)) }
     }

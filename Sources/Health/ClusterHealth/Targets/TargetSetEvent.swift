@@ -1,13 +1,13 @@
 /// Something that happened to one or more targets at once.
 ///
-/// For example, the failure of a whole rack is one event. A thousand separate events would push all earlier ones out of `Roster.events`.
-public struct RosterEvent: Equatable, Sendable {
+/// For example, the failure of a whole rack is one event. A thousand separate events would push all earlier ones out of `TargetSet.events`.
+public struct TargetSetEvent: Equatable, Sendable {
     public var kind: Kind
     public var count: UInt32
     /// The names of the first targets that joined the event, at most `maximumNames`. The targets of one round are in the order of their
     /// IDs.
     public var names: [String]
-    /// The labels that all targets of the event share, sorted by name. Labels that every target in the roster has are left out.
+    /// The labels that all targets of the event share, sorted by name. Labels that every target in the target set has are left out.
     public var labels: [Target.Label]
     /// Why the first target is down. Nil unless the event is about targets that went down.
     public var problem: TargetProblem?
@@ -47,10 +47,10 @@ public struct RosterEvent: Equatable, Sendable {
     static let joiningMilliseconds: UInt64 = 10_000
 
     /// Merges this event with a later one of the same kind. A merged "down" event has the earlier time, and an "up" event the later time.
-    func joined(with later: RosterEvent) -> RosterEvent {
+    func joined(with later: TargetSetEvent) -> TargetSetEvent {
         var both = kind == .down ? self : later
         both.count = count &+ later.count
-        both.names = Array((names + later.names).prefix(RosterEvent.maximumNames))
+        both.names = Array((names + later.names).prefix(TargetSetEvent.maximumNames))
         both.labels = labels.filter { later.labels.contains($0) }
         both.causes = []
         for cause in countedCauses + later.countedCauses { both.add(cause) }
@@ -60,7 +60,7 @@ public struct RosterEvent: Equatable, Sendable {
     mutating func add(_ cause: Cause) {
         if let known = causes.firstIndex(where: { $0.reason == cause.reason }) {
             causes[known].count &+= cause.count
-        } else if causes.count < RosterEvent.maximumCauses {
+        } else if causes.count < TargetSetEvent.maximumCauses {
             causes.append(cause)
         }
     }

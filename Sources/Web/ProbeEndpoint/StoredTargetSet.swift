@@ -5,8 +5,8 @@ package import RaftCore
 
 /// The target set as of the last entry in a node's store. A restarted node applies its log only once it has a leader, and until then
 /// `/probe` would not know which targets name other probers.
-package struct StoredRoster: Sendable {
-    private let roster: Roster
+package struct StoredTargetSet: Sendable {
+    private let targetSet: TargetSet
     private let lastIndex: LogIndex
     private let index: VerdictIndex = VerdictIndex()
 
@@ -16,8 +16,8 @@ package struct StoredRoster: Sendable {
     package init?(_ stored: RecoveredState) {
         do {
             let saved: SavedState = try SavedState(clusterName: "", memberName: "", stored: stored)
-            guard saved.view.roster.hasNamedProbers else { return nil }
-            (roster, lastIndex) = (saved.view.roster, saved.position.index)
+            guard saved.view.targetSet.hasNamedProbers else { return nil }
+            (targetSet, lastIndex) = (saved.view.targetSet, saved.position.index)
         } catch {
             // Either the store is new, or it has a bad entry, which the replica reports when it applies that entry.
             return nil
@@ -26,6 +26,6 @@ package struct StoredRoster: Sendable {
 
     /// Applies `VerdictIndex.excludes` to the stored target set. Returns nil once the node has applied all stored entries.
     package func excludes(_ member: String, from target: Target, unlessIn snapshot: ReplicaSnapshot) -> Bool? {
-        snapshot.appliedIndex < lastIndex ? index.excludes(member, from: target, in: roster) : nil
+        snapshot.appliedIndex < lastIndex ? index.excludes(member, from: target, in: targetSet) : nil
     }
 }

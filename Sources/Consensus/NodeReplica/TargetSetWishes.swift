@@ -1,7 +1,7 @@
 import ClusterHealth
 
 /// The queue of requests ("wishes") to change the target set that have not gone into a round yet, oldest first.
-struct RosterWishes: Equatable, Sendable {
+struct TargetSetWishes: Equatable, Sendable {
     private var waiting: [Wish] = []
     private var job: JobState = .none
     /// Whether the last round carried one of these requests. If so, verdicts have priority over requests in the next round.
@@ -9,15 +9,15 @@ struct RosterWishes: Equatable, Sendable {
 
     struct Wish: Equatable, Sendable {
         let ticket: UInt64
-        let command: RosterCommand
-        /// For a `RosterCommand.end`, the maintenance that the command ends. It is set when the leader puts the command into a round.
+        let command: TargetSetCommand
+        /// For a `TargetSetCommand.end`, the maintenance that the command ends. It is set when the leader puts the command into a round.
         var ending: MaintenanceEnding?
     }
 
     private enum JobState: Equatable, Sendable {
         case none
         case running(isOutdated: Bool)
-        case finished(RosterDraft)
+        case finished(TargetSetDraft)
     }
 
     /// The maximum number of waiting requests. It is small because each request can hold a long target list.
@@ -27,7 +27,7 @@ struct RosterWishes: Equatable, Sendable {
 
     /// Appends a request. Returns false if the queue is full.
     mutating func add(_ wish: Wish) -> Bool {
-        guard waiting.count < RosterWishes.maximum else { return false }
+        guard waiting.count < TargetSetWishes.maximum else { return false }
         waiting.append(wish)
         return true
     }
@@ -54,17 +54,17 @@ struct RosterWishes: Equatable, Sendable {
 
     mutating func beginDrafting() { job = .running(isOutdated: false) }
 
-    mutating func drafted(_ draft: RosterDraft) { job = job == .running(isOutdated: false) ? .finished(draft) : .none }
+    mutating func drafted(_ draft: TargetSetDraft) { job = job == .running(isOutdated: false) ? .finished(draft) : .none }
 
     /// Removes and returns the draft that a job has made for the first request. Nil if no job has finished.
-    mutating func takeDraft() -> RosterDraft? {
+    mutating func takeDraft() -> TargetSetDraft? {
         guard case .finished(let draft) = job else { return nil }
         job = .none
         return draft
     }
 
-    /// Discards the `RosterDraft` that a job has computed, or is computing, for the first request. Call it when that request, the targets
-    /// or the members have changed. New verdicts do not invalidate a draft.
+    /// Discards the `TargetSetDraft` that a job has computed, or is computing, for the first request. Call it when that request, the
+    /// targets or the members have changed. New verdicts do not invalidate a draft.
     mutating func discardDraft() {
         switch job {
         case .running: job = .running(isOutdated: true)

@@ -2,16 +2,16 @@ import RaftCore
 
 @testable import ClusterHealth
 
-/// A roster in a cluster of voters a, b, c…, with the reports of its places.
-struct RosterFixture {
+/// A target set in a cluster of voters a, b, c…, with the reports of its places.
+struct TargetSetFixture {
     var view = ClusterHealthView()
-    var planner = RosterPlanner(leadingSince: MonotonicInstant(nanoseconds: 0))
+    var planner = TargetVerdictPlanner(leadingSince: MonotonicInstant(nanoseconds: 0))
     private(set) var now = MonotonicInstant(nanoseconds: 0)
     let voters: [NodeID]
     /// The members report this `FeatureLevel`; nil for no sample.
     var level: UInt32?
 
-    init(voters: Int = 3, targets: Int) { self.init(voters: voters, list: RosterFixture.list(targets)) }
+    init(voters: Int = 3, targets: Int) { self.init(voters: voters, list: TargetSetFixture.list(targets)) }
 
     init(voters count: Int, list: TargetList) {
         voters = (1...UInt64(count)).map { NodeID($0) }
@@ -30,7 +30,7 @@ struct RosterFixture {
     }
 
     static let owner = Target.Label(name: "owner", value: "shop")
-    static let longestSilenceTenths = TimingClasses.Limits(RosterTiming.standard.ofPlainTarget, second: .seconds(1)).together
+    static let longestSilenceTenths = TimingClasses.Limits(TargetSetTiming.standard.ofPlainTarget, second: .seconds(1)).together
 
     /// An operator puts a list in force.
     mutating func put(_ list: TargetList, from node: String) {
@@ -43,25 +43,25 @@ struct RosterFixture {
 
     /// - Returns: whether anything changed.
     @discardableResult
-    mutating func change(_ command: RosterCommand) throws(RosterRefusal) -> Bool {
+    mutating func change(_ command: TargetSetCommand) throws(TargetSetRefusal) -> Bool {
         let time = ClusterTime(milliseconds: milliseconds)
-        let change = try view.roster.change(for: command, members: view.membership, at: time, wallTime: wall)
+        let change = try view.targetSet.change(for: command, members: view.membership, at: time, wallTime: wall)
         guard let change else { return false }
-        var part = RosterRound(change: change)
+        var part = TargetSetRound(change: change)
         if command.requiredLevel == FeatureLevel.probers { part.requiredLevel = FeatureLevel.probers }
         apply(part)
         return true
     }
 
     @discardableResult
-    mutating func apply(_ part: RosterRound?) -> ClusterHealthView.ApplyOutcome {
+    mutating func apply(_ part: TargetSetRound?) -> ClusterHealthView.ApplyOutcome {
         var round = HealthRound(
             clusterTime: ClusterTime(milliseconds: milliseconds), wallTime: wall, ruleVersion: VerdictRule.version,
             settings: VerdictSettings())
-        round.roster = part
+        round.targetSet = part
         for voter in voters { round.samples[voter] = level.map { HealthSample(measuredAt: wall, version: "", featureLevel: $0) } }
         round.outages = OutageRound(after: view, holds: PageHolds(), reports: planner.agedReports(at: now), at: round.clusterTime)
-        planner.rosterChanged(at: now)
+        planner.targetSetChanged(at: now)
         return view.apply(round)
     }
 
@@ -70,13 +70,13 @@ struct RosterFixture {
     /// Each place says how it finds some targets; it reaches all others.
     mutating func report(_ place: Int, isFit: Bool = true, _ exceptions: [TargetException] = []) {
         planner.received(
-            TargetReport(observer: voters[place], isFit: isFit, knownThrough: view.roster.lastID, exceptions: exceptions), at: now)
+            TargetReport(observer: voters[place], isFit: isFit, knownThrough: view.targetSet.lastID, exceptions: exceptions), at: now)
     }
 
     /// All places find the same.
     mutating func reportAll(_ exceptions: [TargetException] = []) { for place in voters.indices { report(place, exceptions) } }
 
-    mutating func plan() -> RosterRound? { planner.plan(view, time: ClusterTime(milliseconds: milliseconds), at: now) }
+    mutating func plan() -> TargetSetRound? { planner.plan(view, time: ClusterTime(milliseconds: milliseconds), at: now) }
 
     /// Commits the verdicts that are due.
     ///
@@ -88,14 +88,14 @@ struct RosterFixture {
         return part.verdicts.map { name($0.target) }
     }
 
-    func name(_ id: TargetID) -> String { view.roster.position(of: id).map { view.roster.targets[$0].name } ?? "gone" }
+    func name(_ id: TargetID) -> String { view.targetSet.position(of: id).map { view.targetSet.targets[$0].name } ?? "gone" }
 
     /// The number of a target by its name.
     func id(_ name: String) -> TargetID {
-        view.roster.rows[view.roster.targets.firstIndex { $0.name == name } ?? 0].id
+        view.targetSet.rows[view.targetSet.targets.firstIndex { $0.name == name } ?? 0].id
     }
 
-    func isUp(_ name: String) -> Bool? { view.roster.position(of: id(name)).flatMap { view.roster.rows[$0].isUp } }
+    func isUp(_ name: String) -> Bool? { view.targetSet.position(of: id(name)).flatMap { view.targetSet.rows[$0].isUp } }
 
     func lost(_ name: String, _ problem: TargetProblem = .refused, silence: UInt32 = 75) -> TargetException {
         TargetException(target: id(name), stage: .lost, problem: problem, silenceTenths: silence)

@@ -1,13 +1,13 @@
 public import RaftCore
 
-extension Roster {
+extension TargetSet {
     /// The targets of the active list, without the imported ones.
     public var listedTargets: [Target] { zip(rows, targets).filter { !$0.0.isImported }.map(\.1) }
 
     /// Whether a node's target files may be an outdated copy. With `--watch.protect`, the node does not send such files to the leader.
     ///
     /// Only `content` that differs from the active list can be stale. It is stale in two cases:
-    /// - The roster has no record of the node's files.
+    /// - The target set has no record of the node's files.
     /// - The files have changed, and their previous content did not match the active list either.
     public func isStale(_ content: ListDigest, of node: NodeID) -> Bool {
         guard let active = list?.digest, active.differs(from: content) else { return false }
@@ -30,5 +30,5 @@ extension Roster {
 extension ClusterHealthView {
     /// Keeps a member's next target files from counting as an edit of the active list. This is for a restore from a backup, possibly on a
     /// new machine. A backup has no target files, so the files on that machine may be the template or an old copy.
-    public mutating func distrustFiles(of node: NodeID) { roster.forgetFile(ifActive: node) }
+    public mutating func distrustFiles(of node: NodeID) { targetSet.forgetFile(ifActive: node) }
 }

@@ -4,26 +4,26 @@ import Testing
 @testable import ClusterHealth
 
 /// The watched servers as operators look at them.
-@Suite struct RosterOverviewTests {
+@Suite struct TargetSetOverviewTests {
     /// 100 targets in ten racks, all up but those with these names.
-    private func cluster(down names: [String] = [], targets: Int = 100) -> RosterFixture {
-        var cluster = RosterFixture(targets: targets)
+    private func cluster(down names: [String] = [], targets: Int = 100) -> TargetSetFixture {
+        var cluster = TargetSetFixture(targets: targets)
         cluster.reportAll(lost(names, in: cluster))
         cluster.decide()
         return cluster
     }
 
     /// In the order that a report has.
-    private func lost(_ names: [String], in cluster: RosterFixture) -> [TargetException] {
+    private func lost(_ names: [String], in cluster: TargetSetFixture) -> [TargetException] {
         names.map { cluster.lost($0) }.sorted { $0.target < $1.target }
     }
 
-    private func overview(_ cluster: RosterFixture) throws -> RosterOverview {
-        RosterOverview(cluster.view.roster, at: try #require(cluster.view.clusterTime))
+    private func overview(_ cluster: TargetSetFixture) throws -> TargetSetOverview {
+        TargetSetOverview(cluster.view.targetSet, at: try #require(cluster.view.clusterTime))
     }
 
-    private func names(_ overview: RosterOverview, _ filter: TargetFilter = TargetFilter()) -> [String] {
-        overview.positions(matching: filter).map { overview.roster.targets[$0].name }
+    private func names(_ overview: TargetSetOverview, _ filter: TargetFilter = TargetFilter()) -> [String] {
+        overview.positions(matching: filter).map { overview.targetSet.targets[$0].name }
     }
 
     @Test func theWorstComesFirstAndThenTheOneThatIsDownForLongest() throws {
@@ -42,13 +42,13 @@ import Testing
         var cluster = cluster(down: ["t1"], targets: 3)
         try cluster.change(.maintain(["t1"], Membership.Maintenance(endMilliseconds: 5_000, reason: "disk")))
         #expect(try overview(cluster).count(.maintenance) == 1)
-        #expect(RosterOverview(cluster.view.roster, at: ClusterTime(milliseconds: 5_000)).count(.down) == 1)
+        #expect(TargetSetOverview(cluster.view.targetSet, at: ClusterTime(milliseconds: 5_000)).count(.down) == 1)
     }
 
     @Test func withoutSightNoStateIsKnown() {
         var cluster = cluster(down: ["t1"], targets: 3)
-        cluster.apply(RosterRound(isBlind: true))
-        #expect(RosterOverview(cluster.view.roster, at: ClusterTime(milliseconds: 9)).count(.unknown) == 3)
+        cluster.apply(TargetSetRound(isBlind: true))
+        #expect(TargetSetOverview(cluster.view.targetSet, at: ClusterTime(milliseconds: 9)).count(.unknown) == 3)
     }
 
     @Test(arguments: [
@@ -80,7 +80,7 @@ import Testing
         #expect(overview.explanation.map { [$0.count(.down), $0.total] } == [[10, 10]])
         let left = overview.positions(
             overview.positions(matching: TargetFilter(states: [.down])), without: .down, of: overview.explanation)
-        #expect(left.map { overview.roster.targets[$0].name } == ["t5", "t71"])
+        #expect(left.map { overview.targetSet.targets[$0].name } == ["t5", "t71"])
         #expect(overview.groups(overview.explanation, with: .down, at: left).isEmpty)
         #expect(overview.groups(overview.explanation, with: .down, at: Array(overview.states.indices)) == overview.explanation)
     }
@@ -94,7 +94,7 @@ import Testing
         #expect(overview.explanation.map(\.label.value) == ["r3"])
         #expect(overview.explanation.map { [$0.count(.down), $0.count(.maintenance), $0.total] } == [[7, 1, 10]])
         let left = overview.positions(overview.positions(matching: TargetFilter()), without: .down, of: overview.explanation)
-        let shown = left.map { overview.roster.targets[$0].name }
+        let shown = left.map { overview.targetSet.targets[$0].name }
         #expect(shown.first == "t38", "the worst comes first, as before")
         #expect(shown.sorted() == (1...100).map { "t\($0)" }.filter { !dead.contains($0) }.sorted())
     }
@@ -116,7 +116,7 @@ import Testing
     }
 
     @Test func aLabelThatAllServersHaveExplainsNothing() throws {
-        var cluster = RosterFixture(targets: 0)
+        var cluster = TargetSetFixture(targets: 0)
         cluster.put(
             TargetList(
                 (1...30).map { number in
