@@ -18,7 +18,7 @@ package enum HeldListCheck {
                 let own = state.memberID
             else { return nil }
             let files: WatchFiles = WatchFiles(patterns: configuration.watch.files, modules: modules)
-            let (reading, targetSet): (WatchedServers, TargetSet) = (try files.read(), state.view.targetSet)
+            let (reading, targetSet): (LoadedTargets, TargetSet) = (try files.read(), state.view.targetSet)
             var known: KnownContents = KnownContents(storagePath: configuration.storagePath)
             guard targetSet.isStale(reading.list.digest, of: own),
                 !targetSet.supersedes(reading.list.digest, formerReadings: known.record(reading, accepted: targetSet.files[own]), of: own)

@@ -150,7 +150,7 @@ extension WatchCommand {
         for file in files where !file.contains(where: "*?[".contains) && WatchFiles(patterns: [file]).paths().isEmpty {
             throw CommandFailure(description: "\(file): there is no such file")
         }
-        let servers: WatchedServers
+        let servers: LoadedTargets
         do throws(WatchMistakes) {
             servers = try WatchFiles(patterns: files, modules: modules).read()
         } catch {

@@ -26,7 +26,7 @@ public struct StateRow: Equatable, Sendable {
 
     /// The format of a store whose log or snapshot has targets. Its layout is the same as in `currentFormat`. The higher number only keeps
     /// versions without support for targets from opening the store, because they would drop the targets from the view.
-    public static let formatWithWatchedServers: UInt32 = 3
+    public static let formatWithTargets: UInt32 = 3
 
     /// The format of a store whose log or snapshot needs `FeatureLevel.modules`.
     public static let formatWithModules: UInt32 = 4

@@ -46,7 +46,7 @@ func readTargetSetRound(_ wire: WireRosterRound) throws(WireFormatError) -> Targ
 
 /// The value to encode for a required `FeatureLevel`. The lowest level is written as 0, because every target set needs at least that level
 /// anyway.
-private func wireLevel(_ level: UInt32) -> UInt32 { level > FeatureLevel.watchedServers ? level : 0 }
+private func wireLevel(_ level: UInt32) -> UInt32 { level > FeatureLevel.targets ? level : 0 }
 
 /// Validates a required feature level. A level above this version's is refused, because this version would silently drop parts of the
 /// content.
@@ -56,7 +56,7 @@ private func wireLevel(_ level: UInt32) -> UInt32 { level > FeatureLevel.watched
 private func readLevel(_ level: UInt32, with table: WireTargetTable, _ field: String) throws(WireFormatError) -> UInt32 {
     let fitsTable: Bool = level >= FeatureLevel.modules || table.names.isEmpty
     guard level <= FeatureLevel.own, fitsTable else { throw .outOfRange(field: field, value: UInt64(level)) }
-    return max(level, FeatureLevel.watchedServers)
+    return max(level, FeatureLevel.targets)
 }
 
 private func wireTargetSetChange(_ change: TargetSetChange, level: UInt32) -> WireRosterChange {

@@ -6,7 +6,7 @@ public import RaftCore
 /// all members have reported a level that includes it. From then on, nodes of lower levels are refused.
 public enum FeatureLevel {
     /// From this level on, rounds may include targets.
-    public static let watchedServers: UInt32 = 1
+    public static let targets: UInt32 = 1
 
     /// From this level on, targets may have modules, timing and sources, failure reasons may be free text, and lists may be larger.
     public static let modules: UInt32 = 2
@@ -64,7 +64,7 @@ extension TargetSetCommand {
         case .file(let list, _, _), .apply(let list, _): list.requiredLevel
         // This command only ends maintenance that the view already has, so every member understands the change.
         case .end: 0
-        case .maintain, .offer: FeatureLevel.watchedServers
+        case .maintain, .offer: FeatureLevel.targets
         // Imported targets with check labels (`Target.Check`) do not need `FeatureLevel.checks`. The labels stay inactive until all members
         // support them, so an old member does not block the other changes from the same source.
         case .poll(let report): report.listed.targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.modules
@@ -100,7 +100,7 @@ extension ClusterHealthView {
         member(below: command.requiredLevel).map {
             if case .notice = command { return .notice(.memberTooOld($0)) }
             return switch command.requiredLevel {
-            case FeatureLevel.watchedServers: .memberTooOld($0)
+            case FeatureLevel.targets: .memberTooOld($0)
             case FeatureLevel.modules: .memberLacksModules($0)
             case FeatureLevel.plans: .memberLacksPlans($0)
             case FeatureLevel.checks: .memberLacksChecks($0)

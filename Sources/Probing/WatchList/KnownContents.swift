@@ -42,7 +42,7 @@ public struct KnownContents: Equatable, Sendable {
     ///
     /// - Parameter accepted: the digest of the list that the cluster last accepted from these files.
     /// - Returns: the other lists that the same content has given.
-    public mutating func record(_ reading: WatchedServers, accepted: ListDigest?) -> [ListDigest] {
+    public mutating func record(_ reading: LoadedTargets, accepted: ListDigest?) -> [ListDigest] {
         let (content, list): (Data, ListDigest) = (Data(reading.content), reading.list.digest)
         if readings.isEmpty, let accepted, accepted.differs(from: list), let former = reading.likeliestFormerList() {
             add(former, of: content)

@@ -85,7 +85,7 @@ struct ListMerger {
         }
     }
 
-    mutating func result(of files: WatchFiles) throws(WatchMistakes) -> WatchedServers {
+    mutating func result(of files: WatchFiles) throws(WatchMistakes) -> LoadedTargets {
         for var listed in further {
             listed.target.name = listed.target.name(qualifiedBy: listed.module)
             add(listed, mayQualify: false)
@@ -100,7 +100,7 @@ struct ListMerger {
         }
         guard mistakes.isEmpty else { throw WatchMistakes(remarks: mistakes.remarks) }
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
-        return WatchedServers(
+        return LoadedTargets(
             list: TargetList(known.values.map(\.target)), remarks: warnings.remarks, findingCount: warnings.count(.finding),
             guesses: guesses.remarks, locations: locations,
             moduleNames: moduleNames, content: content.value, files: files)

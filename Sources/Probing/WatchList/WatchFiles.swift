@@ -19,7 +19,7 @@ public struct WatchFiles: Equatable, Sendable {
     /// Reads all files.
     ///
     /// - Throws: if any file has an error, or if there is no list at all. The former list should then stay active.
-    public func read() throws(WatchMistakes) -> WatchedServers {
+    public func read() throws(WatchMistakes) -> LoadedTargets {
         var merger = ListMerger()
         let selections = patterns.map(FileSelection.init)
         for (pattern, selection) in zip(patterns, selections) where selection.paths.isEmpty {
@@ -39,7 +39,7 @@ public struct WatchFiles: Equatable, Sendable {
 }
 
 /// A list that can be used.
-public struct WatchedServers: Equatable, Sendable {
+public struct LoadedTargets: Equatable, Sendable {
     public let list: TargetList
     /// The warnings about the list, limited to the first `NoteLines.maximumLines` of each `Remark.Level`.
     public let remarks: [Remark]

@@ -18,7 +18,7 @@ public struct WatchedFiles: Sendable {
     /// The result of a new reading; nil when nothing has changed, or when something still changes. The first call always reads.
     ///
     /// A change of `modules` also causes a new reading. The call blocks on the disk.
-    public mutating func poll(modules: ListModules = .builtIn) -> Result<WatchedServers, WatchMistakes>? {
+    public mutating func poll(modules: ListModules = .builtIn) -> Result<LoadedTargets, WatchMistakes>? {
         let files: WatchFiles = WatchFiles(patterns: patterns, modules: modules)
         let now: [FileStamp] = files.paths().map(FileStamp.init(path:))
         defer { last = now }

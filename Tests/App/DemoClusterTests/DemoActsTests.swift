@@ -84,7 +84,7 @@ import Testing
         #expect(said(&demo).count == 1)
     }
 
-    @Test func `each change of the watched servers is told once, and notifications are shown whole`() throws {
+    @Test func `each change of the targets is told once, and notifications are shown whole`() throws {
         var demo = try Demo(DemoPlan(), settings)
         func seen(_ counts: String...) -> DemoPicture {
             let metrics = counts.map { "quorum_targets{state=\"\($0.split(separator: " ")[1])\"} \($0.split(separator: " ")[0])\n" }

@@ -34,7 +34,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.needs("script")) func aKeyBreaksARackOfWatchedServersAndEnterMendsIt() async throws {
+        @Test(.needs("script")) func aKeyBreaksARackOfTargetsAndEnterMendsIt() async throws {
             try await withDemo("--watch") { terminal in
                 try await terminal.shows("200 targets: 200 up")
                 try terminal.type("7")
@@ -190,8 +190,8 @@ private struct Terminal {
     init(_ command: String, folder: String, environment: [String: String]) throws {
         let pipe = folder + "/keyboard"
         guard unsafe mkfifo(pipe, 0o600) == 0 else { throw HarnessError("cannot make \(pipe)") }
-        // A terminal is a session, and Linux may schedule a whole session as it does one thread that is outside any (`sched(7)`, autogroup).
-        // So this one gets the weight of 28 threads, where that is permitted, or the other tests would starve it.
+        // A terminal is a session, and Linux may schedule a whole session as it does one thread that is outside any (`sched(7)`,
+        // autogroup). So this one gets the weight of 28 threads, where that is permitted, or the other tests would starve it.
         let weight = "(echo -15 >/proc/self/autogroup) 2>/dev/null"
         // At the end it shows how the terminal was left.
         let line = "\(weight); stty cols 150; trap : INT; \(command) && stty -a"

@@ -138,7 +138,7 @@ import WireFormat
         }
     }
 
-    // MARK: Watched servers
+    // MARK: Targets
 
     /// The list may have become empty, or the node may have lost its vote.
     @Test func exactlyTheServersOfTheLastListAreProbed() async throws {

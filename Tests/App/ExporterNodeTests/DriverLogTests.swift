@@ -88,7 +88,7 @@ import Testing
         try await expect([(event: gap, line: line)]) { $0.log($1) }
     }
 
-    @Test func eachEventOfWatchedServersIsOneLine() async throws {
+    @Test func eachEventOfTargetsIsOneLine() async throws {
         /// An event keeps the first names only, however many servers it is about.
         func event(_ kind: TargetSetEvent.Kind, _ names: [String], _ labels: [String] = [], _ problem: TargetProblem? = nil)
             -> TargetSetEvent

@@ -88,7 +88,7 @@ import Testing
         }
     }
 
-    @Test func theViewHasTheEndsOfTheWatchedServersCertificates() async throws {
+    @Test func theViewHasTheEndsOfTheTargetsCertificates() async throws {
         // The thread does not run: its results are given.
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: testedNode.id), logger: LogLines().logger) { loop throws(ProbeLoopError) in
             loop.results.withLock { results in

@@ -70,7 +70,7 @@ import Testing
         #expect(lines == ["\(lonely): n belongs to no cluster yet", "ends with 1"])
     }
 
-    @Test func `members and watched servers in maintenance are listed`() async throws {
+    @Test func `members and targets in maintenance are listed`() async throws {
         let servers = TargetsDocument(
             total: 2, targets: ["web1", "web2"].map { server($0, "maintenance", maintenance: maintenance) })
         let node = try AnsweringNode(at: socket, ["status": trio(), "targets?state=maintenance": servers], requests: 2)
@@ -99,7 +99,7 @@ import Testing
         #expect(failure == ["\(broken): something other than quorum-exporter responds there", "ends with 1"])
     }
 
-    @Test func `watched servers are listed`() async throws {
+    @Test func `targets are listed`() async throws {
         let servers = TargetsDocument(total: 3, targets: [server("web1"), server("web2", "up")])
         let node = try AnsweringNode(at: socket, ["targets": servers], requests: 1)
         let lines = TargetsText(colour: TextColour(isOn: false), nowMilliseconds: 0).list(servers)

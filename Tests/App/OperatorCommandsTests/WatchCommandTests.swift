@@ -6,7 +6,7 @@ import Testing
 
 @testable import OperatorCommands
 
-/// `watch`, and the watched servers in `status`.
+/// `watch`, and the targets in `status`.
 @Suite struct WatchCommandTests {
     private func target(
         _ name: String, _ state: String = "down", reason: String? = "silent", isFlapping: Bool = false,

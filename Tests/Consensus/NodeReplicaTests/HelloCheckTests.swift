@@ -34,7 +34,7 @@ struct HelloCheckTests {
         older.featureLevel = 0
         older.programVersion = "0.0.9"
         #expect(cause(older) == nil)
-        let check = HelloCheck(own: Guests.hello("a", incarnation: 1), requiredLevel: FeatureLevel.watchedServers, expected: nil)
+        let check = HelloCheck(own: Guests.hello("a", incarnation: 1), requiredLevel: FeatureLevel.targets, expected: nil)
         #expect(check.refusal(of: older)?.cause == .protocolVersion)
         #expect(check.refusal(of: older)?.text.contains("version 0.0.9 does not support targets") == true)
         #expect(check.refusal(of: Guests.hello("b", incarnation: 2)) == nil)

@@ -149,7 +149,7 @@ private struct Importer {
     }
 
     @Test func modulesAndSourcesWaitForTheLastUpgrade() throws {
-        var node = try Importer(level: FeatureLevel.watchedServers)
+        var node = try Importer(level: FeatureLevel.targets)
         for step in ["file f1", "P w1", "wait 60"] { node.perform(step) }
         for refusal in [node.tested.node.ownListRefusal, node.tested.node.sourceRefusal] {
             #expect(refusal?.contains("member a is too old for modules") == true && node.targetSet.isUnused)
@@ -167,7 +167,7 @@ private struct Importer {
         node.observe(lost: [])
         node.observe(lost: [1])
         let rows = node.targetSet.rows
-        #expect(node.targetSet.requiredLevel == FeatureLevel.watchedServers)
+        #expect(node.targetSet.requiredLevel == FeatureLevel.targets)
         for timing: (UInt32, UInt32) in [(60_000, 0), (60_000, 900), (0, 0)] {
             (target.intervalMilliseconds, target.timeoutMilliseconds) = timing
             let effects = node.tested.take(.ownList(TargetList([target]))) + node.tested.pass(.seconds(1))

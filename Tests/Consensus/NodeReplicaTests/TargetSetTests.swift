@@ -5,7 +5,7 @@ import WireFormat
 
 @testable import NodeReplica
 
-/// Watched servers, seen by whole replicas.
+/// Targets, seen by whole replicas.
 @Suite struct TargetSetTests {
     private let list = TargetList((1...5).map { Target(name: "t\($0)", address: "t\($0):80") })
 
@@ -32,7 +32,7 @@ import WireFormat
         cluster.nodes[node]?.snapshot.view.targetSet.rows.map(\.isUp) ?? []
     }
 
-    @Test func allNodesAgreeOnTheStatesOfWatchedServers() throws {
+    @Test func allNodesAgreeOnTheStatesOfTargets() throws {
         var cluster = try cluster()
         report(&cluster)
         #expect(

@@ -67,7 +67,7 @@ struct CautionTests {
         #expect(cluster.leader.view.keepsOutageDetails)
         cluster.leader.level = FeatureLevel.findings
         for _ in 0..<2 { cluster.leader.apply(nil) }
-        #expect(!cluster.leader.view.keepsOutageDetails && cluster.leader.view.targetSet.requiredLevel == FeatureLevel.watchedServers)
+        #expect(!cluster.leader.view.keepsOutageDetails && cluster.leader.view.targetSet.requiredLevel == FeatureLevel.targets)
     }
 }
 

@@ -13,7 +13,7 @@ import Testing
             _ = cluster.view.apply(round)
             #expect(cluster.view.member(below: next) == oldest)
         }
-        #expect(cluster.view.targetSet.requiredLevel == FeatureLevel.watchedServers)
+        #expect(cluster.view.targetSet.requiredLevel == FeatureLevel.targets)
         var part = TargetSetRound()
         part.requiredLevel = next
         cluster.apply(part)

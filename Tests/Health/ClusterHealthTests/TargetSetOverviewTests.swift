@@ -3,7 +3,7 @@ import Testing
 
 @testable import ClusterHealth
 
-/// The watched servers as operators look at them.
+/// The targets as operators look at them.
 @Suite struct TargetSetOverviewTests {
     /// 100 targets in ten racks, all up but those with these names.
     private func cluster(down names: [String] = [], targets: Int = 100) -> TargetSetFixture {

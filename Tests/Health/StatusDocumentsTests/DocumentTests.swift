@@ -63,7 +63,7 @@ import Testing
         try check(ErrorDocument(error: "stale", message: "why"), is: #"{"error":"stale","message":"why"}"#)
     }
 
-    @Test func `Watched servers are written with exactly these keys and read back`() throws {
+    @Test func `Targets are written with exactly these keys and read back`() throws {
         let zero = Timestamp(milliseconds: 0)
         let labels = LabelsDocument([("rack", "r7"), ("job", "web")])
         let counts = TargetCountsDocument(up: 3, down: 2, unknown: 1, maintenance: 1, flapping: 1)

@@ -1,7 +1,7 @@
 import StatusDocuments
 import Testing
 
-/// Whether all is well, with watched servers beside the members.
+/// Whether all is well, with targets beside the members.
 @Suite struct TargetsHeadlineTests {
     private let members: (status: StatusDocument, view: ViewDocument) = {
         let nodes = ["a", "b", "c"].map { MemberDocument(member: $0, id: $0, role: "voter", address: "", webURL: "") }

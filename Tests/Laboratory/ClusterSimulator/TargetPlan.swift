@@ -1,7 +1,7 @@
 import ClusterHealth
 import RaftCore
 
-/// The watched servers of a run, and the faults that meet them.
+/// The targets of a run, and the faults that meet them.
 ///
 /// Drawn by itself, so that the rest of the run's plan is the same with and without servers.
 struct TargetPlan: Sendable {

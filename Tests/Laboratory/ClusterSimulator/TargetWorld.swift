@@ -3,7 +3,7 @@ import NodeReplica
 import ProbeScheduling
 import RaftCore
 
-/// The watched servers, the ways to them, and the places that probe them.
+/// The targets, the ways to them, and the places that probe them.
 struct TargetWorld {
     let plan: TargetPlan
     /// Its own, so that the cluster's run does not depend on the probes.

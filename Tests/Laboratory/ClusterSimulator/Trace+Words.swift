@@ -25,7 +25,7 @@ extension Simulator {
         case .changeMembership(let change, _): return "is asked to change the configuration: \(change)"
         case .join(let member, _): return "is asked by \(member.name) to be taken in"
         case .transferLeadership(let target, _): return "is asked to hand over to \(target.map { name(of: $0) } ?? "anybody")"
-        case .targetsObserved(let report): return "reports \(report.exceptions.count) watched servers that do not answer"
+        case .targetsObserved(let report): return "reports \(report.exceptions.count) targets that do not answer"
         case .changeTargetSet(_, let ticket): return "is asked by request \(ticket) to change what is watched"
         case .requestAbandoned(let ticket): return "is left by request \(ticket)"
         case .snapshotEncoded(let snapshot): return "has encoded a snapshot of \(snapshot.position)"

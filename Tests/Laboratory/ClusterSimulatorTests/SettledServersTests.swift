@@ -4,7 +4,7 @@ import Testing
 @testable import ClusterHealth
 @testable import ClusterSimulator
 
-/// Watched servers of a cluster in which nothing has happened for long enough: a state that the truth does not bear out is found.
+/// Targets of a cluster in which nothing has happened for long enough: a state that the truth does not bear out is found.
 @Suite struct SettledServersTests {
     /// A cluster that has found all its servers up.
     private func settled() throws -> Simulator {

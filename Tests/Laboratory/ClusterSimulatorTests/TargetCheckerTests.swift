@@ -6,7 +6,7 @@ import WireFormat
 
 @testable import ClusterSimulator
 
-/// The checkers of watched servers: each objects to what was made for it, and to nothing that comes close.
+/// The checkers of targets: each objects to what was made for it, and to nothing that comes close.
 @Suite struct TargetCheckerTests {
     @Test func aRackThatIsSplitIsFound() throws {
         /// Two targets go down, in milliseconds after the start of the first one's incident.

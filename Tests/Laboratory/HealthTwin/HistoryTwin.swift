@@ -1,6 +1,6 @@
 public import ClusterHealth
 
-/// A watched server as one place sees it, written a second time from the description of `TargetHistory`.
+/// A target as one place sees it, written a second time from the description of `TargetHistory`.
 ///
 /// It keeps all outcomes, and counts anew after each.
 public struct HistoryTwin {

@@ -130,7 +130,7 @@ struct RuleMutantTests {
             expression: "min by (cluster, job) (quorum_raft_applied_index <= bool quorum_raft_applied_index offset 35s)",
             timeline: "all-restarted-at-once"),
         Mutant(
-            testDescription: "watched servers are no members", rule: "member:quorum_member_state:code",
+            testDescription: "targets are no members", rule: "member:quorum_member_state:code",
             expression: "max by (cluster, job, member) (4 * (quorum_member_state{state=\"unknown\"} == 1))", timeline: "servers-unwatched"),
         Mutant(
             testDescription: "the labels of the leader's target are not those of the server", rule: "server:quorum_server_down:lasting",

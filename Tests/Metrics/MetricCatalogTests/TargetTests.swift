@@ -4,7 +4,7 @@ import MetricCatalog
 import RaftCore
 import Testing
 
-/// The series of watched servers. The golden scrape `watching.text` shows them.
+/// The series of targets. The golden scrape `watching.text` shows them.
 @Suite struct TargetTests {
     @Test func aTargetHasFiveSeriesWhileAllIsWell() {
         #expect(

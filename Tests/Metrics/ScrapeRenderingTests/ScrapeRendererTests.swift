@@ -9,9 +9,9 @@ import Zlib
 @Suite struct ScrapeRendererTests {
     @Test func aJoinedScrapeIsTheTextOfAllItsFamilies() async throws {
         let renderer = ScrapeRenderer(RenderedTargets(partCount: 8))
-        var cluster = WatchedCluster(targets: 30)
+        var cluster = ClusterWithTargets(targets: 30)
         try await expectExactScrapes(of: cluster, by: renderer, after: "the first scrape")
-        let steps: [(name: String, take: (inout WatchedCluster) -> Void)] = [
+        let steps: [(name: String, take: (inout ClusterWithTargets) -> Void)] = [
             ("a round without news", { $0.advance() }),
             ("a target that went down", { $0.turn(20) }),
             ("a target that came back", { $0.turn(20) }),
@@ -36,7 +36,7 @@ import Zlib
     }
 
     @Test func withoutAViewAScrapeIsTheNodesOwn() async throws {
-        let node = WatchedCluster(targets: 0).node
+        let node = ClusterWithTargets(targets: 0).node
         for format in TextFormat.allCases {
             let expected = format.render(Catalog.nodeFamilies(node))
             #expect(try await ScrapeRenderer().body(node: node, view: nil, format: format, coding: .identity) == expected)
@@ -46,7 +46,7 @@ import Zlib
     }
 
     @Test func onlyThePartWithAChangedTargetIsRenderedAgain() throws {
-        var cluster = WatchedCluster(targets: 16)
+        var cluster = ClusterWithTargets(targets: 16)
         var deflater = try Deflater()
         var rendered = RenderedTargets(partCount: 8)
         #expect(try rendered.update(to: cluster.facts, &deflater) == 2)
@@ -57,7 +57,7 @@ import Zlib
     }
 
     @Test func aTargetThatStaysSilentDoesNotChangeTheScrape() {
-        var cluster = WatchedCluster(targets: 16)
+        var cluster = ClusterWithTargets(targets: 16)
         cluster.lose(4, silenceTenths: 70)
         let state = RenderedView.State(cluster.facts, .text)
         cluster.lose(4, silenceTenths: 80)
@@ -67,7 +67,7 @@ import Zlib
     }
 
     /// Twice in each form, since the second one comes from what was kept.
-    private func expectExactScrapes(of cluster: WatchedCluster, by renderer: ScrapeRenderer, after event: String) async throws {
+    private func expectExactScrapes(of cluster: ClusterWithTargets, by renderer: ScrapeRenderer, after event: String) async throws {
         for format in TextFormat.allCases + TextFormat.allCases {
             let expected = format.render(Catalog.viewFamilies(cluster.facts) + Catalog.nodeFamilies(cluster.node))
             let plain = try await renderer.body(node: cluster.node, view: cluster.facts, format: format, coding: .identity)

@@ -66,12 +66,12 @@ import Testing
         let text: String = ["icmp", "http_2xx", "tcp", "http_x"].map { "- {targets: [\($0)], labels: {module: \($0)}}\n" }.joined()
         try folder.write(text, to: "a.yml")
         var files: WatchedFiles = WatchedFiles(patterns: [folder.path("a.yml")])
-        func read(_ names: [String]?) throws -> WatchedServers {
+        func read(_ names: [String]?) throws -> LoadedTargets {
             let modules: ListModules = ListModules(definedInFile: names)
             return try #require(files.poll(modules: modules) ?? files.poll(modules: modules)).get()
         }
         var known: KnownContents = KnownContents()
-        let first: WatchedServers = try read(former)
+        let first: LoadedTargets = try read(former)
         let accepted: ListDigest = first.list.digest
         #expect(known.record(first, accepted: nil).isEmpty)
         if isRestarted {
@@ -80,7 +80,7 @@ import Testing
         }
         for (end, expected) in [("", [accepted]), ("# A comment.", [accepted]), ("- targets: [more]", []), ("", [accepted])] {
             try folder.write(text + end, to: "a.yml")
-            let reading: WatchedServers = try read(["tcp"])
+            let reading: LoadedTargets = try read(["tcp"])
             let found: [ListDigest] = known.record(reading, accepted: accepted)
             #expect(found == expected && reading.list.digest != accepted)
         }

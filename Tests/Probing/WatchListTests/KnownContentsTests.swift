@@ -7,7 +7,7 @@ import Testing
 @Suite struct KnownContentsTests {
     private let beside: ListModules = ListModules(definedInFile: ["other"])
 
-    private func reading(_ targets: String, _ modules: ListModules, in folder: borrowing ListFolder) throws -> WatchedServers {
+    private func reading(_ targets: String, _ modules: ListModules, in folder: borrowing ListFolder) throws -> LoadedTargets {
         try folder.write("- labels: {module: icmp}\n  targets: \(targets)\n", to: "a.yml")
         return try WatchFiles(patterns: [folder.path("a.yml")], modules: modules).read()
     }
@@ -18,14 +18,14 @@ import Testing
         if !record.isEmpty { try folder.write(record, to: "target-digests") }
         let accepted: ListDigest = try reading("[a]", hadModuleFile ? .allInFile : .builtIn, in: folder).list.digest
         var known: KnownContents = KnownContents(storagePath: folder.path("."))
-        let present: WatchedServers = try reading("[a]", hadModuleFile ? beside : ListModules(definedInFile: ["icmp"]), in: folder)
+        let present: LoadedTargets = try reading("[a]", hadModuleFile ? beside : ListModules(definedInFile: ["icmp"]), in: folder)
         #expect(known.record(present, accepted: accepted) == [accepted])
     }
 
     @Test func theAcceptedContentOutlastsManyEditsAndANewOrder() throws {
         let folder = try ListFolder()
         var known: KnownContents = KnownContents()
-        let first: WatchedServers = try reading("[a, b]", .allInFile, in: folder)
+        let first: LoadedTargets = try reading("[a, b]", .allInFile, in: folder)
         _ = known.record(first, accepted: nil)
         for targets in (0..<20).map({ "[a, b\($0)]" }) + ["[ab]", "[a,   b] # A comment.", "[b, a]"] {
             let former: [ListDigest] = known.record(try reading(targets, beside, in: folder), accepted: first.list.digest)

@@ -6,7 +6,7 @@ import Testing
 
 @testable import ViewDocuments
 
-/// Watched servers in the API.
+/// Targets in the API.
 @Suite struct TargetDocumentsTests {
     private let documents = Documents(
         own: testedNode, clusterName: "test", version: testedVersion,

@@ -42,7 +42,7 @@ struct FileCheck {
         guard !files.isEmpty else { return }
         do throws(WatchMistakes) {
             let names: ListModules = modules.map { ListModules(definedInFile: $0.definedNames) } ?? .allInFile
-            let servers: WatchedServers = try WatchFiles(patterns: files, modules: names).read()
+            let servers: LoadedTargets = try WatchFiles(patterns: files, modules: names).read()
             let count: Int = servers.list.targets.count
             summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
             targets = servers.list.targets
@@ -57,7 +57,7 @@ struct FileCheck {
     }
 }
 
-extension WatchedServers {
+extension LoadedTargets {
     func findings(of member: String) -> [Finding?] {
         [
             Finding(.entryIgnored, of: member, remarks: remarks, count: findingCount),

@@ -98,9 +98,9 @@ final class OwnListFiles: Sendable {
         /// The errors that the last read has found.
         var errors: [Remark] = []
         /// The result of the last reading, until somebody takes it.
-        var newest: Result<WatchedServers, WatchMistakes>?
+        var newest: Result<LoadedTargets, WatchMistakes>?
         /// The last valid read, until `settle` turns it into `content`. `takeContent` then takes that.
-        var unsettled: WatchedServers?
+        var unsettled: LoadedTargets?
         var content: Content?
     }
 
@@ -169,7 +169,7 @@ final class OwnListFiles: Sendable {
     func takeContent() -> Content? { state.withLock { $0.content.take() } }
 
     /// The result of the last reading; nil when it was taken already. Does not wait for the disk.
-    func takeNewest() -> Result<WatchedServers, WatchMistakes>? {
+    func takeNewest() -> Result<LoadedTargets, WatchMistakes>? {
         state.withLock { state in
             defer { state.newest = nil }
             return state.newest

@@ -77,7 +77,7 @@ struct HelloCheck {
 
     private func levelRefusal(_ hello: Hello) -> Refusal? {
         if hello.featureLevel >= requiredLevel { return nil }
-        guard hello.featureLevel < FeatureLevel.watchedServers else {
+        guard hello.featureLevel < FeatureLevel.targets else {
             let text = "version \(hello.programVersion) lacks a feature that this cluster uses. Install version \(own.programVersion) there"
             return Refusal(cause: .protocolVersion, text: text)
         }

@@ -58,7 +58,7 @@ extension Target {
             addText(label.name)
             addText(label.value)
         }
-        // Programs at `FeatureLevel.watchedServers` do not know the following fields, and must compute the same checksum.
+        // Programs at `FeatureLevel.targets` do not know the following fields, and must compute the same checksum.
         guard !isOfFirstLevel else { return }
         add(UInt64(intervalMilliseconds) << 32 | UInt64(timeoutMilliseconds))
         for text in [module, hostname, source] { addText(text) }

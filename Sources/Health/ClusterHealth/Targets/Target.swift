@@ -78,7 +78,7 @@ public struct Target: Equatable, Sendable {
         address == other.address && probe == other.probe && module == other.module && hostname == other.hostname
     }
 
-    /// Whether the target uses only the fields that `FeatureLevel.watchedServers` knows.
+    /// Whether the target uses only the fields that `FeatureLevel.targets` knows.
     var isOfFirstLevel: Bool {
         module.isEmpty && hostname.isEmpty && source.isEmpty && intervalMilliseconds == 0 && timeoutMilliseconds == 0
     }

@@ -13,7 +13,7 @@ public struct TargetList: Equatable, Sendable {
     public static let maximumTargets = 20_000
     /// The limit for `size`.
     public static let maximumBytes = 12 << 20
-    /// The size limits for a list at `FeatureLevel.watchedServers`. That level's encoding repeats each label for every target, with six
+    /// The size limits for a list at `FeatureLevel.targets`. That level's encoding repeats each label for every target, with six
     /// bytes of framing, and its log entries have at most 4 MiB.
     private static let firstLevel = (textBytes: 2 << 20, entryBytes: 4 << 20, labelFraming: 6)
 
@@ -32,7 +32,7 @@ public struct TargetList: Equatable, Sendable {
         size = sorted.reduce(0) { $0 + $1.size }
         let framed = sorted.reduce(size) { $0 + $1.labels.count * TargetList.firstLevel.labelFraming }
         let isSmall = size <= TargetList.firstLevel.textBytes && framed <= TargetList.firstLevel.entryBytes
-        let plainLevel: UInt32 = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.watchedServers : FeatureLevel.modules
+        let plainLevel: UInt32 = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.targets : FeatureLevel.modules
         let levelWithoutChecks: UInt32 = sorted.contains { $0.proberNames != nil } ? FeatureLevel.probers : plainLevel
         requiredLevel = sorted.contains(where: \.hasChecks) ? FeatureLevel.checks : levelWithoutChecks
     }

@@ -53,7 +53,7 @@ public struct TargetSet: Equatable, Sendable {
     public init?(
         rows: [TargetRow], targets: [Target], lastID: TargetID, list: TargetSetChange.ListMark?, files: NodeMap<ListDigest>,
         maintained: [TargetSetChange.Maintained], isBlind: Bool, events: [TargetSetEvent], revision: UInt64, chain: UInt64,
-        requiredLevel: UInt32 = FeatureLevel.watchedServers, sources: [TargetSource] = [],
+        requiredLevel: UInt32 = FeatureLevel.targets, sources: [TargetSource] = [],
         warnings: ClusterWarnings = ClusterWarnings(), schedule: MaintenanceSchedule = MaintenanceSchedule(), notices: Notices = Notices()
     ) {
         guard rows.count == targets.count, zip(rows, rows.dropFirst()).allSatisfy({ $0.id < $1.id }), rows.last?.id ?? lastID <= lastID

@@ -17,7 +17,7 @@ public struct TargetSetRound: Equatable, Sendable {
     /// The complete new set of warnings, or nil if the warnings do not change.
     public var warnings: ClusterWarnings?
     /// The least `FeatureLevel` that can apply this round.
-    public var requiredLevel = FeatureLevel.watchedServers
+    public var requiredLevel = FeatureLevel.targets
 
     public init(change: TargetSetChange? = nil, isBlind: Bool? = nil, fit: UInt8 = 0, verdicts: [TargetVerdict] = []) {
         self.change = change

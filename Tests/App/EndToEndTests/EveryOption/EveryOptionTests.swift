@@ -212,7 +212,7 @@ extension EndToEnd {
             _ = try await eventually("a snapshot after 100 entries", within: .hangLimit, every: .milliseconds(200)) {
                 try await subject.numbers().value("quorum_snapshots_taken_total").flatMap { $0 >= 1 ? $0 : nil }
             }
-            let own = try await eventually("the watched server is up", within: .hangLimit, every: .milliseconds(200)) {
+            let own = try await eventually("the target is up", within: .hangLimit, every: .milliseconds(200)) {
                 let numbers = try await subject.numbers()
                 return numbers.value("quorum_member_up", ["member": subject.watched, "rack": "r1"]) == 1 ? numbers : nil
             }

@@ -29,7 +29,7 @@ struct RoundPace {
         guard local - before.at >= spacing else {
             throw Violation("round-pace", "\(id) proposes a round \(local - before.at) after another one, \(spacing) is the least")
         }
-        // A decision, an announced stop, news of watched servers, or a member that is down and comes into contact or falls out of it.
+        // A decision, an announced stop, news of targets, or a member that is down and comes into contact or falls out of it.
         let hasStop = round.samples.contains { $0.value.stopping != (view.rows[$0.id]?.sample?.stopping ?? false) }
         let isAnybodyDown = view.rows.contains { $0.value.isUp == false }
         guard round.decisions.isEmpty, !hasStop, !isAnybodyDown, round.targetSet == nil else { return }

@@ -2,7 +2,7 @@ import ClusterHealth
 import NodeReplica
 import RaftCore
 
-/// The checkers of watched servers.
+/// The checkers of targets.
 struct TargetCheckers {
     var honesty = TargetHonesty()
     var opinions: WarningHonesty = WarningHonesty()

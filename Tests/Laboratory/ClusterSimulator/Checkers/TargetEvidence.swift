@@ -3,7 +3,7 @@ import NodeReplica
 import RaftCore
 import WireFormat
 
-/// Every verdict about watched servers follows from reports that reached the leader, and every entry about them changes something.
+/// Every verdict about targets follows from reports that reached the leader, and every entry about them changes something.
 ///
 /// The reports are counted again by the words of the documentation, not by the rule. More than half of the places that can judge must
 /// agree, and at least two. With a single voter, its own probes decide. All that holds among the `Probers` of each target, and no verdict
@@ -74,7 +74,7 @@ struct TargetEvidence {
     ) throws(Violation) {
         let hasMarks = !part.verdicts.isEmpty || !part.dataLost.isEmpty || !part.dataRegained.isEmpty || part.warnings != nil
         let isNews = part.change.map { $0 != TargetSetChange() } ?? (part.isBlind.map { $0 != targetSet.isBlind } ?? hasMarks)
-        guard isNews else { throw Violation("log-growth", "entry \(entry.index) of \(id) changes nothing about watched servers") }
+        guard isNews else { throw Violation("log-growth", "entry \(entry.index) of \(id) changes nothing about targets") }
         guard part.change == nil else { return }
         let fresh = reports(at: id, in: entry.term, of: voters, local: local)
         let sets: [Probers] = Probers.all(in: targetSet, among: voters, members)

@@ -1,7 +1,7 @@
 import ClusterHealth
 import RaftCore
 
-/// A place says of watched servers only what its probes have shown. The probes are counted again here, by the words of the documentation.
+/// A place says of targets only what its probes have shown. The probes are counted again here, by the words of the documentation.
 struct TargetHonesty {
     /// By machine.
     private var places: [Int: [TargetID: Record]] = [:]

@@ -146,7 +146,7 @@ struct TargetLists {
         }
     }
 
-    /// A node has answered an operator's command about watched servers.
+    /// A node has answered an operator's command about targets.
     ///
     /// - Parameter held: finds the servers among these that are aside now.
     mutating func answered(

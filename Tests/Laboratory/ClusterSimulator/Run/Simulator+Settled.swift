@@ -129,7 +129,7 @@ extension Simulator {
     private func checkPace() throws(Violation) {
         let window = plan.timing.healthInterval * 5
         let rounds = checkers.roundPace.proposals.filter { $0.at > now - window }
-        // News of a watched server, or of a member that was flapping, does not wait for the interval, and the next round comes an interval later.
+        // News of a target, or of a member that was flapping, does not wait for the interval, and the next round comes an interval later.
         let early = rounds.count(where: \.isNews)
         guard (4 - early...6).contains(rounds.count - early) else {
             throw fail("the leader", "has proposed \(rounds.count) rounds in five intervals, \(early) of them with news")

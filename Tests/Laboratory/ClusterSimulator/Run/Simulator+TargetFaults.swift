@@ -2,7 +2,7 @@ import ClusterHealth
 import NodeReplica
 import RaftCore
 
-// Faults of watched servers, of the ways to them, and of the lists.
+// Faults of targets, of the ways to them, and of the lists.
 
 extension Simulator {
     mutating func scheduleTargetFaults() {

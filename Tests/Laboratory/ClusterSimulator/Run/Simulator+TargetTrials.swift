@@ -5,7 +5,7 @@ import RaftCore
 // Trials: with the cluster alive, servers die, and the phase goes on until they are shown down.
 
 extension Simulator {
-    /// Whether the phase goes on, because of the watched servers.
+    /// Whether the phase goes on, because of the targets.
     mutating func servesTrial() throws(Violation) -> Bool {
         guard targets.plan.isOn, !checkers.liveness.isWaiting else { return false }
         if let trial = targets.trial, try isUndecided(trial) { return true }

@@ -4,9 +4,9 @@ import ProbeScheduling
 import RaftCore
 import WireFormat
 
-// Watched servers: each machine has a prober of its own, as production has it, and a file that lists the servers.
+// Targets: each machine has a prober of its own, as production has it, and a file that lists the servers.
 
-/// What can be due for watched servers.
+/// What can be due for targets.
 enum TargetEvent {
     /// A place has probes to begin or to end, or a report to make.
     case place(slot: Int, boot: UInt32)

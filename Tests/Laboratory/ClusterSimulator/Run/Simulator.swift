@@ -81,7 +81,7 @@ struct Simulator {
     /// Present in a story, whose nodes' doings are told.
     var story: StoryNews?
 
-    /// - Parameter targets: the watched servers; nil to draw them from the plan's seed.
+    /// - Parameter targets: the targets; nil to draw them from the plan's seed.
     /// - Throws: when the plan's settings are no valid configuration, which is a mistake of the plan.
     init(
         plan: RunPlan, targets targetPlan: TargetPlan? = nil, makeStore: @escaping StoreMaker = RunRequest.makeModelledStore,

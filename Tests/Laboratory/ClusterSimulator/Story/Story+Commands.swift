@@ -147,7 +147,7 @@ extension Story {
         }
     }
 
-    // MARK: Watched servers
+    // MARK: Targets
 
     private mutating func servers(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
         let verb = words.word() ?? ""

@@ -133,7 +133,7 @@ public struct Story {
         }
     }
 
-    /// The watched servers as people are told of them.
+    /// The targets as people are told of them.
     private static func overview(of view: ClusterHealthView) -> [PortraitLine] {
         guard let time = view.clusterTime, !view.targetSet.isUnused else { return [] }
         let overview = TargetSetOverview(view.targetSet, at: time)

@@ -73,7 +73,7 @@ struct NotificationTextTests {
         Timeline("unknown", "A target has never answered.", minutes: 8, World(voters: ["a", "b", "c"])) {
             $0.worlds[0].change({ $0.name == "c" }) { $0.answers = false }
         },
-        Timeline("dark", "Most watched servers are down.", minutes: 8, World(voters: ["a", "b"]).watching("r1")) {
+        Timeline("dark", "Most targets are down.", minutes: 8, World(voters: ["a", "b"]).watching("r1")) {
             $0.worlds[0].servers.set(.up, ["r2-1"])
             $0.at(100) { $0.servers.set(.down, World.rack("r1")) }
         },
@@ -83,7 +83,7 @@ struct NotificationTextTests {
         Timeline("busy", "A watched page answers with an error.", minutes: 8, World(voters: ["a", "b"]).watching("r1")) {
             $0.at(100) { $0.servers.set(World.State(name: "down", up: 0, reason: "status 503"), ["r1-1"]) }
         },
-        Timeline("blind", "A node cannot judge watched servers.", minutes: 8, World(voters: ["a", "b"]).watching("r1")) {
+        Timeline("blind", "A node cannot judge targets.", minutes: 8, World(voters: ["a", "b"]).watching("r1")) {
             $0.at(100) {
                 $0.servers.isBlind = true
                 $0.change { $0.further["quorum_place_fit"] = $0.name == "b" ? 0 : 1 }

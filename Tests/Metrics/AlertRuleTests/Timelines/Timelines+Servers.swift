@@ -1,4 +1,4 @@
-/// Timelines of watched servers, which hold nothing themselves.
+/// Timelines of targets, which hold nothing themselves.
 extension Timeline {
     private static let watching = World(voters: ["a", "b", "c"]).watching("r1", "r2", "r3", "r4")
 

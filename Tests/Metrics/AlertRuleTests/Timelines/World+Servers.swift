@@ -1,5 +1,5 @@
 extension World {
-    /// The watched servers. The name of each begins with its rack: `r7-1`.
+    /// The targets. The name of each begins with its rack: `r7-1`.
     struct Servers {
         var states: [String: State] = [:]
         /// Too few places can judge them.

@@ -79,7 +79,7 @@ extension World {
             files: NodeMap(),
             maintained: maintained,
             isBlind: servers.isBlind, events: [], revision: 0, chain: 0,
-            requiredLevel: targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.watchedServers,
+            requiredLevel: targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.targets,
             warnings: warnings)
         let targetSet: TargetSet = try #require(stored)
         var recorder: ClusterHealthView = ClusterHealthView(

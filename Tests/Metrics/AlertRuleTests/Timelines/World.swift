@@ -33,7 +33,7 @@ struct World {
         /// Nil without a source of targets.
         var isSourceStale: Bool?
         var further = ["quorum_node_ready": 1, "quorum_config_last_reload_successful": 1, "quorum_log_dropped_lines_total": 0]
-        /// Its probes of watched servers that had no result.
+        /// Its probes of targets that had no result.
         var probesWithoutResult = 0
     }
 

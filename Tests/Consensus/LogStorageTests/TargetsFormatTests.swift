@@ -5,8 +5,8 @@ import SQLite
 import Testing
 import WireFormat
 
-/// A program that does not know watched servers must not open a store with them, and must open any other.
-@Suite struct WatchedServersFormatTests {
+/// A program that does not know targets must not open a store with them, and must open any other.
+@Suite struct TargetsFormatTests {
     let temporary: TemporaryFolder
     let path: String
 
@@ -56,11 +56,11 @@ import WireFormat
         StorageWrite(number: WriteNumber(index), hardState: HardState(term: Term(1)), entries: [entry(index, round)])
     }
 
-    @Test func aStoreWithoutWatchedServersKeepsTheFormerFormat() async throws {
+    @Test func aStoreWithoutTargetsKeepsTheFormerFormat() async throws {
         #expect(try await format(after: [write(1, round(nil)), write(2, round(nil))]) == 2)
     }
 
-    @Test func anEntryAboutWatchedServersGivesTheStoreALaterFormat() async throws {
+    @Test func anEntryAboutTargetsGivesTheStoreALaterFormat() async throws {
         #expect(try await format(after: [write(1, round(nil)), write(2, round(TargetSetRound(isBlind: true))), write(3, round(nil))]) == 3)
     }
 

@@ -3,7 +3,7 @@ import MetricCatalog
 import RaftCore
 
 /// A cluster that watches targets, with whatever a test lets happen to it.
-struct WatchedCluster {
+struct ClusterWithTargets {
     private(set) var facts: ViewFacts
     private var rows: [TargetRow]
     private var targets: [Target]
@@ -14,7 +14,7 @@ struct WatchedCluster {
     private var milliseconds: UInt64 = 1_000_000
 
     init(targets count: Int) {
-        rows = (0..<count).map { WatchedCluster.row(TargetID(UInt32($0 + 1)), isUp: true, at: 1_000) }
+        rows = (0..<count).map { ClusterWithTargets.row(TargetID(UInt32($0 + 1)), isUp: true, at: 1_000) }
         targets = (0..<count).map { number in
             Target(name: "t\(number)", address: "t\(number):1", labels: [Target.Label(name: "rack", value: "r\(number / 40)")])
         }
@@ -42,7 +42,7 @@ struct WatchedCluster {
     /// A target goes down, or up again.
     mutating func turn(_ position: Int, changeWeight: UInt32 = 1_000) {
         let isUp = !(rows[position].isUp ?? false)
-        rows[position] = WatchedCluster.row(rows[position].id, isUp: isUp, at: milliseconds, changeWeight: changeWeight)
+        rows[position] = ClusterWithTargets.row(rows[position].id, isUp: isUp, at: milliseconds, changeWeight: changeWeight)
         commit()
     }
 
