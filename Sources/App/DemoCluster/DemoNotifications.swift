@@ -8,7 +8,7 @@ final class DemoNotifications {
     let port: UInt16
 
     /// The timeout for reading a notification once its sender has connected. The sender is on this machine.
-    private static let patienceSeconds = 0.5
+    private static let timeoutSeconds = 0.5
     private static let maximumBytes = 1 << 20
 
     /// The part of a chat's message that is shown.
@@ -45,7 +45,7 @@ final class DemoNotifications {
     }
 
     private static func receive(from connection: CInt) -> [[String]] {
-        let deadline = SystemCalls.monotonicSeconds() + patienceSeconds
+        let deadline = SystemCalls.monotonicSeconds() + timeoutSeconds
         var request: [UInt8] = []
         while request.count < maximumBytes {
             if let body = body(of: request) {

@@ -109,12 +109,12 @@ struct ProcessTable {
         return ended
     }
 
-    /// Sends SIGTERM to all processes, and returns once all have exited. After `seconds`, or as soon as `isImpatient` returns true, the
+    /// Sends SIGTERM to all processes, and returns once all have exited. After `seconds`, or as soon as `isInterrupted` returns true, the
     /// remaining processes get SIGKILL.
-    mutating func stopAll(within seconds: Double, isImpatient: () -> Bool = { false }) {
+    mutating func stopAll(within seconds: Double, isInterrupted: () -> Bool = { false }) {
         for process in processes { stop(process.name) }
         let deadline = SystemCalls.monotonicSeconds() + seconds
-        while processes.contains(where: { $0.pid != nil }), SystemCalls.monotonicSeconds() < deadline, !isImpatient() {
+        while processes.contains(where: { $0.pid != nil }), SystemCalls.monotonicSeconds() < deadline, !isInterrupted() {
             _ = reap()
             usleep(10_000)
         }

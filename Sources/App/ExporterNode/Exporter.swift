@@ -37,7 +37,7 @@ public enum Exporter {
             exitStatus = mayPass ? ServiceManager.retryExitStatus : failure.exitStatus
         }
         // Flush the log, because its last lines say why the process exits.
-        log.output.flush(within: logPatience)
+        log.output.flush(within: logTimeout)
         withExtendedLifetime(hangUps) {}
         return exitStatus
     }
@@ -46,7 +46,7 @@ public enum Exporter {
     static let consensusLoop: Result<LoopExecutor, any Error> = Result { try LoopExecutor(name: "consensus") }
 
     /// How long an exiting process waits for a slow reader of its log.
-    private static let logPatience = Duration.seconds(1)
+    private static let logTimeout = Duration.seconds(1)
 
     private static func announceStart(_ configuration: NodeConfiguration, _ logger: Logger) {
         let cluster = configuration.cluster

@@ -19,14 +19,14 @@ enum InputWatch {
 /// The standard error stream.
 enum StandardError {
     /// How long each write may wait for a slow reader.
-    private static let patienceMilliseconds: CInt = 1_000
+    private static let timeoutMilliseconds: CInt = 1_000
 
     /// Writes a text and a newline. Gives up if the write fails or a pipe is not read, because nothing may keep the process from exiting.
     static func write(_ text: String) {
         var rest = Array((text + "\n").utf8)[...]
         while !rest.isEmpty {
             var request = pollfd(fd: STDERR_FILENO, events: Int16(POLLOUT), revents: 0)
-            guard unsafe poll(&request, 1, patienceMilliseconds) == 1 else { return }
+            guard unsafe poll(&request, 1, timeoutMilliseconds) == 1 else { return }
             // A pipe that has room takes this much without blocking.
             let part = rest.prefix(Int(PIPE_BUF))
             let count = unsafe part.withUnsafeBytes { unsafe Glibc.write(STDERR_FILENO, $0.baseAddress, $0.count) }

@@ -23,7 +23,7 @@ final class NameBook: @unchecked Sendable {
     static let maximumNames = 1_024
     /// How long a dial waits for a lookup before it falls back on the name's last known addresses. It applies only if there are such
     /// addresses.
-    static let patienceWithKnownNames: Duration = .milliseconds(50)
+    static let timeoutWithKnownNames: Duration = .milliseconds(50)
     /// How long `isDenied` relies on a lookup's result before it starts another lookup.
     private static let checkInterval: Duration = .seconds(15)
 
@@ -57,15 +57,15 @@ final class NameBook: @unchecked Sendable {
     /// Looks a name up.
     ///
     /// - Parameters:
-    ///   - patience: the timeout for a name that has no known address.
+    ///   - timeout: the timeout for a name that has no known address.
     ///   - answer: called once, perhaps before this call returns.
-    func find(_ host: String, within patience: Duration, answer: @escaping (Answer) -> Void) {
+    func find(_ host: String, within timeout: Duration, answer: @escaping (Answer) -> Void) {
         let known = names[host]?.known ?? []
         guard let began = names[host]?.lookupBegan ?? beginLookup(of: host) else {
             return answer(Answer(addresses: known, failure: .failed("\(NameBook.maximumLookups) others are in flight")))
         }
         let now = SuspendingClock.now
-        let deadline = known.isEmpty ? now + patience : began + NameBook.patienceWithKnownNames
+        let deadline = known.isEmpty ? now + timeout : began + NameBook.timeoutWithKnownNames
         guard deadline > now else { return answer(Answer(addresses: known, failure: .noAnswer)) }
         lastNumber += 1
         let number = lastNumber

@@ -119,7 +119,7 @@ extension Replica {
         var snapshot = ReplicaSnapshot(
             status: raft.status, appliedIndex: appliedIndex, appliedTerm: appliedTerm, view: view, lastContact: lastContact,
             peers: links.peerLinks, caughtUp: raft.hasCaughtUp(appliedThrough: appliedIndex),
-            patienceThousandths: observer.patienceThousandths, counters: counters, snapshotTakenAt: snapshotTakenAt,
+            timeoutFactorThousandths: observer.timeoutFactorThousandths, counters: counters, snapshotTakenAt: snapshotTakenAt,
             lastRoundAt: roundDate?.at)
         snapshot.tolerance = tolerance
         snapshot.observations = observer.contacts

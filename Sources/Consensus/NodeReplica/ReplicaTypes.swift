@@ -170,7 +170,7 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var caughtUp: Bool
     /// The factor by which the failure detector stretches its timeouts, in thousandths. It is 1000 while this node meets its own deadlines,
     /// and at most 2000.
-    public var patienceThousandths: UInt32
+    public var timeoutFactorThousandths: UInt32
     public var counters: ReplicaCounters
     /// When the newest snapshot was taken or received here; nil without one. For a snapshot that was loaded at the start, it is the wall
     /// time of the snapshot's view.
@@ -204,7 +204,7 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public init(
         status: RaftStatus, appliedIndex: LogIndex, appliedTerm: Term, view: ClusterHealthView,
         lastContact: NodeMap<WallTime> = NodeMap(), peers: NodeMap<PeerLink> = NodeMap(), caughtUp: Bool = false,
-        patienceThousandths: UInt32 = 1_000, counters: ReplicaCounters = ReplicaCounters(), snapshotTakenAt: WallTime? = nil,
+        timeoutFactorThousandths: UInt32 = 1_000, counters: ReplicaCounters = ReplicaCounters(), snapshotTakenAt: WallTime? = nil,
         lastRoundAt: MonotonicInstant? = nil
     ) {
         self.status = status
@@ -214,7 +214,7 @@ public struct ReplicaSnapshot: Equatable, Sendable {
         self.lastContact = lastContact
         self.peers = peers
         self.caughtUp = caughtUp
-        self.patienceThousandths = patienceThousandths
+        self.timeoutFactorThousandths = timeoutFactorThousandths
         self.counters = counters
         self.snapshotTakenAt = snapshotTakenAt
         self.lastRoundAt = lastRoundAt

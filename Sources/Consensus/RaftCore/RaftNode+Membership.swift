@@ -176,8 +176,8 @@ extension RaftNode {
 
     mutating func announceRemoval() {
         guard isRemoved else { return removalDeadline = .never }
-        let patience = configuration.electionTimeout * 2
-        if let leaderContact, now < leaderContact + patience { return removalDeadline = leaderContact + patience }
+        let timeout = configuration.electionTimeout * 2
+        if let leaderContact, now < leaderContact + timeout { return removalDeadline = leaderContact + timeout }
         removalDeadline = .never
         follow(leader: nil)
         output.facts.append(.removed)

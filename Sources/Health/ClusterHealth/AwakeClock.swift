@@ -32,7 +32,7 @@ struct AwakeClock: Equatable, Sendable {
     }
 
     /// The factor that stretches the observer's timeout, in thousandths: 1000 while deadlines are met, and at most 2000.
-    var patienceThousandths: UInt32 { 1_000 + UInt32(lateness * 1_000 / AwakeClock.fullLateness) }
+    var timeoutFactorThousandths: UInt32 { 1_000 + UInt32(lateness * 1_000 / AwakeClock.fullLateness) }
 
     /// When the next tick is due.
     var nextTick: MonotonicInstant { lastTick.moved(byNanoseconds: interval) }

@@ -86,7 +86,7 @@ public struct Observer: Equatable, Sendable {
     // MARK: - Answers
 
     /// The factor that stretches `downAfter`, in thousandths: 1000 while this observer meets its own deadlines, and at most 2000.
-    public var patienceThousandths: UInt32 { clock.patienceThousandths }
+    public var timeoutFactorThousandths: UInt32 { clock.timeoutFactorThousandths }
 
     /// When to tick next: one interval after the last tick, or earlier if the result of `report` may change before then.
     public var nextTick: MonotonicInstant { min(clock.nextTick, nextChange ?? .never) }
@@ -94,11 +94,11 @@ public struct Observer: Equatable, Sendable {
     /// The earliest instant at which the report may change through the passage of time alone. Nil if it cannot.
     ///
     /// The result is exact within the current tick interval. A change after that may come earlier than predicted, because
-    /// `patienceThousandths` may fall and shorten the timeout. So ask again after each tick.
+    /// `timeoutFactorThousandths` may fall and shorten the timeout. So ask again after each tick.
     public var nextChange: MonotonicInstant? {
         var earliest: Int64?
         for (_, entry) in watched {
-            guard let due = entry.nextChange(configuration, patience: patienceThousandths, after: latest) else { continue }
+            guard let due = entry.nextChange(configuration, timeoutFactor: timeoutFactorThousandths, after: latest) else { continue }
             earliest = min(earliest ?? due, due)
         }
         return earliest.map(clock.earliest(awake:))
@@ -108,7 +108,7 @@ public struct Observer: Equatable, Sendable {
     public func report(observer: NodeID) -> ObserverReport {
         var report = ObserverReport(observer: observer)
         for (member, entry) in watched where member != observer {
-            report.observations[member] = entry.reported(configuration, patience: patienceThousandths, now: latest)
+            report.observations[member] = entry.reported(configuration, timeoutFactor: timeoutFactorThousandths, now: latest)
         }
         return report
     }
@@ -117,7 +117,9 @@ public struct Observer: Equatable, Sendable {
     /// responds.
     public var contacts: NodeMap<Observation> {
         var contacts: NodeMap<Observation> = NodeMap()
-        for (member, entry) in watched { contacts[member] = entry.observation(configuration, patience: patienceThousandths, now: latest) }
+        for (member, entry) in watched {
+            contacts[member] = entry.observation(configuration, timeoutFactor: timeoutFactorThousandths, now: latest)
+        }
         return contacts
     }
 
@@ -127,7 +129,7 @@ public struct Observer: Equatable, Sendable {
     public func waitsToHeal(_ member: NodeID) -> Bool { watched[member]?.waitsToHeal ?? false }
 
     private func hasLost(_ member: NodeID) -> Bool {
-        watched[member]?.observation(configuration, patience: patienceThousandths, now: latest).isLost ?? false
+        watched[member]?.observation(configuration, timeoutFactor: timeoutFactorThousandths, now: latest).isLost ?? false
     }
 
     private mutating func advance(to instant: MonotonicInstant) { latest = max(latest, clock.awake(at: instant)) }

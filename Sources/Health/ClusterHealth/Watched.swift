@@ -56,15 +56,15 @@ struct Watched: Equatable, Sendable {
 
     /// The opinion that goes into the observer's report. It differs from `observation` only for a member that responds but waits to heal.
     /// The observer has no opinion of that member until `down-after` has passed, and then reports it as timed out.
-    func reported(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
-        let contact: Observation = observation(configuration, patience: patience, now: now)
-        guard contact == .reaching, let due = absenceDue(configuration, patience: patience) else { return contact }
+    func reported(_ configuration: ObserverConfiguration, timeoutFactor: UInt32, now: Int64) -> Observation {
+        let contact: Observation = observation(configuration, timeoutFactor: timeoutFactor, now: now)
+        guard contact == .reaching, let due = absenceDue(configuration, timeoutFactor: timeoutFactor) else { return contact }
         return now >= due ? .lostBySilence : .noOpinion
     }
 
     /// Whether the member's process responds to the observer, regardless of whether the member waits to heal.
-    func observation(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
-        let heard: Observation = heard(configuration, patience: patience, now: now)
+    func observation(_ configuration: ObserverConfiguration, timeoutFactor: UInt32, now: Int64) -> Observation {
+        let heard: Observation = heard(configuration, timeoutFactor: timeoutFactor, now: now)
         guard heard.isLost else { return heard }
         if isReprieved(now: now) { return .noOpinion }
         // If a dial was refused before the first contact, report the refusal as the reason. Such a refusal does not make the member lost
@@ -74,33 +74,33 @@ struct Watched: Equatable, Sendable {
 
     private func isReprieved(now: Int64) -> Bool { reprievedUntil.map { now < $0 } ?? false }
 
-    private func heard(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
+    private func heard(_ configuration: ObserverConfiguration, timeoutFactor: UInt32, now: Int64) -> Observation {
         if let due = refusalDue(configuration), now >= due { return mayLose(configuration, now: now) ? .lostByRefusal : .noOpinion }
-        if now >= silenceDue(configuration, patience: patience) { return .lostBySilence }
+        if now >= silenceDue(configuration, timeoutFactor: timeoutFactor) { return .lostBySilence }
         return lastContact == nil ? .noOpinion : .reaching
     }
 
     /// The earliest instant after `instant` at which `reported` may change through the passage of time alone. Nil if there is none.
-    func nextChange(_ configuration: ObserverConfiguration, patience: UInt32, after instant: Int64) -> Int64? {
+    func nextChange(_ configuration: ObserverConfiguration, timeoutFactor: UInt32, after instant: Int64) -> Int64? {
         var earliest: Int64?
         func note(_ due: Int64?) {
             if let due, due > instant { earliest = min(earliest ?? due, due) }
         }
-        note(silenceDue(configuration, patience: patience))
+        note(silenceDue(configuration, timeoutFactor: timeoutFactor))
         let refusal: Int64? = refusalDue(configuration)
         note(refusal)
         note(reprievedUntil)
-        note(absenceDue(configuration, patience: patience))
+        note(absenceDue(configuration, timeoutFactor: timeoutFactor))
         if refusal != nil { note(firstOpinionDue(configuration)) }
         return earliest
     }
 
-    private func silenceDue(_ configuration: ObserverConfiguration, patience: UInt32) -> Int64 {
-        (lastContact ?? since) + configuration.downAfterNanoseconds / 1_000 * Int64(patience)
+    private func silenceDue(_ configuration: ObserverConfiguration, timeoutFactor: UInt32) -> Int64 {
+        (lastContact ?? since) + configuration.downAfterNanoseconds / 1_000 * Int64(timeoutFactor)
     }
 
-    private func absenceDue(_ configuration: ObserverConfiguration, patience: UInt32) -> Int64? {
-        tookPartUntil.map { $0 + configuration.downAfterNanoseconds / 1_000 * Int64(patience) }
+    private func absenceDue(_ configuration: ObserverConfiguration, timeoutFactor: UInt32) -> Int64? {
+        tookPartUntil.map { $0 + configuration.downAfterNanoseconds / 1_000 * Int64(timeoutFactor) }
     }
 
     private func refusalDue(_ configuration: ObserverConfiguration) -> Int64? {

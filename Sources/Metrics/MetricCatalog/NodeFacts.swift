@@ -41,7 +41,7 @@ public struct NodeFacts: Sendable {
     public var probes: [ProbeFacts]
     /// The factor by which this observer extends its timeouts: 1000 while it meets its own deadlines, and at most 2000. Nil if it observes
     /// no member.
-    public var observerPatienceThousandths: UInt32?
+    public var observerTimeoutFactorThousandths: UInt32?
     public var httpRequests: [HTTPRequestCount]
     /// Log lines that were lost since the process started.
     public var droppedLogLines: UInt64?

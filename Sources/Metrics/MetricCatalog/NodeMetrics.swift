@@ -63,7 +63,7 @@ extension Catalog {
         .gauge(
             "quorum_observer_patience_ratio",
             help: "Factor from 1 to 2 by which this observer extends its timeouts because it missed its own deadlines",
-            .value { $0.observerPatienceThousandths.map { MetricValue.decimal(Int64($0), places: 3) } }),
+            .value { $0.observerTimeoutFactorThousandths.map { MetricValue.decimal(Int64($0), places: 3) } }),
     ]
 
     /// A node's own probes of targets.

@@ -79,7 +79,7 @@ public struct WebRequest: Sendable {
 
     /// How long a handler may wait for something. Without a scrape timeout, this is `limit`. Otherwise it is also capped at the scrape
     /// timeout minus 500 ms for rendering and sending, but is never under 100 ms.
-    public func patience(atMost limit: Duration) -> Duration {
+    public func timeout(atMost limit: Duration) -> Duration {
         guard let scrapeTimeout else { return limit }
         return max(.milliseconds(100), min(limit, scrapeTimeout - .milliseconds(500)))
     }

@@ -6,18 +6,18 @@ import RaftCore
 package struct ViewFreshness: Sendable {
     package let startedAt: Moment
     private let staleAfter: Duration
-    private let startPatience: Duration
+    private let startTimeout: Duration
 
     /// - Parameters:
     ///   - staleAfter: the age beyond which a view is no longer shown as the present.
-    ///   - startPatience: how long a start may take until the node knows a leader.
-    package init(startedAt: Moment, staleAfter: Duration, startPatience: Duration) {
-        (self.startedAt, self.staleAfter, self.startPatience) = (startedAt, staleAfter, startPatience)
+    ///   - startTimeout: how long a start may take until the node knows a leader.
+    package init(startedAt: Moment, staleAfter: Duration, startTimeout: Duration) {
+        (self.startedAt, self.staleAfter, self.startTimeout) = (startedAt, staleAfter, startTimeout)
     }
 
     /// Whether the node has not caught up with a leader yet, and is still within the time allowed for a start.
     package func isStarting(_ snapshot: ReplicaSnapshot, at moment: Moment) -> Bool {
-        !snapshot.caughtUp && moment.monotonic - startedAt.monotonic < startPatience
+        !snapshot.caughtUp && moment.monotonic - startedAt.monotonic < startTimeout
     }
 
     /// The age of the node's view. Rounds that are replayed after a start may be old however recently they arrived. So until the node has

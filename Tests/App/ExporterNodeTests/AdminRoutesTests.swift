@@ -53,10 +53,10 @@ import Testing
     @Test func aCommandWaitsForAMinuteUnlessItsClientWaitsLess() async throws {
         try await withDriver { driver, _ in
             let routes = AdminRoutes(driver: driver)
-            for (patience, budget) in [("", Duration.seconds(60)), ("10", .milliseconds(9_500)), ("600", .seconds(60))] {
-                let fields = HeaderFields([("X-Prometheus-Scrape-Timeout-Seconds", patience)])
+            for (timeout, budget) in [("", Duration.seconds(60)), ("10", .milliseconds(9_500)), ("600", .seconds(60))] {
+                let fields = HeaderFields([("X-Prometheus-Scrape-Timeout-Seconds", timeout)])
                 let request = WebRequest(method: .post, target: RequestTarget("/"), fields: fields, body: [], remote: "")
-                #expect(routes.budget(of: request) == budget, "\(patience)")
+                #expect(routes.budget(of: request) == budget, "\(timeout)")
             }
         }
     }

@@ -24,7 +24,7 @@ import Testing
                 consequence: "it is refused"))
         let group = ServiceGroup(
             services: [
-                FileFollower(files: files, findings: FindingBoard(logger: lines.logger), logger: lines.logger, patience: .milliseconds(10))
+                FileFollower(files: files, findings: FindingBoard(logger: lines.logger), logger: lines.logger, timeout: .milliseconds(10))
             ])
         async let end: Void = group.run()
         while lines.all.isEmpty || reads.withLock({ $0 }) == 0 { await Task.yield() }

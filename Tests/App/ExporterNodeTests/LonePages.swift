@@ -73,7 +73,7 @@ func withLonePages(
             sendsWarnings: nil, setup: setup, findings: findings)
         let documents = Documents(
             own: testedNode, clusterName: "test", version: BuildInfo.version,
-            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(3_600)),
+            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startTimeout: .seconds(3_600)),
             explainer: nil)
         let pages = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,

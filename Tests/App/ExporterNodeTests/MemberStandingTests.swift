@@ -136,7 +136,7 @@ private struct Scene {
         now = Moment(monotonic: start.monotonic + .seconds(leads ? 1 : 60), wall: start.wall)
         documents = Documents(
             own: members[0], clusterName: "test", version: "1",
-            freshness: ViewFreshness(startedAt: start, staleAfter: .seconds(3), startPatience: .seconds(10)), explainer: nil)
+            freshness: ViewFreshness(startedAt: start, staleAfter: .seconds(3), startTimeout: .seconds(10)), explainer: nil)
         sender.isImmediate = true
     }
 

@@ -20,7 +20,7 @@ import Testing
                     own: testedNode, clusterName: "test", version: BuildInfo.version,
                     freshness: ViewFreshness(
                         startedAt: SystemClock.moment(), staleAfter: .seconds(30),
-                        startPatience: .seconds(10)), explainer: nil)
+                        startTimeout: .seconds(10)), explainer: nil)
                 let routes = WebRoutes(
                     driver: driver, facts: running.facts, renderer: ScrapeRenderer(), documents: documents,
                     telemetry: running.facts.telemetry, telemetryPath: "/metrics", proofBudget: .seconds(10))

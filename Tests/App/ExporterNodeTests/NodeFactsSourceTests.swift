@@ -23,12 +23,12 @@ import WireFormat
             var snapshot = pages.driver.snapshot
             snapshot.counters = ReplicaCounters()
             snapshot.counters.commitDuration.record(.seconds(1))
-            snapshot.patienceThousandths = 1_500
+            snapshot.timeoutFactorThousandths = 1_500
             snapshot.snapshotTakenAt = WallTime(milliseconds: 9)
             snapshot.peers[learner.id] = .init(isUp: true, roundTrip: .milliseconds(3))
             let facts = await pages.facts.facts(snapshot, servesView: true)
             #expect(facts.commitDuration?.sumNanoseconds == 1_000_000_000 && facts.syncDuration?.sumNanoseconds == 0)
-            #expect(facts.observerPatienceThousandths == 1_500 && facts.storage.snapshotTime == WallTime(milliseconds: 9))
+            #expect(facts.observerTimeoutFactorThousandths == 1_500 && facts.storage.snapshotTime == WallTime(milliseconds: 9))
             let link = try #require(facts.links[learner.id])
             #expect(link.isUp && link.roundTrip == .milliseconds(3) && facts.links[testedNode.id] == nil)
             #expect(facts.isReady && facts.servesView)

@@ -40,7 +40,7 @@ import WatchList
         try await withDriver { driver, _ in
             let service = OwnListService(
                 driver: driver, files: files, modules: .withoutFile, findings: FindingBoard(logger: lines.informed), logger: lines.informed,
-                interval: .milliseconds(10), patience: .milliseconds(1))
+                interval: .milliseconds(10), timeout: .milliseconds(1))
             let task = Task { try await service.run() }
             while !lines.all.contains("info read a list of 5000 targets") { try await Task.sleep(for: .milliseconds(10)) }
             task.cancel()

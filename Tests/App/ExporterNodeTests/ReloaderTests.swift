@@ -16,7 +16,7 @@ import Testing
 
     /// A reloader that reads these flags, and the log that it writes to.
     private func withReloader(
-        running: [String] = [], then flags: [String], steps: [ReloadStep] = [], patience: Duration = .seconds(60),
+        running: [String] = [], then flags: [String], steps: [ReloadStep] = [], timeout: Duration = .seconds(60),
         _ body: (Reloader, NodeLog) async throws -> Void
     ) async throws -> String {
         let path = FileManager.default.temporaryDirectory.appending(path: "quorum-log-\(UUID().uuidString)").path
@@ -30,7 +30,7 @@ import Testing
         let reloader = Reloader(
             running: first,
             read: { () throws(ConfigurationMistakes) in try .load(arguments: flags, environment: [:], hostName: "box") },
-            log: log, startedAt: WallTime(milliseconds: 5), patience: patience)
+            log: log, startedAt: WallTime(milliseconds: 5), timeout: timeout)
         for step in steps { reloader.add(step) }
         #expect(reloader.state.successful)
         #expect(reloader.state.lastSuccess == WallTime(milliseconds: 5))
@@ -145,7 +145,7 @@ import Testing
     @Test func aDiskThatHangsHoldsNothingUpForEver() async throws {
         let disk = HangingDisk()
         let steps = [ReloadStep(name: "certificates") { disk.waitForAnswer() }]
-        let text = try await withReloader(then: [], steps: steps, patience: .milliseconds(200)) { reloader, _ in
+        let text = try await withReloader(then: [], steps: steps, timeout: .milliseconds(200)) { reloader, _ in
             for _ in 0..<2 {
                 let outcome = await reloader.reload()
                 #expect(!outcome.isSuccessful && outcome.message.contains("does not respond"), "\(outcome.message)")

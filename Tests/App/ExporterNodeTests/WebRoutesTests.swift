@@ -22,7 +22,7 @@ import Testing
         let source = facts.replacing(watcher: watcher, divergedAt: divergedAt)
         let documents = Documents(
             own: testedNode, clusterName: "test", version: BuildInfo.version,
-            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(10)), explainer: nil
+            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startTimeout: .seconds(10)), explainer: nil
         )
         return WebRoutes(
             driver: pages.driver, facts: source, renderer: ScrapeRenderer(), documents: documents, telemetry: facts.telemetry,

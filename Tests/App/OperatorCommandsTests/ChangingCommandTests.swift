@@ -30,7 +30,7 @@ import Testing
         let node = try AnsweringNode(at: socket, ["": OutcomeDocument(message: "it is done", index: 7)], requests: 1)
         let typedWords = words.split(separator: " ").map { String($0) } + ["--timeout", "7", "--storage.path", scratch.path]
         #expect(try await typed(typedWords) == ["it is done (committed at index 7)"])
-        #expect(node.asked == [request] && node.patience == ["7.0"])
+        #expect(node.asked == [request] && node.timeouts == ["7.0"])
     }
 
     /// A script goes on only where the command has done its work.

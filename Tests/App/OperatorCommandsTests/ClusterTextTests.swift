@@ -136,8 +136,8 @@ import Testing
         let found = try ClusterText.asked(of: try AskedNode.at(url: "http://127.0.0.1:\(listener.port)"))
         #expect(found.status == oneDown.status && found.view == oneDown.view && found.targets == servers)
         #expect(abs(Double(found.nowMilliseconds) / 1_000 - Date().timeIntervalSince1970) < 60)
-        let patience = listener.request.matches(of: /Timeout-Seconds: (\S+)/).map { $0.1 }
-        #expect(patience == ["5.0", "5.0", "5.0"], "a node may be far away, or busy")
+        let timeouts = listener.request.matches(of: /Timeout-Seconds: (\S+)/).map { $0.1 }
+        #expect(timeouts == ["5.0", "5.0", "5.0"], "a node may be far away, or busy")
     }
 
     @Test func `colours are for a terminal at standard output, unless they are not wanted`() {

@@ -59,5 +59,5 @@ final class AnsweringNode {
     var asked: [String] { listener.request.matches(of: /([A-Z]+ \S+) HTTP/).map { String($0.1) }.sorted() }
 
     /// How long each request was told that its sender waits.
-    var patience: [String] { listener.request.matches(of: /Timeout-Seconds: (\S+)/).map { String($0.1) } }
+    var timeouts: [String] { listener.request.matches(of: /Timeout-Seconds: (\S+)/).map { String($0.1) } }
 }

@@ -49,7 +49,7 @@ import Testing
             #expect(lines == expected.summary.filter { !$0.isEmpty } + (leader == nil ? ["ends with 1"] : []))
             #expect(lines.contains { $0.hasPrefix("web1 ") } && lines.contains { $0.hasPrefix("c ") })
             // A node may be far away, or busy.
-            #expect(node.patience == ["5.0", "5.0", "5.0"])
+            #expect(node.timeouts == ["5.0", "5.0", "5.0"])
         }
     }
 
@@ -79,7 +79,7 @@ import Testing
                 "NAME  UNTIL                     REASON", "c     1970-01-01T00:00:00.000Z  new disk",
                 "web1  1970-01-01T00:00:00.000Z  new disk", "web2  1970-01-01T00:00:00.000Z  new disk",
             ])
-        #expect(node.patience == ["5.0", "5.0"])
+        #expect(node.timeouts == ["5.0", "5.0"])
         let older = scratch.path + "/older"
         _ = try AnsweringNode(at: older, ["status": trio()], requests: 2)
         let lines = try await typed(["maintenance", "--admin.socket", older])
@@ -104,7 +104,7 @@ import Testing
         let node = try AnsweringNode(at: socket, ["targets": servers], requests: 1)
         let lines = TargetsText(colour: TextColour(isOn: false), nowMilliseconds: 0).list(servers)
         #expect(try await typed(["watch", "--admin.socket", socket]) == lines.filter { !$0.isEmpty })
-        #expect(node.asked == ["GET /api/v1/targets?limit=100"] && node.patience == ["5.0"])
+        #expect(node.asked == ["GET /api/v1/targets?limit=100"] && node.timeouts == ["5.0"])
     }
 
     @Test(arguments: [(["--timeout", "17"], ["17.0", "17.0", "17.0"]), ([], ["150.0", "150.0", "30.0"])])
@@ -118,7 +118,7 @@ import Testing
         let lines = try await typed(["watch", "apply"] + files + flags + ["--admin.socket", socket])
         #expect(lines == ["warning: \(files[1]): no file has this name", "adds 2, removes 1", "2 targets are active"])
         #expect(node.asked == ["GET /api/v1/targets/settings", "POST /api/v1/targets", "POST /api/v1/targets?dry-run=true"])
-        #expect(node.patience.sorted() == timeouts)
+        #expect(node.timeouts.sorted() == timeouts)
     }
 
     @Test func `a node that would ignore a module is not sent one`() async throws {
@@ -141,7 +141,7 @@ import Testing
         ]
         let node = try AnsweringNode(at: socket, answers, requests: 3, bodyBytes: #"{"targets":[]}"#.utf8.count)
         #expect(try await typed(words + ["--empty"]) == ["removes 3", "no target is watched"])
-        #expect(node.patience == ["30.0", "150.0", "150.0"])
+        #expect(node.timeouts == ["30.0", "150.0", "150.0"])
     }
 
     // MARK: Certificates

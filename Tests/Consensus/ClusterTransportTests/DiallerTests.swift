@@ -11,7 +11,7 @@ import WireFormat
 @Suite(.ownThreads) struct DiallerTests {
     private func dial(_ answer: [UInt8]?, peer: (String) -> PeerEndpoint) async throws -> (TestNode, PeerServer) {
         let server = try PeerServer(answer: answer)
-        let timing = answer == nil ? TestNode.impatientTiming : TestNode.fastTiming
+        let timing = answer == nil ? TestNode.shortTimeouts : TestNode.fastTiming
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing)
         _ = try await a.start()
         a.transport.setPeers([peer(server.address)])

@@ -22,7 +22,7 @@ import WireFormat
             ([0, 0, 0, 9], .helloTimeout, "no hello within 300 ms"),
         ])
     func words(bytes: [UInt8], cause: RejectionCause, words: String) async throws {
-        let a = try node(timing: cause == .helloTimeout ? TestNode.impatientTiming : TestNode.fastTiming)
+        let a = try node(timing: cause == .helloTimeout ? TestNode.shortTimeouts : TestNode.fastTiming)
         let stranger = try RawPeer.dial(try await a.start().address, saying: bytes)
         let address = stranger.localAddress
         try await a.awaitRejection(cause)

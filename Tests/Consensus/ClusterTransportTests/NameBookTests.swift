@@ -15,23 +15,23 @@ struct NameBookTests {
         book = NameBook(executor: executor, lookUp: names.addresses)
     }
 
-    private func find(_ host: String, within patience: Duration = .seconds(120)) async throws -> NameBook.Answer {
-        try #require(await find(host, within: patience, before: patience + .seconds(1)))
+    private func find(_ host: String, within timeout: Duration = .seconds(120)) async throws -> NameBook.Answer {
+        try #require(await find(host, within: timeout, before: timeout + .seconds(1)))
     }
 
     /// As `find`, but nil when a timer of the same event loop comes first. Timers keep their order, however busy the machine is.
-    private func find(_ host: String, within patience: Duration = .seconds(120), before limit: Duration) async -> NameBook.Answer? {
+    private func find(_ host: String, within timeout: Duration = .seconds(120), before limit: Duration) async -> NameBook.Answer? {
         await withCheckedContinuation { continuation in
             executor.execute {
                 var waiting = Optional(continuation)
-                book.find(host, within: patience) { waiting.take()?.resume(returning: $0) }
+                book.find(host, within: timeout) { waiting.take()?.resume(returning: $0) }
                 executor.loop.schedule(after: limit) { waiting.take()?.resume(returning: nil) }
             }
         }
     }
 
     /// As `find`, once the lookup has ended. A dial does not wait for that where addresses are known.
-    private func findPatiently(_ host: String) async throws -> NameBook.Answer {
+    private func findWithoutTimeout(_ host: String) async throws -> NameBook.Answer {
         let began = ContinuousClock.now
         var found = try await find(host)
         while found.failure == .noAnswer, ContinuousClock.now - began < .seconds(120) {
@@ -46,31 +46,31 @@ struct NameBookTests {
     }
 
     @Test func `a name keeps its last addresses while it is not found, and loses them to new ones`() async throws {
-        #expect(try await findPatiently("b.test") == answer([], .notFound))
+        #expect(try await findWithoutTimeout("b.test") == answer([], .notFound))
         names.set("b.test", ["127.0.0.2", "::1"])
-        #expect(try await findPatiently("b.test") == answer(["127.0.0.2", "::1"]))
+        #expect(try await findWithoutTimeout("b.test") == answer(["127.0.0.2", "::1"]))
         names.set("b.test", [])
-        for _ in 0..<2 { #expect(try await findPatiently("b.test") == answer(["127.0.0.2", "::1"], .notFound)) }
+        for _ in 0..<2 { #expect(try await findWithoutTimeout("b.test") == answer(["127.0.0.2", "::1"], .notFound)) }
         names.set("b.test", ["127.0.0.3"])
-        #expect(try await findPatiently("b.test") == answer(["127.0.0.3"]))
-        #expect(try await findPatiently("c.test") == answer([], .notFound))
+        #expect(try await findWithoutTimeout("b.test") == answer(["127.0.0.3"]))
+        #expect(try await findWithoutTimeout("c.test") == answer([], .notFound))
     }
 
     @Test func `an address where a peer was reached serves as long as its name has led nowhere`() async throws {
         let (book, reached) = (book, try answer(["127.0.0.2"]).addresses[0])
         for name in ["b.test", "c.test"] {
             if name == "c.test" { names.set(name, ["127.0.0.3"]) }
-            _ = try await findPatiently(name)
+            _ = try await findWithoutTimeout(name)
             await executor.run { book.reached(name, at: reached) }
         }
         names.set("c.test", [])
-        #expect(try await findPatiently("b.test") == answer(["127.0.0.2"], .notFound))
-        #expect(try await findPatiently("c.test") == answer(["127.0.0.3"], .notFound))
+        #expect(try await findWithoutTimeout("b.test") == answer(["127.0.0.2"], .notFound))
+        #expect(try await findWithoutTimeout("c.test") == answer(["127.0.0.3"], .notFound))
         names.set("b.test", ["127.0.0.4"])
-        #expect(try await findPatiently("b.test") == answer(["127.0.0.4"]))
+        #expect(try await findWithoutTimeout("b.test") == answer(["127.0.0.4"]))
     }
 
-    @Test func `a silent name server costs a dial its patience, and hardly anything where addresses are known`() async throws {
+    @Test func `a silent name server costs a dial its timeout, and hardly anything where addresses are known`() async throws {
         defer { names.release() }
         names.set("b.test", ["127.0.0.2"])
         _ = try await find("b.test")
@@ -105,7 +105,7 @@ struct NameBookTests {
     @Test func `a name with known addresses has a short time for new ones, and a name without has all the time of a dial`() async throws {
         defer { names.release() }
         names.set("b.test", ["127.0.0.2"])
-        _ = try await findPatiently("b.test")
+        _ = try await findWithoutTimeout("b.test")
         names.hang("b.test")
         let asked = ContinuousClock.now
         #expect(try await find("b.test", before: .milliseconds(100)) == answer(["127.0.0.2"], .noAnswer))
@@ -133,7 +133,7 @@ struct NameBookTests {
     @Test func `so many names are remembered, and a name that is looked up is not forgotten`() async throws {
         names.set("a.test", ["127.0.0.2"])
         names.set("b.test", ["127.0.0.3"])
-        _ = try await findPatiently("a.test")
+        _ = try await findWithoutTimeout("a.test")
         names.hang("b.test")
         async let late = find("b.test", within: .seconds(60))
         defer { names.release() }
@@ -143,7 +143,7 @@ struct NameBookTests {
             for number in 0..<NameBook.maximumNames { book.reached("stranger-\(number).test", at: address) }
         }
         names.set("a.test", [])
-        #expect(try await findPatiently("a.test") == answer([], .notFound))
+        #expect(try await findWithoutTimeout("a.test") == answer([], .notFound))
         names.release()
         #expect(try await late == answer(["127.0.0.3"]))
     }

@@ -28,7 +28,7 @@ import WireFormat
             ([], .helloTimeout),
         ])
     func strangers(bytes: [UInt8], cause: RejectionCause) async throws {
-        let a = try node(timing: cause == .helloTimeout ? TestNode.impatientTiming : TestNode.fastTiming)
+        let a = try node(timing: cause == .helloTimeout ? TestNode.shortTimeouts : TestNode.fastTiming)
         let address = try await a.start().address
         let stranger = try RawPeer.dial(address, saying: bytes)
         #expect(try await stranger.framesUntilClosed().isEmpty)

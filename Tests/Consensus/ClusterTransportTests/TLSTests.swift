@@ -233,7 +233,7 @@ import WireFormat
     }
 
     @Test(.needs("openssl")) func `a stranger that says nothing is cut off`() async throws {
-        let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), security: right, timing: TestNode.impatientTiming)
+        let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), security: right, timing: TestNode.shortTimeouts)
         let stranger = try RawPeer.dial(try await a.start().address, saying: [])
         try await a.awaitRejection(.helloTimeout)
         _ = try await stranger.framesUntilClosed()

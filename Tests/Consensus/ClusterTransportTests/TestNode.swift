@@ -81,7 +81,7 @@ final class TestNode: Sendable {
         return timing
     }
 
-    static var impatientTiming: TransportConfiguration.Timing {
+    static var shortTimeouts: TransportConfiguration.Timing {
         var timing = fastTiming
         timing.hello = .milliseconds(300)
         return timing

@@ -23,6 +23,6 @@ import Testing
         _ = expulsion.told(at: moment(6_000), leader: nil, electionTimeout: timeout)
         expulsion.follows()
         let later = expulsion.told(at: moment(9_000), leader: nil, electionTimeout: timeout)
-        #expect(!later, "the patience begins anew")
+        #expect(!later, "the timeout begins anew")
     }
 }

@@ -237,32 +237,32 @@ private struct Bench {
         #expect(bench.says(of: b) == .reaching)
     }
 
-    @Test func `missed deadlines stretch patience to its double at most, and it fades`() {
+    @Test func `missed deadlines stretch the timeout to its double at most, and it fades`() {
         var bench = Bench()
-        #expect(bench.observer.patienceThousandths == 1_000)
+        #expect(bench.observer.timeoutFactorThousandths == 1_000)
         bench.observer.tick(at: Bench.instant(200))
-        #expect(bench.observer.patienceThousandths == 1_100)
+        #expect(bench.observer.timeoutFactorThousandths == 1_100)
         var last: UInt32 = 1_100
         for turn in 2...40 {
             bench.observer.tick(at: Bench.instant(Int64(turn) * 200))
-            #expect(bench.observer.patienceThousandths >= last)
-            last = bench.observer.patienceThousandths
+            #expect(bench.observer.timeoutFactorThousandths >= last)
+            last = bench.observer.timeoutFactorThousandths
         }
         #expect(last == 2_000)
         bench.now = 8_000
         bench.run(until: 11_000)
-        #expect((1_300...1_450).contains(bench.observer.patienceThousandths))
+        #expect((1_300...1_450).contains(bench.observer.timeoutFactorThousandths))
         bench.run(until: 80_000)
-        #expect(bench.observer.patienceThousandths == 1_000)
+        #expect(bench.observer.timeoutFactorThousandths == 1_000)
     }
 
-    @Test func `a stretched patience postpones a loss`() {
+    @Test func `a stretched timeout postpones a loss`() {
         var bench = Bench()
         bench.run(until: 5_000, contacts: [b])
         bench.observer.tick(at: Bench.instant(25_000))
         bench.now = 25_000
         bench.run(until: 28_000)
-        #expect(bench.observer.patienceThousandths > 1_300)
+        #expect(bench.observer.timeoutFactorThousandths > 1_300)
         #expect(bench.says(of: b) == .reaching)
         bench.run(until: 31_000)
         #expect(bench.says(of: b) == .lostBySilence)

@@ -19,7 +19,7 @@ extension NodePicture {
             hasLeader: try required("quorum_raft_has_leader") == 1, isLeader: try required("quorum_raft_is_leader") == 1,
             leader: samples.matching("quorum_raft_leader_info").first?.labels["member"],
             roundTimestampSeconds: samples.value("quorum_round_timestamp_seconds"),
-            patience: samples.value("quorum_observer_patience_ratio"),
+            timeoutFactor: samples.value("quorum_observer_patience_ratio"),
             view: hasView ? View(samples, term: try required("quorum_view_term"), index: try required("quorum_view_index")) : nil)
     }
 

@@ -222,7 +222,7 @@ struct RunPlan: Sendable {
     }
 
     /// How long after a member's end a round may be proposed on what was heard of it, as long as nothing holds frames up or freezes who
-    /// heard it: an observer's patience stretches to twice `down-after`, its report is fresh for a while, clocks run at different rates,
+    /// heard it: an observer's timeout stretches to twice `down-after`, its report is fresh for a while, clocks run at different rates,
     /// and the last frame of the member and the report may each be overtaken, doubled or sent again.
     var hearsayBound: Int64 {
         let late = network.latency + network.jitter + transport.retransmission + 2 * timing.electionTimeout

@@ -43,7 +43,7 @@ struct TargetPlan: Sendable {
     /// So low that the faults of one run reach them.
     var thresholds: WarningThresholds {
         var thresholds: WarningThresholds = WarningThresholds()
-        (thresholds.slowAbove, thresholds.partialAfter) = (timing.connectPatience / 8, timing.interval * 4)
+        (thresholds.slowAbove, thresholds.partialAfter) = (timing.connectTimeout / 8, timing.interval * 4)
         return thresholds
     }
 

@@ -134,14 +134,14 @@ struct TargetWorld {
     /// How a probe that begins now will end, and after how many nanoseconds.
     mutating func outcome(of server: Int, _ timing: TargetTiming, from slot: Int, latency: Int64) -> (problem: TargetProblem?, after: Int64)
     {
-        let patience = timing.connectTimeout.wholeNanoseconds
+        let timeout = timing.connectTimeout.wholeNanoseconds
         guard cuts[slot * servers.count + server] == 0 else {
             // Some machines learn from a router that there is no way.
-            return hasRouters && slot.isMultiple(of: 2) ? (TargetProblem(.unreachable), latency) : (.silent, patience)
+            return hasRouters && slot.isMultiple(of: 2) ? (TargetProblem(.unreachable), latency) : (.silent, timeout)
         }
-        if losing > 0, random.number(below: 3) == 0 { return (.silent, patience) }
-        let wait = latency + (delaying > 0 ? random.logarithmic(from: patience / 50, to: patience * 2) : 0)
-        guard servers[server].isUp || servers[server].lastWords != nil, wait < patience else { return (.silent, patience) }
+        if losing > 0, random.number(below: 3) == 0 { return (.silent, timeout) }
+        let wait = latency + (delaying > 0 ? random.logarithmic(from: timeout / 50, to: timeout * 2) : 0)
+        guard servers[server].isUp || servers[server].lastWords != nil, wait < timeout else { return (.silent, timeout) }
         return (servers[server].isUp ? nil : servers[server].lastWords, wait)
     }
 }

@@ -37,7 +37,7 @@ extension HistoryChecks {
     /// Whoever serves the view after the bound has passed since anything was last done shows every lost member down.
     ///
     /// Observers that have only just started, and a new leader, have their time: the bound runs from the last deed, whatever it was, and
-    /// a leader is given a second from its first view on. A path broken in one direction is noticed later, by the sender's patience with
+    /// a leader is given a second from its first view on. A path broken in one direction is noticed later, by the sender's timeout for
     /// what is not acknowledged.
     public static func lostAreShownDown(_ observations: [Observation], course: Course, timing: HistoryTiming) -> [String] {
         let ordered = observations.sorted { $0.ended < $1.ended }
@@ -51,9 +51,9 @@ extension HistoryChecks {
             let lost = course.voters.filter { calm.situation.isLost($0) }
             guard !lost.isEmpty else { continue }
             let within = ordered.filter { calm.contains($0) }
-            let patience = within.compactMap { $0.picture?.patience }.max() ?? 1
+            let timeoutFactor = within.compactMap { $0.picture?.timeoutFactor }.max() ?? 1
             let oneWay = calm.situation.cut.isEmpty ? Duration.zero : timing.downAfter / 2
-            let due = calm.from + timing.detectionBound(patience: patience) + oneWay
+            let due = calm.from + timing.detectionBound(timeoutFactor: timeoutFactor) + oneWay
             for observation in within where observation.began >= due {
                 guard let view = observation.view, let first = firstServed[view.term], observation.began >= first + .seconds(1) else {
                     continue

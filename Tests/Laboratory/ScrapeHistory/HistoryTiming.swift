@@ -19,6 +19,6 @@ public struct HistoryTiming: Sendable {
     public var aftermath: Duration { downAfter + .seconds(2) }
 
     /// Within which a member that is gone is shown down by whoever serves, when nothing else happens.
-    /// - Parameter patience: how far observers stretched theirs, 1 to 2.
-    public func detectionBound(patience: Double) -> Duration { downAfter * patience + .seconds(1) }
+    /// - Parameter timeoutFactor: how far observers stretched their timeouts, 1 to 2.
+    public func detectionBound(timeoutFactor: Double) -> Duration { downAfter * timeoutFactor + .seconds(1) }
 }

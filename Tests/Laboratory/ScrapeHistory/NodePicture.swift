@@ -10,8 +10,8 @@ public struct NodePicture: Sendable {
     public var leader: String?
     /// Wall time of the last round applied, in seconds since 1970; nil before the first.
     public var roundTimestampSeconds: Double?
-    /// How far this observer stretches its patience: 1 to 2; nil where it does not say.
-    public var patience: Double?
+    /// How far this observer stretches its timeout: 1 to 2; nil where it does not say.
+    public var timeoutFactor: Double?
     /// The proven view, where there was one.
     public var view: View?
 
@@ -57,7 +57,7 @@ public struct NodePicture: Sendable {
 
     public init(
         clusterID: String? = nil, term: Int, appliedIndex: Int, lastLogIndex: Int? = nil, hasLeader: Bool, isLeader: Bool,
-        leader: String? = nil, roundTimestampSeconds: Double? = nil, patience: Double? = nil, view: View? = nil
+        leader: String? = nil, roundTimestampSeconds: Double? = nil, timeoutFactor: Double? = nil, view: View? = nil
     ) {
         self.clusterID = clusterID
         self.term = term
@@ -67,7 +67,7 @@ public struct NodePicture: Sendable {
         self.isLeader = isLeader
         self.leader = leader
         self.roundTimestampSeconds = roundTimestampSeconds
-        self.patience = patience
+        self.timeoutFactor = timeoutFactor
         self.view = view
     }
 }

@@ -50,7 +50,7 @@ enum ExampleFacts {
             NodeFacts.ProbeFacts(name: "cpu", success: true, duration: .microseconds(42)),
             NodeFacts.ProbeFacts(name: "filesystem", success: false, duration: .seconds(2)),
         ]
-        facts.observerPatienceThousandths = 1_250
+        facts.observerTimeoutFactorThousandths = 1_250
         facts.httpRequests = [
             NodeFacts.HTTPRequestCount(handler: "/metrics", code: 200, count: 12),
             NodeFacts.HTTPRequestCount(handler: "/cluster/metrics", code: 503, count: 1),

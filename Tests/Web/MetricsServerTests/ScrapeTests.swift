@@ -11,10 +11,10 @@ import Zlib
         ("", 1000, 1000), ("abc", 1000, 1000), ("-5", 1000, 1000), ("nan", 1000, 1000), ("inf", 1000, 1000), ("1e9", 1000, 1000),
         ("0", 1000, 1000),
     ])
-    func `a handler's patience follows the scrape's timeout`(header: String, limit: Int, expected: Int) async throws {
+    func `a handler's timeout follows the scrape's`(header: String, limit: Int, expected: Int) async throws {
         let route = Route(.get, "/p") { request in
-            let patience = request.patience(atMost: .milliseconds(limit))
-            return .text("\(patience / .milliseconds(1))")
+            let timeout = request.timeout(atMost: .milliseconds(limit))
+            return .text("\(timeout / .milliseconds(1))")
         }
         try await withServer([route]) { server async throws in
             let line = header.isEmpty ? "" : "X-Prometheus-Scrape-Timeout-Seconds: \(header)\r\n"

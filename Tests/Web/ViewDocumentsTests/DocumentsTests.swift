@@ -12,7 +12,7 @@ import Testing
         own: testedNode, clusterName: "test", version: testedVersion,
         freshness: ViewFreshness(
             startedAt: Moment(monotonic: MonotonicInstant(nanoseconds: 0), wall: WallTime(milliseconds: 1_000)), staleAfter: .seconds(3),
-            startPatience: .seconds(10)), explainer: nil)
+            startTimeout: .seconds(10)), explainer: nil)
 
     /// - Parameter own: the asked node as the cluster has it.
     private func snapshot(own: Membership.Member = testedNode) -> ReplicaSnapshot {

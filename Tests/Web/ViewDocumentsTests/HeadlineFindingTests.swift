@@ -77,7 +77,7 @@ import ViewDocuments
         for member in members { snapshot.peers[member.id] = ReplicaSnapshot.PeerLink(isUp: true) }
         var tracker: FindingTracker = FindingTracker(hold: .seconds(30))
         for time in [0, seconds] { tracker.update(view, own: (NodeID(1), detected), atMilliseconds: time * 1_000) }
-        let freshness: ViewFreshness = ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10))
+        let freshness: ViewFreshness = ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startTimeout: .seconds(10))
         let documents: Documents = Documents(
             own: members[0], clusterName: "test", version: testedVersion, freshness: freshness, explainer: nil)
         var status: StatusDocument = documents.status(snapshot, versions: [:], isReady: true, isServing: true)

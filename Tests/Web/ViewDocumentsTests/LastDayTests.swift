@@ -9,7 +9,7 @@ import Testing
 @Suite struct LastDayTests {
     private let documents: Documents = Documents(
         own: testedNode, clusterName: "test", version: testedVersion,
-        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10)), explainer: nil)
+        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startTimeout: .seconds(10)), explainer: nil)
 
     private func up(_ count: Int) -> String { String(repeating: "u", count: count) }
 

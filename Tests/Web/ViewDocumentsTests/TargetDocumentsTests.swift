@@ -10,7 +10,7 @@ import Testing
 @Suite struct TargetDocumentsTests {
     private let documents = Documents(
         own: testedNode, clusterName: "test", version: testedVersion,
-        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10)), explainer: nil)
+        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startTimeout: .seconds(10)), explainer: nil)
 
     /// Forty servers in four racks. Those of rack r1 are down.
     ///

@@ -9,7 +9,7 @@ import Testing
 @Suite struct UpSinceTests {
     private let documents = Documents(
         own: testedNode, clusterName: "test", version: testedVersion,
-        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10)), explainer: nil)
+        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startTimeout: .seconds(10)), explainer: nil)
 
     /// A view at 100 ms with three targets: down since 10, up since 10, and up since 90.
     private func view(gapEnds: [Int64], probersReadyAt: [Int64] = []) throws -> ClusterHealthView {

@@ -9,7 +9,7 @@ import Testing
 @Suite struct UptimeReportTests {
     private let documents = Documents(
         own: testedNode, clusterName: "test", version: testedVersion,
-        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10)), explainer: nil)
+        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startTimeout: .seconds(10)), explainer: nil)
     private var history: AutumnHistory
     private let day = 86_400.0
 

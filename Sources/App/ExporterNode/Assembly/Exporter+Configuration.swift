@@ -54,10 +54,10 @@ extension Exporter {
                 .plaintext(beyondLoopback: cluster.allowsPlaintext)
             }
         var timing = TransportConfiguration.Timing()
-        let patience = configuration.health.downAfter / 2
-        timing.maximumBackoff = patience
-        timing.ping = min(.milliseconds(200), patience / 4)
-        timing.unacknowledged = patience
+        let timeout = configuration.health.downAfter / 2
+        timing.maximumBackoff = timeout
+        timing.ping = min(.milliseconds(200), timeout / 4)
+        timing.unacknowledged = timeout
         let listen = cluster.listenAddress
         return try TransportConfiguration(
             listenAddress: listen.host.isEmpty ? "0.0.0.0:\(listen.port)" : listen.description, advertiseAddress: own.address,

@@ -55,7 +55,7 @@ struct NodeParts {
             own: core.own, clusterName: configuration.cluster.name, version: BuildInfo.version,
             freshness: ViewFreshness(
                 startedAt: core.startedAt, staleAfter: configuration.health.downAfter,
-                startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4)),
+                startTimeout: max(.seconds(10), configuration.raft.electionTimeout * 4)),
             explainer: TargetExplainer(modules: core.modules, watcher: core.watcher))
         alerts = AlertService(configuration, driver: driver, documents: documents, watcher: core.watcher, logger: logger)
         silences = alerts.map { [documents] in SilenceService($0, driver: driver, titles: documents.titleCache, logger: logger) }

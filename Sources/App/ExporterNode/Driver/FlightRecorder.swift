@@ -44,7 +44,7 @@ final class FlightRecorder: Sendable {
     static let maximumWaiting = 8_192
     static let maximumWaitingBytes = 64 << 20
     /// How long an exiting process waits for the remaining items to be written.
-    private static let patience = DispatchTimeInterval.seconds(2)
+    private static let finishTimeout = DispatchTimeInterval.seconds(2)
 
     /// - Parameters:
     ///   - path: the file to write. An existing file is kept as `PATH.previous`, because after a crash it is the interesting one.
@@ -64,7 +64,7 @@ final class FlightRecorder: Sendable {
     func record(_ effects: [ReplicaEffect]) { enqueue(.effects(effects), bytes: 0) }
 
     /// Ends the recording at a clean shutdown, and waits up to `timeout` for everything to be written.
-    func finish(within timeout: DispatchTimeInterval = FlightRecorder.patience) {
+    func finish(within timeout: DispatchTimeInterval = FlightRecorder.finishTimeout) {
         enqueue(.end(.stopped), bytes: 0)
         let group = DispatchGroup()
         queue.async(group: group) {}

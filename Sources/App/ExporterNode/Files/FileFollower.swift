@@ -9,10 +9,10 @@ struct FileFollower: Service {
     let findings: FindingBoard
     let logger: Logger
     /// How long a read may take before the disk is reported as not responding.
-    var patience: Duration = .seconds(5)
+    var timeout: Duration = .seconds(5)
 
     func run() async throws {
-        let poller: FilePoller = FilePoller(name: files.name, findings: findings, interval: files.interval, timeout: patience)
+        let poller: FilePoller = FilePoller(name: files.name, findings: findings, interval: files.interval, timeout: timeout)
         await poller.run(FileWatch(words: files.words), read: { Result { try files.reload() } }) { outcome, watch in
             if let outcome, let line = watch.looked(outcome, expirySeconds: files.expirySeconds()) {
                 let errors: [String] = line.level == .error ? [line.text] : []

@@ -26,7 +26,7 @@ final class Reloader: Sendable {
     private let log: NodeLog
     private let logger: Logger
     private let lane: BlockingLane
-    private let patience: Duration
+    private let timeout: Duration
     private let latest: Mutex<Latest>
 
     private struct Latest {
@@ -44,13 +44,13 @@ final class Reloader: Sendable {
     /// - Parameters:
     ///   - running: the configuration that the node was started with.
     ///   - startedAt: when that configuration was read.
-    ///   - patience: how long a caller waits for the result of a reload.
+    ///   - timeout: how long a caller waits for the result of a reload.
     init(
         running: NodeConfiguration, read: @escaping @Sendable () throws(ConfigurationMistakes) -> NodeConfiguration,
-        steps: [ReloadStep] = [], log: NodeLog, startedAt: WallTime, patience: Duration = .seconds(5)
+        steps: [ReloadStep] = [], log: NodeLog, startedAt: WallTime, timeout: Duration = .seconds(5)
     ) {
-        self.patience = patience
-        lane = BlockingLane(name: "reload", timeout: patience)
+        self.timeout = timeout
+        lane = BlockingLane(name: "reload", timeout: timeout)
         self.running = running
         self.read = read
         self.steps = Mutex(steps)
@@ -72,7 +72,7 @@ final class Reloader: Sendable {
         while !Task.isCancelled {
             switch await lane.run({ self.reloadNow() }) {
             case .returned(let outcome, _): return outcome
-            case .occupied where ContinuousClock.now - begin < patience:
+            case .occupied where ContinuousClock.now - begin < timeout:
                 do { try await Task.sleep(for: Reloader.pause) } catch { break }
             case .timedOut where Task.isCancelled: break
             case .occupied, .timedOut: return hangs(since: count)

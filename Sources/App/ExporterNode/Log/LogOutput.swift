@@ -61,11 +61,11 @@ final class LogOutput: Sendable {
         if mustSchedule { queue.async { self.writeWaiting() } }
     }
 
-    /// Waits until all lines taken so far are written or dropped, but no longer than `patience`.
-    func flush(within patience: Duration) {
+    /// Waits until all lines taken so far are written or dropped, but no longer than `timeout`.
+    func flush(within timeout: Duration) {
         let group = DispatchGroup()
         queue.async(group: group) {}
-        _ = group.wait(timeout: .now() + .nanoseconds(Int(patience.wholeNanoseconds)))
+        _ = group.wait(timeout: .now() + .nanoseconds(Int(timeout.wholeNanoseconds)))
     }
 
     private func writeWaiting() {

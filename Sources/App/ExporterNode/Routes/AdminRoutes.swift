@@ -177,7 +177,7 @@ struct AdminRoutes: Sendable {
     }
 
     /// The timeout for a command. It is shorter than the client's timeout, so that the client still gets a response.
-    func budget(of request: WebRequest) -> Duration { request.patience(atMost: AdminRoutes.maximumBudget) }
+    func budget(of request: WebRequest) -> Duration { request.timeout(atMost: AdminRoutes.maximumBudget) }
 
     func answer(_ outcome: OperatorOutcome, done: String) throws -> WebResponse {
         switch outcome {

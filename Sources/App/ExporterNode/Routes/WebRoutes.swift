@@ -93,7 +93,7 @@ struct WebRoutes: Sendable {
             return .failed(.notLeader)
         }
         let began = ContinuousClock.now
-        let outcome = await driver.prove(within: request.patience(atMost: proofBudget))
+        let outcome = await driver.prove(within: request.timeout(atMost: proofBudget))
         switch outcome {
         case .proven: telemetry.proofTook(began.duration(to: .now))
         case .failed(let reason): countFailure(reason)

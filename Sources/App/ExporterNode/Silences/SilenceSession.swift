@@ -76,8 +76,8 @@ struct SilenceSession {
             let silences: [Silence] = try await one.client.silences()
             one.millisecondsAhead = one.client.date.map { $0.milliseconds - SystemClock.wall().milliseconds } ?? 0
             if readsAlerts {
-                var patient: AlertmanagerClient = AlertmanagerClient(url: client.url, settings: settings, timeout: alertsTimeout)
-                one.alerts = try await patient.quorumAlerts()
+                var slowClient: AlertmanagerClient = AlertmanagerClient(url: client.url, settings: settings, timeout: alertsTimeout)
+                one.alerts = try await slowClient.quorumAlerts()
             }
             one.silences = silences
         } catch {

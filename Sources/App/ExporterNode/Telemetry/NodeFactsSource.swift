@@ -72,7 +72,7 @@ struct NodeFactsSource: Sendable {
             NodeFacts.LabelledCount(label: $0.rawValue, count: statistics.rejectedConnections[$0] ?? 0)
         }
         facts.probes = probes.latest.map { NodeFacts.ProbeFacts(name: $0.name, success: $0.success, duration: $0.duration) }
-        facts.observerPatienceThousandths = snapshot.patienceThousandths
+        facts.observerTimeoutFactorThousandths = snapshot.timeoutFactorThousandths
         facts.httpRequests = telemetry.requests
         facts.droppedLogLines = log.droppedLines
         facts.configReload = reloader.state

@@ -62,7 +62,7 @@ extension AdminRoutes {
         // Check that here, because a leader's own command never passes through the decoder.
         if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
         if request.queryValue("dry-run") == "true" { return try changes(list, at: node) }
-        let budget: Duration = request.patience(atMost: Self.maximumListBudget)
+        let budget: Duration = request.timeout(atMost: Self.maximumListBudget)
         let deadline: MonotonicInstant = SystemClock.moment().monotonic + budget
         let wasActive: Bool = driver.snapshot.view.targetSet.list?.digest == list.digest
         var outcome: OperatorOutcome = await driver.request(command, within: budget)

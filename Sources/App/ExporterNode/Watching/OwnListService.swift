@@ -21,7 +21,7 @@ struct OwnListService: Service {
     /// The time between two polls of the files. A change is accepted at the second poll that sees it.
     var interval: Duration = .seconds(1)
     /// How long a read may take before the disk is reported as not responding.
-    var patience: Duration = .seconds(5)
+    var timeout: Duration = .seconds(5)
 
     /// How often the service checks whether the node has caught up, within one interval before the first poll of the files. Otherwise the
     /// list would have to wait for the second poll.
@@ -31,7 +31,7 @@ struct OwnListService: Service {
         for _ in 0..<Self.firstLooks where !driver.snapshot.caughtUp && !Task.isCancelled {
             do { try await Task.sleep(for: interval / Self.firstLooks) } catch { return }
         }
-        let poller: FilePoller = FilePoller(name: "the target list", findings: findings, interval: interval, timeout: patience)
+        let poller: FilePoller = FilePoller(name: "the target list", findings: findings, interval: interval, timeout: timeout)
         await poller.run((), read: read) { _, _ in
             // Take the result from `files`, so that a read which outlasted the poller's timeout is reported too.
             if case .success(let servers) = files.takeNewest() {

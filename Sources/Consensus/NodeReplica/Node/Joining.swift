@@ -24,7 +24,7 @@ struct Joining: Sendable {
     /// The time between two requests to join.
     static let interval = Duration.milliseconds(500)
     /// After this many requests without a response, the node logs the likely cause.
-    static let patience = 6
+    static let unansweredLimit = 6
     /// The limit on `pending`. It is high enough that a request has timed out before newer requests push it out of the list.
     private static let maximumPending = 32
     private static let maximumContacts = 64
@@ -86,9 +86,9 @@ struct Joining: Sendable {
         return true
     }
 
-    /// Returns a log line, once, when `patience` requests in a row have had no response.
+    /// Returns a log line, once, when `unansweredLimit` requests in a row have had no response.
     mutating func complaint() -> String? {
-        guard unanswered >= Joining.patience, let lastAsked else { return nil }
+        guard unanswered >= Joining.unansweredLimit, let lastAsked else { return nil }
         unanswered = 0
         return once(
             "\(contacts[lastAsked] ?? "\(lastAsked)") does not respond to the request to join: can the members dial this node at "

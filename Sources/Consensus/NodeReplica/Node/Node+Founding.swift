@@ -20,7 +20,7 @@ extension Node {
     }
 
     mutating func portsOpened() {
-        if admission.laterMembers.isEmpty { allowFounding() } else { timers.set(.laterMembersWaitedFor, at: now + Node.foundersPatience) }
+        if admission.laterMembers.isEmpty { allowFounding() } else { timers.set(.laterMembersWaitedFor, at: now + Node.foundersTimeout) }
     }
 
     mutating func allowFounding() {
@@ -68,7 +68,7 @@ extension Node {
         // Setting `joining` also makes this node's hello say that it asks to join. Without that, the leader would mistake the node for a
         // removed member if the change that adds it were overwritten.
         admission.joining = Joining(own: admission.own)
-        timers.set(.foundersWaitedFor, at: now + Node.foundersPatience)
+        timers.set(.foundersWaitedFor, at: now + Node.foundersTimeout)
     }
 
     /// Starts to join, unless this node has become a voter meanwhile. If the bootstrap had included this node, the leader would have sent
@@ -79,7 +79,7 @@ extension Node {
         beginJoining()
     }
 
-    private static let foundersPatience = Duration.seconds(3)
+    private static let foundersTimeout = Duration.seconds(3)
 
     /// Ends the bootstrap because a configuration has arrived. Warns if the configuration lacks some of this node's initial members. That
     /// happens if the node that bootstrapped had a different `--cluster.initial-members`.

@@ -331,7 +331,7 @@ public struct Node: Sendable {
     private mutating func tell(_ transition: ClusterHealthView.Transition) {
         // Delay the warning about a suspect member, because that state usually ends in a moment: the member is declared down, or is reached
         // again.
-        if transition.to == .suspect { timers.set(.suspicion(transition.member), at: now + Node.suspicionPatience) }
+        if transition.to == .suspect { timers.set(.suspicion(transition.member), at: now + Node.suspicionTimeout) }
         emit(.transition(transition))
     }
 
@@ -340,7 +340,7 @@ public struct Node: Sendable {
         emit(.tell(.warning, "\(row.name) is suspect: some members have lost contact with it, but no majority"))
     }
 
-    private static let suspicionPatience = Duration.seconds(3)
+    private static let suspicionTimeout = Duration.seconds(3)
 
     /// Lets a leader's shutdown continue although no voter can take over. A warning is logged if there are other voters and none of them is
     /// usable.

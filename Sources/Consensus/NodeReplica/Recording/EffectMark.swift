@@ -101,7 +101,7 @@ struct EffectMarker: Sendable {
             sum.add(link.roundTrip.map { UInt64(bitPattern: $0.wholeNanoseconds) } ?? .max)
         }
         sum.add(snapshot.caughtUp ? 1 : 0)
-        sum.add(UInt64(snapshot.patienceThousandths))
+        sum.add(UInt64(snapshot.timeoutFactorThousandths))
         sum.add(snapshot.snapshotTakenAt.map { UInt64(bitPattern: $0.milliseconds) } ?? .max)
     }
 

@@ -37,7 +37,7 @@ public struct TargetSetTiming: Equatable, Sendable {
     /// The timing of a TCP target that sets no interval or timeout of its own.
     public var ofPlainTarget: TargetTiming { TargetTiming(of: Target(name: "", address: ""), defaults: self) }
     /// How long a prober waits for a TCP connection or a ping reply.
-    public var connectPatience: Duration { interval / 4 }
+    public var connectTimeout: Duration { interval / 4 }
     /// The maximum age at which a prober's report still counts. A prober reports at least once a second.
     public var reportFreshness: Duration { second * 3 }
     /// If too few probers are able to vote for this long, their targets become unknown.

@@ -20,7 +20,7 @@ public struct TargetTiming: Equatable, Sendable {
         let own: Duration? = target.timeoutMilliseconds == 0 ? nil : .milliseconds(target.timeoutMilliseconds)
         if target.module.isEmpty || target.module.hasPrefix(Target.builtInPrefix) {
             let response = own ?? defaults.timeout ?? max(defaults.second * 5, defaults.interval / 2)
-            connectTimeout = own ?? min(defaults.connectPatience, response)
+            connectTimeout = own ?? min(defaults.connectTimeout, response)
             timeout = target.module.isEmpty && target.probe != .http ? connectTimeout : response
         } else {
             // The default of 9.5 s is what blackbox_exporter uses with Prometheus's default scrape timeout.

@@ -107,8 +107,8 @@ public actor Nemesis {
         while ContinuousClock.now < limit, !(try await isWell()) { await pause(for: .milliseconds(50)) }
         let took = healed.duration(to: .now)
         report(ContinuousClock.now < limit ? "well after \(tenths(took))" : "not well after \(tenths(took)); \(cluster.logs)")
-        let patience = ContinuousClock.now + .milliseconds(2_500)
-        while ContinuousClock.now < patience, !(try await areAllUp()) { await pause(for: .milliseconds(100)) }
+        let upDeadline = ContinuousClock.now + .milliseconds(2_500)
+        while ContinuousClock.now < upDeadline, !(try await areAllUp()) { await pause(for: .milliseconds(100)) }
     }
 
     private func isWell() async throws -> Bool {

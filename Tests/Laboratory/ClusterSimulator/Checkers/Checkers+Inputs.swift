@@ -95,11 +95,11 @@ extension Checkers {
     /// A leader has seen to what was due.
     func awake(_ id: NodeID, _ replica: SimulatedNode, local: MonotonicInstant, writing: Duration?) throws(Violation) {
         let voters = replica.membership?.voters ?? []
-        let patience = stalledDisk.electionTimeout
+        let timeout = stalledDisk.electionTimeout
         try rounds.awake(id, voters: voters, local: local, electionTimeout: silence.of(id, at: local))
         try stalledDisk.awake(
             id, writing: writing, isTransferring: replica.inspection.isTransferring, local: local,
-            reachable: voters.first { $0 != id && rounds.isHeard($0, by: id, since: local + patience / -2) })
+            reachable: voters.first { $0 != id && rounds.isHeard($0, by: id, since: local + timeout / -2) })
     }
 
     mutating func sent(

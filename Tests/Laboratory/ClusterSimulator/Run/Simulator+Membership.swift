@@ -220,11 +220,11 @@ extension Simulator {
             checkers.transfers.asked(ticket: lastTicket, target: target, of: machines[slot].standing)
         }
         if !isDrill { for slot in machines.indices { checkers.detector.disturbed(slot, now) } }
-        let patience = plan.timing.electionTimeout * (isDrill ? 20 : random.element(of: [1, 3, 20]))
+        let timeout = plan.timing.electionTimeout * (isDrill ? 20 : random.element(of: [1, 3, 20]))
         let event = SimulatedEvent.commandWaited(slot: slot, boot: machines[slot].boot, ticket: lastTicket, askedAt: now)
         // A leader that is lost right before the end may still have answered.
-        heap.push(event, at: now + patience * 5 / 4 + RunPlan.second)
-        try feed(.command(command, ticket: lastTicket, within: .nanoseconds(patience)), to: slot)
+        heap.push(event, at: now + timeout * 5 / 4 + RunPlan.second)
+        try feed(.command(command, ticket: lastTicket, within: .nanoseconds(timeout)), to: slot)
     }
 
     mutating func commandWaited(_ slot: Int, _ boot: UInt32, _ ticket: UInt64, askedAt: Int64) throws(Violation) {

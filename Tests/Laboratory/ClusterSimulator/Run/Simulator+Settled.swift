@@ -67,7 +67,7 @@ extension Simulator {
         let role: RaftStatus.RoleName = id == settled.leader ? .leader : own.role == .learner ? .learner : .follower
         if state.status.role != role { return "calls itself \(state.status.role), not \(role)" }
         if !state.caughtUp { return "does not call itself ready" }
-        if state.patienceThousandths > 1_200 { return "has a patience of \(state.patienceThousandths)" }
+        if state.timeoutFactorThousandths > 1_200 { return "has a timeout factor of \(state.timeoutFactorThousandths)" }
         for other in settled.governing.members where other.id != id {
             let isUp = state.peers[other.id]?.isUp ?? false
             if isUp != settled.running.contains(other.id) { return "has \(isUp ? "a" : "no") connection with \(other.name)" }

@@ -19,8 +19,8 @@ enum Listener {
             }
         }
         guard isBound, listen(socket, 4_096) == 0 else { throw HarnessError("no listener for the targets: error \(errno)") }
-        var patience = timeval(tv_sec: 1, tv_usec: 0)
-        _ = unsafe setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
+        var timeout = timeval(tv_sec: 1, tv_usec: 0)
+        _ = unsafe setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
         var limit = rlimit(rlim_cur: rlim_t(kept + 100), rlim_max: rlim_t(kept + 100))
         _ = unsafe setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
         // A reset instead of a farewell: the kernel keeps nothing of the connection.
