@@ -11,7 +11,7 @@ func wireTargetSetRound(_ round: TargetSetRound) -> WireRosterRound {
     wire.targets = round.verdicts.map(\.target.rawValue)
     wire.problems = round.verdicts.map { wireProblem($0.problem) }
     if let reasons = wireReasons(round.verdicts.lazy.map(\.problem)) { wire.reasons = reasons }
-    wire.places = round.verdicts.map(\.places)
+    wire.places = round.verdicts.map(\.probers)
     if round.verdicts.contains(where: { $0.abstaining != 0 }) { wire.abstaining = round.verdicts.map(\.abstaining) }
     wire.dataLost = round.dataLost.map(\.rawValue)
     wire.dataRegained = round.dataRegained.map(\.rawValue)
@@ -30,8 +30,8 @@ func readTargetSetRound(_ wire: WireRosterRound) throws(WireFormatError) -> Targ
         fit: fit)
     round.verdicts.reserveCapacity(wire.targets.count)
     let problems = try readProblems(wire.problems, wire.reasons, field + ".problems")
-    for (position, places) in wire.places.enumerated() {
-        round.verdicts.append(TargetVerdict(target: TargetID(wire.targets[position]), problem: problems[position], places: places))
+    for (position, probers) in wire.places.enumerated() {
+        round.verdicts.append(TargetVerdict(target: TargetID(wire.targets[position]), problem: problems[position], probers: probers))
     }
     if !wire.abstaining.isEmpty { try checkPaired([wire.abstaining.count], with: wire.targets.count, field + ".abstaining") }
     for (position, abstaining) in wire.abstaining.enumerated() { round.verdicts[position].abstaining = abstaining }

@@ -11,25 +11,25 @@ struct LostTargets {
 
     /// - Complexity: O(targets + exceptions × log targets)
     init(_ reports: [TargetReport], _ members: [NamedMember], _ targets: [TargetFacts]) {
-        var places: [Labels] = []
+        var probers: [Labels] = []
         var observers: [NodeID] = []
         // For each target, a bit mask of the probers that have lost it. A prober's bit is its position in `observers`.
         var lost: [UInt64] = []
-        for report in reports where report.isReady && !observers.contains(report.observer) && places.count < UInt64.bitWidth {
-            guard let place = members.first(where: { $0.id == report.observer }) else { continue }
+        for report in reports where report.isReady && !observers.contains(report.observer) && probers.count < UInt64.bitWidth {
+            guard let prober = members.first(where: { $0.id == report.observer }) else { continue }
             if lost.isEmpty { lost = Array(repeating: 0, count: targets.count) }
             for exception in report.exceptions where exception.stage == .lost {
-                if let position = targets.position(of: exception.target, by: \.id) { lost[position] |= 1 << UInt64(places.count) }
+                if let position = targets.position(of: exception.target, by: \.id) { lost[position] |= 1 << UInt64(probers.count) }
             }
             observers.append(report.observer)
-            places.append(Labels(("from", place.name)))
+            probers.append(Labels(("from", prober.name)))
         }
         let found = lost.indices.filter { lost[$0] != 0 }
             .sorted { (lost[$1].nonzeroBitCount, $0) < (lost[$0].nonzeroBitCount, $1) }
         var samples: [Sample] = []
         for position in found.prefix(LostTargets.maximumLinks) {
-            for (number, place) in places.enumerated() where lost[position] & 1 << UInt64(number) != 0 {
-                samples.append(Sample(place.adding("to", targets[position].target.name), .unsigned(0)))
+            for (number, prober) in probers.enumerated() where lost[position] & 1 << UInt64(number) != 0 {
+                samples.append(Sample(prober.adding("to", targets[position].target.name), .unsigned(0)))
             }
         }
         self.samples = Array(samples.prefix(LostTargets.maximumLinks))

@@ -17,7 +17,7 @@ struct RenderedView {
         let format: TextFormat
         let term: Term
         let index: LogIndex
-        let lostTargets: [LostByPlace]
+        let lostTargets: [LostByProber]
         let targetCertificates: [ViewFacts.TargetCertificate]
         let decisions: DecisionFacts
 
@@ -25,19 +25,19 @@ struct RenderedView {
             self.format = format
             term = view.term
             index = view.index
-            lostTargets = view.targetReports.filter(\.isReady).map(LostByPlace.init)
+            lostTargets = view.targetReports.filter(\.isReady).map(LostByProber.init)
             targetCertificates = view.targetCertificates
             decisions = view.decisions
         }
     }
 
     /// The part of a prober's report that the scrape shows. A target's time without a response is left out, because it changes constantly.
-    struct LostByPlace: Equatable {
-        let place: NodeID
+    struct LostByProber: Equatable {
+        let prober: NodeID
         let targets: [TargetID]
 
         init(_ report: TargetReport) {
-            place = report.observer
+            prober = report.observer
             targets = report.exceptions.filter { $0.stage == .lost }.map(\.target)
         }
     }

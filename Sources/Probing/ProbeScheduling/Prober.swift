@@ -89,11 +89,11 @@ public struct Prober: Sendable {
     ///   - maintained: the targets in maintenance, ascending. Their failures count neither for flapping nor for warnings.
     ///   - share: the prober sets of the targets that name their probers.
     ///   - knownThrough: the greatest target ID that this list takes into account.
-    ///   - turn: the position of this prober, from 0. `places` is the number of probers.
+    ///   - turn: the position of this prober, from 0. `proberCount` is the number of probers.
     /// - Complexity: O(n log n)
     public mutating func watch(
         _ wanted: [TargetID], timings: [TargetTiming]? = nil, thresholds: [WarningThresholds]? = nil, settings: ProberTiming? = nil,
-        maintained: [TargetID] = [], share: ProberShare = ProberShare(), knownThrough: TargetID, turn: Int, of places: Int,
+        maintained: [TargetID] = [], share: ProberShare = ProberShare(), knownThrough: TargetID, turn: Int, of proberCount: Int,
         at now: MonotonicInstant, wall: WallTime
     ) {
         setWall(wall, at: now)
@@ -103,7 +103,7 @@ public struct Prober: Sendable {
         }
         let rhythms = ProbeRhythm.spread(
             timings ?? Array(repeating: timing.ofPlainTarget, count: wanted.count), sets: sets,
-            turns: [(turn, places)] + share.parts.map { ($0.turn, $0.set.voters.count) })
+            turns: [(turn, proberCount)] + share.parts.map { ($0.turn, $0.set.voters.count) })
         (self.knownThrough, self.settings, skipped) = (knownThrough, settings, share.skipped)
         let isFirst = ids.isEmpty
         if isFirst { readyBy = now + warmUp }

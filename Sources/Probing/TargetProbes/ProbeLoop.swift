@@ -58,7 +58,7 @@ public final class ProbeLoop: Sendable {
         var share: ProberShare
         var knownThrough: TargetID
         var turn: Int
-        var places: Int
+        var proberCount: Int
     }
 
     struct Results {
@@ -105,13 +105,14 @@ public final class ProbeLoop: Sendable {
     ///   - share: the prober sets by which the targets were chosen.
     ///   - knownThrough: `TargetSet.lastID` of the target set that the targets come from.
     ///   - turn: the position of this node among the voters, from 0.
-    ///   - places: how many voters there are.
+    ///   - proberCount: how many voters there are.
     public func watch(
         _ targets: [(TargetID, Target)], maintained: [TargetID] = [], share: ProberShare = ProberShare(), knownThrough: TargetID, turn: Int,
-        of places: Int
+        of proberCount: Int
     ) {
         changes.withLock {
-            $0.order = Order(targets: targets, maintained: maintained, share: share, knownThrough: knownThrough, turn: turn, places: places)
+            $0.order = Order(
+                targets: targets, maintained: maintained, share: share, knownThrough: knownThrough, turn: turn, proberCount: proberCount)
         }
         applyChanges()
     }

@@ -78,7 +78,7 @@ final class ProbeScheduler {
         }
         prober.watch(
             ids, timings: timings, thresholds: new.targets.map { owner.settings.thresholds($0.1) }, settings: settings,
-            maintained: new.maintained, share: new.share, knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now,
+            maintained: new.maintained, share: new.share, knownThrough: new.knownThrough, turn: new.turn, of: new.proberCount, at: now,
             wall: wall)
         tick()
     }

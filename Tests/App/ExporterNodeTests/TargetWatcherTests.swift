@@ -23,7 +23,7 @@ import Testing
             TargetSet(
                 rows: rows, targets: rows.map { _ in Target(name: "t", address: "127.0.0.1:9", probe: probe) }, lastID: TargetID(lastID),
                 list: nil, files: NodeMap(), maintained: [], isBlind: false, events: [], revision: 1, chain: 0))
-        return WatchOrder(targetSet: targetSet, turn: 0, places: 1)
+        return WatchOrder(targetSet: targetSet, turn: 0, proberCount: 1)
     }
 
     private func row(_ target: UInt32, isUp: Bool?) -> TargetRow {
@@ -110,7 +110,7 @@ import Testing
         watcher.stop()
     }
 
-    @Test func aPlaceWhoseProbesHangIsNotFit() async throws {
+    @Test func aProberWhoseProbesHangIsNotFit() async throws {
         let (fit, becomesFit) = AsyncStream<Void>.makeStream()
         let gate = DispatchSemaphore(value: 0)
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: NodeID(7)), logger: LogLines().logger) { report in

@@ -100,7 +100,7 @@ import Testing
             let targets = ["s1", "s2"].map { #"{"name":"\#($0)","address":"https://\#($0).example","probe":"http","labels":{}}"# }
             let list = #"{"targets":[\#(targets.joined(separator: ","))]}"#
             #expect(try await pages.answer("/api/v1/targets", method: .post, body: list).status == 200)
-            watcher.watch(WatchOrder(targetSet: pages.driver.snapshot.view.targetSet, turn: 0, places: 1))
+            watcher.watch(WatchOrder(targetSet: pages.driver.snapshot.view.targetSet, turn: 0, proberCount: 1))
             let name = "quorum_member_certificate_expiry_timestamp_seconds{"
             for path in ["/numbers", "/cluster/metrics"] {
                 let ends = lines(try await answer(routes(pages, watcher: watcher), path), name)

@@ -28,7 +28,7 @@ import WireFormat
         let effects = tested.take(.ownList(one)) + tested.pass(.seconds(1))
         #expect(tested.node.published.view.targetSet.list?.digest == one.digest)
         #expect(watched(effects).map(\.targetSet.targets) == [one.targets])
-        #expect(watched(effects).first?.places == 1)
+        #expect(watched(effects).first?.proberCount == 1)
     }
 
     @Test func theProberLearnsWhenMaintenanceBeginsAndExpires() throws {
@@ -151,9 +151,9 @@ import WireFormat
         tested.take(.ownList(one))
         tested.pass(.seconds(1))
         let targetSet = tested.node.published.view.targetSet
-        let order = WatchOrder(targetSet: targetSet, turn: 0, places: 1)
+        let order = WatchOrder(targetSet: targetSet, turn: 0, proberCount: 1)
         #expect(order.isSame(as: order))
-        #expect(!order.isSame(as: WatchOrder(targetSet: TargetSet(), turn: 0, places: 1)))
-        #expect(!order.isSame(as: WatchOrder(targetSet: targetSet, turn: 1, places: 3)))
+        #expect(!order.isSame(as: WatchOrder(targetSet: TargetSet(), turn: 0, proberCount: 1)))
+        #expect(!order.isSame(as: WatchOrder(targetSet: targetSet, turn: 1, proberCount: 3)))
     }
 }

@@ -80,7 +80,7 @@ enum Examples {
             TargetSetChange.Maintained(target: TargetID(5), maintenance: nil),
         ]
         let verdicts = ([nil] + problems).enumerated().map { position, problem in
-            TargetVerdict(target: TargetID(UInt32(position) * 100), problem: problem, places: UInt8(position))
+            TargetVerdict(target: TargetID(UInt32(position) * 100), problem: problem, probers: UInt8(position))
         }
         return TargetSetRound(change: change, isBlind: false, fit: 0b111, verdicts: verdicts)
     }()
@@ -100,8 +100,8 @@ enum Examples {
         first.verdicts = []
         var judged = TargetSetRound(isBlind: true, fit: 1)
         judged.verdicts = [
-            TargetVerdict(target: TargetID(1), problem: TargetProblem(status: 503), places: 1),
-            TargetVerdict(target: TargetID(2), problem: nil, places: 1),
+            TargetVerdict(target: TargetID(1), problem: TargetProblem(status: 503), probers: 1),
+            TargetVerdict(target: TargetID(2), problem: nil, probers: 1),
         ]
         for part in [first, judged] {
             var next = round

@@ -15,7 +15,7 @@ import WireFormat
         var (view, earlier, round) = (Examples.view, Examples.view, Examples.round)
         let ids = view.targetSet.rows.map(\.id)
         round.wallTime = WallTime(milliseconds: view.targetSet.rows[0].sinceWall.milliseconds + 1_000)
-        round.targetSet = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: ids[2], problem: .silent, places: 7)])
+        round.targetSet = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: ids[2], problem: .silent, probers: 7)])
         _ = earlier.apply(round)
         round.targetSet?.dataLost = [ids[1]]
         round.targetSet?.dataRegained = [ids[0]]
@@ -66,7 +66,7 @@ import WireFormat
 
     @Test func abstentionsAndSkippedTargetsAreKept() throws {
         var round: HealthRound = Examples.round
-        round.targetSet = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(1), problem: nil, places: 3, abstaining: 4)])
+        round.targetSet = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(1), problem: nil, probers: 3, abstaining: 4)])
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         var report: TargetReport = Examples.targetReport
         report.skipped = [TargetID(2), TargetID(3), TargetID(.max)]

@@ -73,7 +73,7 @@ import Testing
         #expect(problem.label == "a?" + String(repeating: "b", count: 62))
         // After the view's incident has closed, so that the verdict is an event of its own.
         round.wallTime = WallTime(milliseconds: round.wallTime.milliseconds &+ 600_000)
-        round.targetSet = TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: TargetID(2), problem: problem, places: 1)])
+        round.targetSet = TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: TargetID(2), problem: problem, probers: 1)])
         round.targetSet?.requiredLevel = FeatureLevel.modules
         _ = view.apply(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)))
         let targetSet = try SnapshotCoding.decode(SnapshotCoding.encode(view)).targetSet

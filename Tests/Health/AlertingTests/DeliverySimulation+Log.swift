@@ -75,7 +75,7 @@ extension DeliverySimulation {
         let all: [TargetVerdict] = listed.compactMap { row, target in
             let isUp = target.downSince == nil && !target.isDownUnseen
             guard row.isUp != isUp, now >= target.decidedAt else { return nil }
-            return TargetVerdict(target: row.id, problem: isUp ? nil : TargetProblem(reason: target.reason), places: 7)
+            return TargetVerdict(target: row.id, problem: isUp ? nil : TargetProblem(reason: target.reason), probers: 7)
         }
         return all.isEmpty ? nil : TargetSetRound(fit: 7, verdicts: all)
     }

@@ -40,7 +40,7 @@ struct OutageWorld {
     }
 
     mutating func decide(_ problem: TargetProblem?, _ names: [String]) {
-        let verdicts = names.map(id).sorted().map { TargetVerdict(target: $0, problem: problem, places: 1) }
+        let verdicts = names.map(id).sorted().map { TargetVerdict(target: $0, problem: problem, probers: 1) }
         commit { $0.targetSet = TargetSetRound(fit: 1, verdicts: verdicts) }
     }
 

@@ -22,7 +22,7 @@ struct RemadeAlertTests {
             }
             for number in UInt32(1)...4 where [number * 5, 201].contains(seconds) {
                 let id: TargetID = view.targetSet.rows[Int(number) - 1].id
-                targetSet.verdicts.append(TargetVerdict(target: id, problem: number <= down ? .refused : nil, places: 1))
+                targetSet.verdicts.append(TargetVerdict(target: id, problem: number <= down ? .refused : nil, probers: 1))
             }
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: UInt64(seconds) * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),
@@ -47,7 +47,7 @@ struct RemadeAlertTests {
             if seconds == 100 { change.removed = [view.targetSet.lastID] }
             if change != TargetSetChange() { targetSet.change = change }
             if [5, 1_005].contains(seconds) {
-                targetSet.verdicts = [TargetVerdict(target: view.targetSet.lastID, problem: .refused, places: 1)]
+                targetSet.verdicts = [TargetVerdict(target: view.targetSet.lastID, problem: .refused, probers: 1)]
             }
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),

@@ -55,7 +55,7 @@ import Testing
             if seconds == 200 { (change.removed, change.added) = ([view.targetSet.rows[1].id], [Target(name: "t2", address: "moved:22")]) }
             if change != TargetSetChange() { targetSet.change = change }
             if let (position, problem) = verdicts[seconds] {
-                targetSet.verdicts = [TargetVerdict(target: view.targetSet.rows[position].id, problem: problem, places: 1)]
+                targetSet.verdicts = [TargetVerdict(target: view.targetSet.rows[position].id, problem: problem, probers: 1)]
             }
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),

@@ -8,10 +8,10 @@ import Testing
         var cluster = TargetSetFixture(targets: pauses.count)
         for (row, pause) in zip(cluster.view.targetSet.rows, pauses) {
             cluster.pass(seconds: pause)
-            cluster.apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: row.id, problem: .silent, places: 7)]))
+            cluster.apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: row.id, problem: .silent, probers: 7)]))
         }
         let first = cluster.view.targetSet.rows[0]
-        cluster.apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: first.id, problem: nil, places: 7)]))
+        cluster.apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: first.id, problem: nil, probers: 7)]))
         return cluster.view.targetSet.rows.map { $0.incident.map { ($0.milliseconds - first.sinceWall.milliseconds) / 1_000 } }
     }
 
@@ -24,7 +24,8 @@ import Testing
         var cluster = TargetSetFixture(targets: 4)
         for (step, pause) in steps {
             cluster.pass(seconds: pause)
-            let verdict = TargetVerdict(target: cluster.id(String(step.dropFirst())), problem: step.first == "-" ? .silent : nil, places: 7)
+            let verdict = TargetVerdict(
+                target: cluster.id(String(step.dropFirst())), problem: step.first == "-" ? .silent : nil, probers: 7)
             cluster.apply(TargetSetRound(fit: 7, verdicts: [verdict]))
         }
         return cluster.view.targetSet.events.dropFirst().map { "\($0.kind) \($0.names.joined(separator: " "))" }

@@ -48,11 +48,11 @@ import Testing
 
     @Test func aVerdictByAnotherVoterIsADivergence() {
         var cluster: TargetSetFixture = TargetSetFixture(voters: 4, list: Sites.list([("p", 1, "m1,m2,m3")]))
-        func diverges(places: UInt8, abstaining: UInt8 = 0) -> Bool {
-            let verdict: TargetVerdict = TargetVerdict(target: TargetID(1), problem: .refused, places: places, abstaining: abstaining)
+        func diverges(probers: UInt8, abstaining: UInt8 = 0) -> Bool {
+            let verdict: TargetVerdict = TargetVerdict(target: TargetID(1), problem: .refused, probers: probers, abstaining: abstaining)
             return cluster.apply(TargetSetRound(fit: 0b1111, verdicts: [verdict])).divergence != nil
         }
-        let found: [Bool] = [diverges(places: 0b0011), diverges(places: 0b1001), diverges(places: 0b0011, abstaining: 0b0001)]
+        let found: [Bool] = [diverges(probers: 0b0011), diverges(probers: 0b1001), diverges(probers: 0b0011, abstaining: 0b0001)]
         #expect(found == [false, true, true])
     }
 
@@ -163,7 +163,7 @@ import Testing
     @Test func aNewLeaderHearsAMajorityOfASetFirst() {
         var cluster: TargetSetFixture = TargetSetFixture(voters: 7, list: Sites.list([("p", 1, "m1,m2,m5,m6,m7")]))
         for expected in [[], [], ["p1"]] {
-            for place in 0..<4 { cluster.report(place, [cluster.lost("p1")]) }
+            for prober in 0..<4 { cluster.report(prober, [cluster.lost("p1")]) }
             let decided: [String] = cluster.decide()
             #expect(decided == expected)
             cluster.pass(seconds: 1.5)

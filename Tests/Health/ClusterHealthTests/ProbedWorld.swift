@@ -2,7 +2,7 @@ import ClusterHealth
 import ProbeScheduling
 import RaftCore
 
-/// Runs one place's prober against servers that a closure plays, in virtual time.
+/// Runs one prober against servers that a closure plays, in virtual time.
 struct ProbedWorld {
     var prober: Prober
     let timings: [TargetTiming]?
@@ -21,10 +21,10 @@ struct ProbedWorld {
 
     static let observer = Fixture.a
 
-    init(count: UInt32, turn: Int = 0, of places: Int = 1, timing: TargetSetTiming = .standard, timings: [TargetTiming]? = nil) {
+    init(count: UInt32, turn: Int = 0, of proberCount: Int = 1, timing: TargetSetTiming = .standard, timings: [TargetTiming]? = nil) {
         self.timings = timings
         prober = Prober(timing: timing, startedAt: now)
-        watch(count: count, turn: turn, of: places)
+        watch(count: count, turn: turn, of: proberCount)
     }
 
     var wall: WallTime { WallTime(milliseconds: wallOffset + now.nanoseconds / 1_000_000) }
@@ -33,10 +33,10 @@ struct ProbedWorld {
     /// What the report says of a target; nil when it is reached.
     func stage(_ target: UInt32) -> TargetException.Stage? { report.exceptions.first { $0.target == TargetID(target) }?.stage }
 
-    mutating func watch(count: UInt32, maintained: [TargetID] = [], turn: Int = 0, of places: Int = 1) {
+    mutating func watch(count: UInt32, maintained: [TargetID] = [], turn: Int = 0, of proberCount: Int = 1) {
         prober.watch(
             (0..<count).map { TargetID($0 + 1) }, timings: timings, maintained: maintained, knownThrough: TargetID(count), turn: turn,
-            of: places, at: now, wall: wall)
+            of: proberCount, at: now, wall: wall)
     }
 
     /// - Parameter after: called each time when probes have begun or ended; returns whether to go on.

@@ -3,7 +3,7 @@ import ProbeScheduling
 import RaftCore
 import Testing
 
-/// One place's schedule, and when it can judge.
+/// One prober's schedule, and when it can judge.
 @Suite struct ProberTests {
     private func seconds(_ instant: MonotonicInstant) -> Double { Double(instant.nanoseconds) / 1e9 }
 
@@ -25,11 +25,11 @@ import Testing
         #expect(world.report.opinions?.runs.count == 1, "the report is short")
     }
 
-    @Test func placesAskEachTargetOneAfterAnother() {
+    @Test func probersAskEachTargetOneAfterAnother() {
         var first: [Double] = []
         for turn in 0..<3 {
             var world = ProbedWorld(count: 30, turn: turn, of: 3)
-            // Each place has started at another time.
+            // Each prober has started at another time.
             world.wallOffset += Int64(turn) * 777
             world.watch(count: 30, turn: turn, of: 3)
             world.run(seconds: 60)
@@ -91,7 +91,7 @@ import Testing
         #expect(world.prober.revision == revision + 1)
     }
 
-    @Test func aPlaceCannotJudgeBeforeItHasProbedAllTargets() {
+    @Test func aProberCannotJudgeBeforeItHasProbedAllTargets() {
         var world = ProbedWorld(count: 100)
         #expect(!world.report.isFit)
         world.run(seconds: 4.9)
@@ -105,7 +105,7 @@ import Testing
         #expect(world.report.exceptions.isEmpty)
     }
 
-    @Test func aPlaceThatCannotJudgeYetSaysSoOnceAndNamesNoTarget() {
+    @Test func aProberThatCannotJudgeYetSaysSoOnceAndNamesNoTarget() {
         var world = ProbedWorld(count: 1_000)
         let revision = world.prober.revision
         world.run(seconds: 4.9) { world in
@@ -115,7 +115,7 @@ import Testing
         #expect(world.prober.revision == revision, "a thousand first answers are no thousand reports")
     }
 
-    @Test func aPlaceThatStoodStillBeginsAnew() {
+    @Test func aProberThatStoodStillBeginsAnew() {
         var world = ProbedWorld(count: 100)
         world.answer = { _, _ in (nil, 400) }
         world.run(seconds: 20)
@@ -154,7 +154,7 @@ import Testing
         #expect(world.report.isFit && world.report.exceptions.count { $0.stage == .lost } == 100)
     }
 
-    @Test func aPlaceWithFewTargetsMayLoseThemAll() {
+    @Test func aProberWithFewTargetsMayLoseThemAll() {
         var world = ProbedWorld(count: 9)
         world.answer = { _, _ in (.silent, 1_250) }
         world.run(seconds: 20)

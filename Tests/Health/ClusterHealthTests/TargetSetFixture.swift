@@ -2,7 +2,7 @@ import RaftCore
 
 @testable import ClusterHealth
 
-/// A target set in a cluster of voters a, b, c…, with the reports of its places.
+/// A target set in a cluster of voters a, b, c…, with the reports of its probers.
 struct TargetSetFixture {
     var view = ClusterHealthView()
     var planner = TargetVerdictPlanner(leadingSince: MonotonicInstant(nanoseconds: 0))
@@ -67,14 +67,14 @@ struct TargetSetFixture {
 
     mutating func pass(seconds: Double) { now = now + .seconds(seconds) }
 
-    /// Each place says how it finds some targets; it reaches all others.
-    mutating func report(_ place: Int, isFit: Bool = true, _ exceptions: [TargetException] = []) {
+    /// Each prober says how it finds some targets; it reaches all others.
+    mutating func report(_ prober: Int, isFit: Bool = true, _ exceptions: [TargetException] = []) {
         planner.received(
-            TargetReport(observer: voters[place], isFit: isFit, knownThrough: view.targetSet.lastID, exceptions: exceptions), at: now)
+            TargetReport(observer: voters[prober], isFit: isFit, knownThrough: view.targetSet.lastID, exceptions: exceptions), at: now)
     }
 
-    /// All places find the same.
-    mutating func reportAll(_ exceptions: [TargetException] = []) { for place in voters.indices { report(place, exceptions) } }
+    /// All probers find the same.
+    mutating func reportAll(_ exceptions: [TargetException] = []) { for prober in voters.indices { report(prober, exceptions) } }
 
     mutating func plan() -> TargetSetRound? { planner.plan(view, time: ClusterTime(milliseconds: milliseconds), at: now) }
 

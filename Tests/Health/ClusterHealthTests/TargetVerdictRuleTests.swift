@@ -4,7 +4,7 @@ import Testing
 @testable import ClusterHealth
 
 @Suite struct TargetVerdictRuleTests {
-    @Test func targetsAreUpOnceTwoPlacesReachThem() {
+    @Test func targetsAreUpOnceTwoProbersReachThem() {
         var cluster = TargetSetFixture(targets: 3)
         #expect(cluster.isUp("t1") == nil)
         cluster.report(0)
@@ -15,7 +15,7 @@ import Testing
         #expect(cluster.decide().isEmpty)
     }
 
-    @Test func onePlaceThatHasLostATargetDecidesNothing() {
+    @Test func oneProberThatHasLostATargetDecidesNothing() {
         var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
@@ -62,14 +62,14 @@ import Testing
         #expect(cluster.view.targetSet.rows[0].timesUp == 2)
     }
 
-    @Test func aPlaceThatIsNotFitHasNoVoice() {
+    @Test func aProberThatIsNotFitHasNoVoice() {
         var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
         cluster.report(0, [cluster.lost("t1")])
         cluster.report(1, isFit: false, [cluster.lost("t1"), cluster.lost("t2"), cluster.lost("t3")])
         #expect(cluster.decide().isEmpty)
-        // Two places are left, and both have to agree.
+        // Two probers are left, and both have to agree.
         cluster.report(2, [cluster.lost("t1")])
         #expect(cluster.decide() == ["t1"])
     }
@@ -86,14 +86,14 @@ import Testing
         #expect(cluster.isUp("t1") == true)
     }
 
-    @Test func aPlaceThatDoesNotKnowATargetYetSaysNothingOfIt() {
+    @Test func aProberThatDoesNotKnowATargetYetSaysNothingOfIt() {
         var cluster = TargetSetFixture(targets: 1)
         cluster.reportAll()
         cluster.decide()
         let known = cluster.view.targetSet.lastID
         cluster.put(TargetSetFixture.list(2), from: "a")
-        for place in 0...2 {
-            let report = TargetReport(observer: cluster.voters[place], isFit: true, knownThrough: known)
+        for prober in 0...2 {
+            let report = TargetReport(observer: cluster.voters[prober], isFit: true, knownThrough: known)
             cluster.planner.received(report, at: cluster.now)
         }
         #expect(cluster.decide().isEmpty)
@@ -127,7 +127,7 @@ import Testing
         #expect(cluster.decide() == ["t1"])
     }
 
-    /// A place that has had no way to a rack for long would otherwise have the rack's death told server by server.
+    /// A prober that has had no way to a rack for long would otherwise have the rack's death told server by server.
     @Test func theWaitCountsTheSilenceThatAMajorityShares() {
         var cluster = TargetSetFixture(targets: 20)
         cluster.reportAll()
@@ -192,7 +192,7 @@ import Testing
         #expect(cluster.view.targetSet.events.last?.names == ["t2", "t3", "t4"])
     }
 
-    @Test func theStatesAreUnknownAfterALongTimeWithTooFewFitPlaces() {
+    @Test func theStatesAreUnknownAfterALongTimeWithTooFewFitProbers() {
         var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
@@ -216,7 +216,7 @@ import Testing
         #expect(!cluster.view.targetSet.isBlind)
     }
 
-    @Test func theStatesAreUnknownAlsoWhenMostPlacesSendNoReports() {
+    @Test func theStatesAreUnknownAlsoWhenMostProbersSendNoReports() {
         var cluster = TargetSetFixture(targets: 3)
         cluster.reportAll()
         cluster.decide()
@@ -230,7 +230,7 @@ import Testing
         }
     }
 
-    @Test func theOnlyPlaceOfAClusterOfOneDecides() {
+    @Test func theOnlyProberOfAClusterOfOneDecides() {
         var cluster = TargetSetFixture(voters: 1, targets: 2)
         cluster.report(0, [cluster.lost("t2")])
         #expect(cluster.decide() == ["t1", "t2"])
@@ -239,18 +239,18 @@ import Testing
     }
 
     @Test(arguments: [(1, 1, 1), (1, 3, 2), (2, 3, 2), (3, 3, 2), (3, 5, 2), (4, 5, 3), (5, 5, 3), (7, 7, 4)])
-    func aStrictMajorityOfTheFitPlacesDecidesAndAtLeastTwo(fit: Int, voters: Int, needed: Int) {
+    func aStrictMajorityOfTheFitProbersDecidesAndAtLeastTwo(fit: Int, voters: Int, needed: Int) {
         #expect(ProberSet(names: nil, in: TargetSetFixture(voters: voters, targets: 1).view.membership).needed(voting: fit) == needed)
     }
 
     @Test func aVerdictWithoutEnoughEvidenceIsADivergence() {
         var cluster = TargetSetFixture(targets: 1)
         let id = cluster.id("t1")
-        let tooFew = TargetSetRound(fit: 0b111, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b001)])
+        let tooFew = TargetSetRound(fit: 0b111, verdicts: [TargetVerdict(target: id, problem: .refused, probers: 0b001)])
         #expect(cluster.apply(tooFew).divergence != nil)
-        let unfit = TargetSetRound(fit: 0b001, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b110)])
+        let unfit = TargetSetRound(fit: 0b001, verdicts: [TargetVerdict(target: id, problem: .refused, probers: 0b110)])
         #expect(cluster.apply(unfit).divergence != nil)
-        let sound = TargetSetRound(fit: 0b111, verdicts: [TargetVerdict(target: id, problem: .refused, places: 0b101)])
+        let sound = TargetSetRound(fit: 0b111, verdicts: [TargetVerdict(target: id, problem: .refused, probers: 0b101)])
         #expect(cluster.apply(sound).divergence == nil)
     }
 }

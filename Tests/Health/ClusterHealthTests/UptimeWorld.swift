@@ -29,7 +29,7 @@ struct UptimeWorld {
     }
 
     mutating func decide(isUp: Bool, after milliseconds: Int64) {
-        let verdict = TargetVerdict(target: view.targetSet.lastID, problem: isUp ? nil : .refused, places: 7)
+        let verdict = TargetVerdict(target: view.targetSet.lastID, problem: isUp ? nil : .refused, probers: 7)
         pass(milliseconds) { $0.targetSet = TargetSetRound(fit: 7, verdicts: [verdict]) }
     }
 

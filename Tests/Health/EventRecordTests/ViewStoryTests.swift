@@ -34,7 +34,7 @@ struct ViewStoryTests {
 
     private mutating func verdict(_ problem: TargetProblem?, at second: Int64) {
         round(at: second) { [id] in
-            $0.targetSet = TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: id, problem: problem, places: 1)])
+            $0.targetSet = TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: id, problem: problem, probers: 1)])
         }
     }
 

@@ -23,8 +23,8 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     // how often whoever led was the one hit.
     case deadForGood, frozenForGood, fullForGood, stalledForGood, framesLostForGood, leaderHitForGood
     // Targets: of the servers, the ways to them and the lists; and how often a death was measured, alone or in a settled cluster.
-    case serverDead, rackDead, halfDeafPlace, answersLost, answersLate, listChanged, listApplied, oldList, listInPartition
-    case serversDie, rackDiesAlone, deafPlace, serversAside, sourcePolled, noResults
+    case serverDead, rackDead, halfDeafProber, answersLost, answersLate, listChanged, listApplied, oldList, listInPartition
+    case serversDie, rackDiesAlone, deafProber, serversAside, sourcePolled, noResults
     // In a settled cluster: a prober has lost its uplink together with most others; any number of disks are slow.
     case uplinkLost, slowDisks
     // How often the faults led to a committed warning about a target.

@@ -37,7 +37,7 @@ struct TargetPlan: Sendable {
     }
 
     var isOn: Bool { count > 0 }
-    /// Between two probes of a server from one place, in nanoseconds.
+    /// Between two probes of a server from one prober, in nanoseconds.
     var interval: Int64 { timing.interval.wholeNanoseconds }
 
     /// So low that the faults of one run reach them.
@@ -49,7 +49,8 @@ struct TargetPlan: Sendable {
 
     /// The kinds that come and go.
     private static let passing: [FaultKind] = [
-        .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace, .serversAside,
+        .serverDead, .rackDead, .halfDeafProber, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafProber,
+        .serversAside,
         .sourcePolled, .noResults, .maintenancePlanned,
     ]
 

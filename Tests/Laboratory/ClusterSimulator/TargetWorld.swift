@@ -3,7 +3,7 @@ import NodeReplica
 import ProbeScheduling
 import RaftCore
 
-/// The targets, the ways to them, and the places that probe them.
+/// The targets, the ways to them, and the probers that probe them.
 struct TargetWorld {
     let plan: TargetPlan
     /// Its own, so that the cluster's run does not depend on the probes.
@@ -11,12 +11,12 @@ struct TargetWorld {
     var servers: [Server]
     var labels: ProberLabels
     /// By machine. Nil before its process has had something to watch.
-    var places: [Place?]
-    /// How many faults or private networks cut the way from a place to a server, by place × servers + server.
+    var probers: [SimulatedProber?]
+    /// How many faults or private networks cut the way from a prober to a server, by prober × servers + server.
     var cuts: [Int]
     /// How many faults leave such probes without a result, in the same order.
     var obstacles: [Int]
-    /// Faults that lose or delay answers to all places.
+    /// Faults that lose or delay answers to all probers.
     var losing = 0
     var delaying = 0
     /// Without routers that say so, a lost way shows only by timeouts.
@@ -60,7 +60,7 @@ struct TargetWorld {
         random = RandomSource(seed: seed &* 0x6C62_272E &+ 0x07BB_0142)
         servers = (0..<plan.count).map { Server(rack: plan.rack(of: $0)) }
         labels = ProberLabels(plan, machines: machines, seed: seed)
-        places = Array(repeating: nil, count: machines)
+        probers = Array(repeating: nil, count: machines)
         cuts = Array(repeating: 0, count: machines * plan.count)
         obstacles = cuts
         files = Array(repeating: nil, count: machines)
@@ -122,7 +122,7 @@ struct TargetWorld {
 
     // MARK: Probes
 
-    /// Whether a place that got this outcome has heard of the server's machine.
+    /// Whether a prober that got this outcome has heard of the server's machine.
     func sees(_ problem: TargetProblem?) -> Bool {
         guard let problem else { return true }
         return [.refused, .closed, .status, .certificate, .malformed].contains(problem.kind)
@@ -147,10 +147,10 @@ struct TargetWorld {
 }
 
 /// One machine's prober, with its probes under way.
-struct Place {
+struct SimulatedProber {
     /// Of the process that it belongs to.
     let boot: UInt32
-    var prober: Prober
+    var core: Prober
     /// The servers behind the targets, ascending by target.
     var servers: [(target: TargetID, server: Int, timing: TargetTiming)] = []
     /// The other targets of its node's view, ascending.
@@ -172,7 +172,7 @@ struct Place {
 struct ActiveTargetFault {
     var kind: FaultKind
     var servers: [Int] = []
-    var place: Int?
+    var prober: Int?
 }
 
 /// Servers that have died, and must be shown down in time.

@@ -18,7 +18,7 @@ import Testing
         var (early, invented) = (idle, idle)
         early.removed = [targetSet.rows[1].id]
         invented.added = [Target(name: "s09", address: "s09:80")]
-        let down = TargetSetRound(verdicts: [TargetVerdict(target: targetSet.rows[1].id, problem: .refused, places: 1)])
+        let down = TargetSetRound(verdicts: [TargetVerdict(target: targetSet.rows[1].id, problem: .refused, probers: 1)])
         for part in [idle, early, invented].map({ TargetSetRound(change: $0) }) + [down] {
             let violation = #expect(throws: Violation.self) { try simulator.checkers.targets.imports.proposed(part, at: time, targetSet) }
             #expect(violation?.checker == "imported-targets")

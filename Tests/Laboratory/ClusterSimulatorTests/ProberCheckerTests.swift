@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test func aVerdictByAVoterOutsideTheSetOrWithoutAProbeIsFound() throws {
-        func up(by places: UInt8) -> TargetVerdict { TargetVerdict(target: TargetID(1), problem: nil, places: places) }
+        func up(by probers: UInt8) -> TargetVerdict { TargetVerdict(target: TargetID(1), problem: nil, probers: probers) }
         #expect(try judge(up(by: 1)) == nil)
         #expect(try judge(up(by: 3)) == "named-probers")
         #expect(try judge(up(by: 1), isSkipped: true) == "target-evidence")

@@ -54,12 +54,12 @@ import Testing
         }
     }
 
-    @Test func aPlaceThatProbesOtherServersThanItsViewHasIsFound() throws {
+    @Test func aProberThatProbesOtherServersThanItsViewHasIsFound() throws {
         var simulator = try settled()
-        let slot = try #require(simulator.machines.firstIndex { $0.isRunning && simulator.targets.places[$0.slot] != nil })
+        let slot = try #require(simulator.machines.firstIndex { $0.isRunning && simulator.targets.probers[$0.slot] != nil })
         let published = try #require(simulator.machines[slot].published)
         #expect(try objection { try simulator.checkOrder(slot, published) } == nil)
-        simulator.targets.places[slot]?.servers.removeLast()
+        simulator.targets.probers[slot]?.servers.removeLast()
         #expect(try objection { try simulator.checkOrder(slot, published) } == "watch-order")
     }
 
@@ -84,7 +84,7 @@ import Testing
         }
         let all: [Int] = Array(calm.targets.servers.indices)
         #expect(try turnBlind { $0.machines[0].state = .frozen } == "undisturbed-server")
-        calm.begin(ActiveTargetFault(kind: .deafPlace, servers: all, place: 2), for: Simulator.forGood)
+        calm.begin(ActiveTargetFault(kind: .deafProber, servers: all, prober: 2), for: Simulator.forGood)
         #expect(try turnBlind { _ in } == "undisturbed-server")
         #expect(try turnBlind { $0.machines[0].state = .frozen } == nil)
         #expect(try turnBlind { $0.machines[0].startedAt = $0.now } == nil, "it has yet to probe")

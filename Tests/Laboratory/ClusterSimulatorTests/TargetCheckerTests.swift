@@ -41,10 +41,10 @@ import WireFormat
         TargetReport(observer: observer, isFit: isFit, knownThrough: TargetID(knownThrough), exceptions: exceptions)
     }
 
-    // MARK: What places say
+    // MARK: What probers say
 
-    /// A place that has probed two targets: the second one has failed so often in a row.
-    private func place(failures: Int64) -> TargetHonesty {
+    /// A prober that has probed two targets: the second one has failed so often in a row.
+    private func prober(failures: Int64) -> TargetHonesty {
         var checker = TargetHonesty()
         checker.started(0)
         checker.watches([one, two], timings: [plain, plain], from: 0, at: second(0))
@@ -56,53 +56,53 @@ import WireFormat
         return checker
     }
 
-    private func placeObjection(of checker: TargetHonesty, to report: TargetReport, at time: Int64 = 10) throws -> String? {
+    private func proberObjection(of checker: TargetHonesty, to report: TargetReport, at time: Int64 = 10) throws -> String? {
         var checker = checker
         return try objection { try checker.said(report, from: 0, Forged.a, at: second(time)) }
     }
 
-    @Test func aPlaceThatSaysOtherThanItsProbesIsFound() throws {
+    @Test func aProberThatSaysOtherThanItsProbesIsFound() throws {
         let lost = [TargetException(target: two, stage: .lost, silenceTenths: 90)]
         let failing = [TargetException(target: two, stage: .failing, silenceTenths: 90)]
-        #expect(try placeObjection(of: place(failures: 2), to: report(Forged.a, lost)) == nil)
-        #expect(try placeObjection(of: place(failures: 1), to: report(Forged.a, failing)) == nil)
-        #expect(try placeObjection(of: place(failures: 0), to: report(Forged.a)) == nil)
-        #expect(try placeObjection(of: place(failures: 1), to: report(Forged.a, lost)) == "target-honesty", "one failure")
-        #expect(try placeObjection(of: place(failures: 0), to: report(Forged.a, failing)) == "target-honesty", "none")
-        #expect(try placeObjection(of: place(failures: 2), to: report(Forged.a)) == "target-honesty", "left out")
-        #expect(try placeObjection(of: place(failures: 2), to: report(Forged.b, lost)) == "target-honesty", "another's report")
+        #expect(try proberObjection(of: prober(failures: 2), to: report(Forged.a, lost)) == nil)
+        #expect(try proberObjection(of: prober(failures: 1), to: report(Forged.a, failing)) == nil)
+        #expect(try proberObjection(of: prober(failures: 0), to: report(Forged.a)) == nil)
+        #expect(try proberObjection(of: prober(failures: 1), to: report(Forged.a, lost)) == "target-honesty", "one failure")
+        #expect(try proberObjection(of: prober(failures: 0), to: report(Forged.a, failing)) == "target-honesty", "none")
+        #expect(try proberObjection(of: prober(failures: 2), to: report(Forged.a)) == "target-honesty", "left out")
+        #expect(try proberObjection(of: prober(failures: 2), to: report(Forged.b, lost)) == "target-honesty", "another's report")
         let longer = [TargetException(target: two, stage: .lost, silenceTenths: 91)]
-        #expect(try placeObjection(of: place(failures: 2), to: report(Forged.a, longer)) == "target-honesty", "it answered later")
+        #expect(try proberObjection(of: prober(failures: 2), to: report(Forged.a, longer)) == "target-honesty", "it answered later")
     }
 
     @Test(arguments: [15, 16]) func anUnsteadyTargetMayBeLostUntilSixteenAnswersInARow(answers: Int) throws {
-        var checker = place(failures: 2)
+        var checker = prober(failures: 2)
         for isAnswered in [true, true, false, false, true, false] + Array(repeating: true, count: answers) {
             checker.ended(two, isAnswered: isAnswered, from: 0, at: second(9))
         }
         let lost = report(Forged.a, [TargetException(target: two, stage: .lost)])
-        #expect(try placeObjection(of: checker, to: lost) == (answers < 16 ? nil : "target-honesty"))
+        #expect(try proberObjection(of: checker, to: lost) == (answers < 16 ? nil : "target-honesty"))
     }
 
-    @Test func aPlaceThatJudgesTooEarlyIsFound() throws {
-        var checker = place(failures: 0)
+    @Test func aProberThatJudgesTooEarlyIsFound() throws {
+        var checker = prober(failures: 0)
         _ = checker.stoodStill(0, from: second(1), to: second(9))
-        #expect(try placeObjection(of: checker, to: report(Forged.a, isFit: false)) == nil)
-        #expect(try placeObjection(of: checker, to: report(Forged.a)) == "target-honesty")
+        #expect(try proberObjection(of: checker, to: report(Forged.a, isFit: false)) == nil)
+        #expect(try proberObjection(of: checker, to: report(Forged.a)) == "target-honesty")
         let unprobed = TargetException(target: one, stage: .unprobed)
-        #expect(try placeObjection(of: checker, to: report(Forged.a, [unprobed], isFit: false)) == "target-honesty")
+        #expect(try proberObjection(of: checker, to: report(Forged.a, [unprobed], isFit: false)) == "target-honesty")
     }
 
-    @Test func aPlaceThatLeavesATargetUnprobedIsFound() throws {
-        var checker = place(failures: 0)
+    @Test func aProberThatLeavesATargetUnprobedIsFound() throws {
+        var checker = prober(failures: 0)
         let unprobed = report(Forged.a, [TargetException(target: one, stage: .unprobed)])
-        #expect(try placeObjection(of: checker, to: unprobed, at: 20) == "target-honesty")
+        #expect(try proberObjection(of: checker, to: unprobed, at: 20) == "target-honesty")
         checker.endedWithoutResult(one, from: 0)
-        #expect(try placeObjection(of: checker, to: unprobed, at: 20) == nil)
-        #expect(try placeObjection(of: checker, to: report(Forged.a), at: 20) == "target-honesty")
+        #expect(try proberObjection(of: checker, to: unprobed, at: 20) == nil)
+        #expect(try proberObjection(of: checker, to: report(Forged.a), at: 20) == "target-honesty")
     }
 
-    @Test func aPlaceThatWasDeafAndGoesOnIsFound() throws {
+    @Test func aProberThatWasDeafAndGoesOnIsFound() throws {
         let ids = (UInt32(1)...10).map { TargetID($0) }
         func report(afterSight failures: Int) throws -> String? {
             var checker = TargetHonesty()
@@ -115,7 +115,7 @@ import WireFormat
             checker.ended(one, isAnswered: true, from: 0, at: second(3))
             for _ in 0..<failures { for id in ids.dropFirst() { checker.ended(id, isAnswered: false, from: 0, at: second(4)) } }
             let exceptions = ids.map { TargetException(target: $0, stage: $0 == one ? .wavering : .lost) }
-            return try placeObjection(of: checker, to: self.report(Forged.a, Array(exceptions.dropFirst()), knownThrough: 10))
+            return try proberObjection(of: checker, to: self.report(Forged.a, Array(exceptions.dropFirst()), knownThrough: 10))
         }
         #expect(try report(afterSight: 2) == nil)
         #expect(try report(afterSight: 0) == "target-honesty")
@@ -131,7 +131,7 @@ import WireFormat
             for id in targets { for _ in 0..<2 { checker.ended(id, isAnswered: isAnswered, from: 0, at: second(1)) } }
         }
         func objection(toLosing lost: some Sequence<TargetID>) throws -> String? {
-            try placeObjection(of: checker, to: report(Forged.a, lost.map { TargetException(target: $0, stage: .lost) }, knownThrough: 20))
+            try proberObjection(of: checker, to: report(Forged.a, lost.map { TargetException(target: $0, stage: .lost) }, knownThrough: 20))
         }
         probeTwice(reached, isAnswered: true)
         probeTwice(silent, isAnswered: false)
@@ -181,13 +181,13 @@ import WireFormat
     }
 
     @Test func aVerdictWithoutItsMajorityIsFound() throws {
-        let down = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: one, problem: .silent, places: 3)])
+        let down = TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: one, problem: .silent, probers: 3)])
         let lost = [TargetException(target: one, stage: .lost)]
         #expect(try roundObjection(to: down, after: [report(Forged.a, lost), report(Forged.b, lost), report(Forged.c)]) == nil)
         #expect(try roundObjection(to: down, after: [report(Forged.a, lost), report(Forged.b, lost)]) == nil)
         #expect(try roundObjection(to: down, after: [report(Forged.a, lost), report(Forged.b)]) == "target-evidence", "one of two")
         let blind = [report(Forged.a, lost), report(Forged.b, isFit: false), report(Forged.c, isFit: false)]
-        #expect(try roundObjection(to: down, after: blind) == "target-evidence", "only one place can judge")
+        #expect(try roundObjection(to: down, after: blind) == "target-evidence", "only one prober can judge")
         #expect(try roundObjection(to: down, after: [report(Forged.a, lost)], voters: 1) == nil)
         #expect(try roundObjection(to: down, after: [report(Forged.a, lost)]) == "target-evidence", "no majority has reported")
     }
@@ -195,7 +195,7 @@ import WireFormat
     @Test func anEntryThatChangesNothingIsFound() throws {
         let reports = [report(Forged.a), report(Forged.b)]
         func up(_ target: TargetID) -> TargetSetRound {
-            TargetSetRound(fit: 3, verdicts: [TargetVerdict(target: target, problem: nil, places: 3)])
+            TargetSetRound(fit: 3, verdicts: [TargetVerdict(target: target, problem: nil, probers: 3)])
         }
         #expect(try roundObjection(to: up(two), after: reports) == nil)
         #expect(try roundObjection(to: up(one), after: reports) == "log-growth")

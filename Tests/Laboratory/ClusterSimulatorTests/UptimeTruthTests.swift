@@ -41,7 +41,7 @@ import Testing
             if second == 1 { round.targetSet = TargetSetRound(change: change) }
             if second == 2 || second == 16 {
                 round.targetSet = TargetSetRound(
-                    fit: 1, verdicts: [TargetVerdict(target: target, problem: second == 2 ? .silent : nil, places: 1)])
+                    fit: 1, verdicts: [TargetVerdict(target: target, problem: second == 2 ? .silent : nil, probers: 1)])
             }
             round.outages = OutageRound(holds: PageHolds(), notes: second == 12 ? [.init(target, .responds(recoveryTenths: 20))] : [])
             do { try checker.proposed(round, in: Term(1), view, at: second * 1_000 * RunPlan.millisecond) } catch { found = error.checker }
@@ -62,7 +62,7 @@ import Testing
         maintenance.maintained = [.init(target: target, maintenance: .init(endMilliseconds: 7_500, reason: ""))]
         let parts: [Int64: TargetSetRound] = [
             1: TargetSetRound(change: addition), 5: TargetSetRound(change: maintenance),
-            6: TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: target, problem: .silent, places: 1)]),
+            6: TargetSetRound(fit: 1, verdicts: [TargetVerdict(target: target, problem: .silent, probers: 1)]),
         ]
         for second in Int64(0)..<12 {
             let wall = WallTime(milliseconds: second * 1_000 + ((3..<9).contains(second) ? 600_000 : 0))

@@ -1,6 +1,6 @@
 public import ClusterHealth
 
-/// A target as one place sees it, written a second time from the description of `TargetHistory`.
+/// A target as one prober sees it, written a second time from the description of `TargetHistory`.
 ///
 /// It keeps all outcomes, and counts anew after each.
 public struct HistoryTwin {
@@ -43,7 +43,7 @@ public struct HistoryTwin {
         }
     }
 
-    /// The stage that the place must report; nil for a server that it reaches.
+    /// The stage that the prober must report; nil for a server that it reaches.
     public var stage: TargetException.Stage? {
         guard let newest = outcomes.first else { return .unprobed }
         if isLost { return .lost }

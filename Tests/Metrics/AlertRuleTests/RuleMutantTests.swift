@@ -104,7 +104,7 @@ struct RuleMutantTests {
             testDescription: "most servers may only restart", rule: "QuorumMostServersDown",
             expression: "job:quorum_servers:most_down", timeline: "all-servers-restart"),
         Mutant(
-            testDescription: "a place that cannot judge is not the whole cluster", rule: "QuorumServersUnwatched",
+            testDescription: "a prober that cannot judge is not the whole cluster", rule: "QuorumServersUnwatched",
             expression: "max by (cluster, job) (quorum_place_fit == 0) + 1", hold: "2m", timeline: "server-certificates"),
         Mutant(
             testDescription: "a counter does not go back when the reason is gone", rule: "QuorumServersNotProbed",

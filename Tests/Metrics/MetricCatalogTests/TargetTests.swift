@@ -86,7 +86,7 @@ import Testing
         #expect(lines(facts).filter { $0.contains("target") }.count == 7, "an empty list is a list")
     }
 
-    @Test func aPlaceThatCanNotJudgeHasLostNothing() {
+    @Test func aProberThatCanNotJudgeHasLostNothing() {
         var facts = ExampleFacts.watchingView()
         facts.targetReports[1].isFit = false
         #expect(
@@ -108,7 +108,7 @@ import Testing
         #expect(links(facts) == [], "a stranger's report, the member beta, and a target that is gone")
     }
 
-    @Test func ofManyLostTargetsThoseThatMostPlacesLostAreShown() {
+    @Test func ofManyLostTargetsThoseThatMostProbersLostAreShown() {
         var facts = ExampleFacts.view()
         let count: UInt32 = 2_000
         let targetSet = TargetSet(

@@ -70,7 +70,7 @@ struct ClusterWithTargets {
         show()
     }
 
-    /// A place reports that it has lost a target. Nothing is committed.
+    /// A prober reports that it has lost a target. Nothing is committed.
     mutating func lose(_ position: Int, silenceTenths: UInt32 = 0) {
         let exception = TargetException(target: rows[position].id, stage: .lost, silenceTenths: silenceTenths)
         facts.targetReports = [TargetReport(observer: NodeID(1), isFit: true, knownThrough: rows[position].id, exceptions: [exception])]

@@ -22,7 +22,7 @@ import Zlib
             ("blindness", { $0.blind(true) }),
             ("the end of blindness", { $0.blind(false) }),
             ("a new certificate", { $0.certify(9) }),
-            ("a target that a place has lost", { $0.lose(4) }),
+            ("a target that a prober has lost", { $0.lose(4) }),
             ("a member with the name of a target", { $0.join("t20") }),
             ("targets that left the list", { $0.remove(10) }),
             ("an empty list", { $0.remove(20) }),

@@ -24,7 +24,7 @@ import Testing
     ///   - next: happens after the verdict, while the process of the server runs.
     private func verdict(
         ofServerFor host: String, at name: String = "127.0.0.1", trusting trusted: CertificateAuthority,
-        next: (TestPlace, pid_t) async throws -> Void = { _, _ in }
+        next: (TestProber, pid_t) async throws -> Void = { _, _ in }
     ) async throws -> (problem: TargetProblem?, end: Int64?) {
         let issued = try authority.issueMember("server", hosts: [host], days: 30, now: CertificateTests.now)
         for (name, text) in [("certificate", issued.certificate), ("key", issued.key), ("trusted", trusted.issued.certificate)] {
@@ -35,7 +35,7 @@ import Testing
 
     /// The verdict about a server with the files `certificate` and `key`, by whoever trusts the file `trusted`.
     private func verdict(
-        at name: String, next: (TestPlace, pid_t) async throws -> Void = { _, _ in }
+        at name: String, next: (TestProber, pid_t) async throws -> Void = { _, _ in }
     ) async throws -> (problem: TargetProblem?, end: Int64?) {
         defer { try? FileManager.default.removeItem(at: folder) }
         let server = Process()
@@ -55,11 +55,11 @@ import Testing
             said += String(decoding: more, as: UTF8.self)
         }
         let port = said.split(separator: "\n").first { $0.hasPrefix("ACCEPT") }?.split(separator: ":").last ?? ""
-        let place = try TestPlace(authorities: folder.appending(path: "trusted").path())
-        place.watch([(.http, "https://\(name):\(port)/")])
-        let problem = try await place.verdict()
-        let end = place.loop.measurements.certificates(of: TargetID(1))?.earliest.expiry
-        try await next(place, server.processIdentifier)
+        let prober = try TestProber(authorities: folder.appending(path: "trusted").path())
+        prober.watch([(.http, "https://\(name):\(port)/")])
+        let problem = try await prober.verdict()
+        let end = prober.loop.measurements.certificates(of: TargetID(1))?.earliest.expiry
+        try await next(prober, server.processIdentifier)
         return (problem, end)
     }
 
@@ -69,11 +69,11 @@ import Testing
         #expect(end == CertificateTests.now + 30 * 86_400)
     }
 
-    /// The server may have a new certificate by then, which only other places see.
+    /// The server may have a new certificate by then, which only other probers see.
     @Test func anEndThatWasNotSeenForSomeTimeIsForgotten() async throws {
-        let (_, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority) { place, server in
+        let (_, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority) { prober, server in
             kill(server, SIGSTOP)
-            _ = try await place.report { _ in place.loop.measurements.certificates(of: TargetID(1)) == nil }
+            _ = try await prober.report { _ in prober.loop.measurements.certificates(of: TargetID(1)) == nil }
         }
         #expect(end != nil)
     }

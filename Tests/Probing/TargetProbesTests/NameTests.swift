@@ -8,43 +8,43 @@ import Testing
     @Test func aNameLeadsToItsServerByAnyOfItsAddresses() async throws {
         let names = try TestNameServer(["one.example": ["127.0.0.1"], "two.example": ["127.0.0.9", "127.0.0.1"]])
         let server = try TestServer(.accepts)
-        let place = try TestPlace(nameServer: names.address)
-        place.watch([(.tcp, "one.example:\(server.port)"), (.tcp, "two.example:\(server.port)")])
-        #expect(try await place.verdict() == nil)
-        _ = try await place.report { $0.isFit && $0.exceptions.isEmpty }
+        let prober = try TestProber(nameServer: names.address)
+        prober.watch([(.tcp, "one.example:\(server.port)"), (.tcp, "two.example:\(server.port)")])
+        #expect(try await prober.verdict() == nil)
+        _ = try await prober.report { $0.isFit && $0.exceptions.isEmpty }
     }
 
     @Test func aNameThatNobodyKnowsIsNotFound() async throws {
         let names = try TestNameServer([:])
-        let place = try TestPlace(nameServer: names.address)
-        place.watch([(.tcp, "none.example:80")])
-        #expect(try await place.verdict() == TargetProblem(.nameNotFound))
+        let prober = try TestProber(nameServer: names.address)
+        prober.watch([(.tcp, "none.example:80")])
+        #expect(try await prober.verdict() == TargetProblem(.nameNotFound))
     }
 
     @Test func aSilentNameServerGivesNoResultAndHoldsUpNoOtherTarget() async throws {
         let names = try TestNameServer([:], isSilent: true)
         let server = try TestServer(.accepts)
-        let place = try TestPlace(nameServer: names.address)
-        place.watch([(.tcp, "one.example:\(server.port)"), (.tcp, "127.0.0.1:\(server.port)")])
-        let report = try await place.report { $0.exceptions.first.map { $0.target == TargetID(1) && $0.silenceTenths > 0 } ?? false }
+        let prober = try TestProber(nameServer: names.address)
+        prober.watch([(.tcp, "one.example:\(server.port)"), (.tcp, "127.0.0.1:\(server.port)")])
+        let report = try await prober.report { $0.exceptions.first.map { $0.target == TargetID(1) && $0.silenceTenths > 0 } ?? false }
         #expect(report.exceptions.first?.stage == .unprobed)
-        #expect(place.notices.contains { "\($0)".contains("resolver") })
-        #expect(try await place.verdict(2) == nil)
+        #expect(prober.notices.contains { "\($0)".contains("resolver") })
+        #expect(try await prober.verdict(2) == nil)
     }
 
     @Test func theLastAddressesStayInUseWhenNameServersFail() async throws {
         let names = try TestNameServer(["one.example": ["127.0.0.1"]])
         let server = try TestServer(.accepts)
-        let place = try TestPlace(interval: .seconds(1), nameServer: names.address)
-        place.watch([(.tcp, "one.example:\(server.port)")])
-        #expect(try await place.verdict() == nil)
+        let prober = try TestProber(interval: .seconds(1), nameServer: names.address)
+        prober.watch([(.tcp, "one.example:\(server.port)")])
+        #expect(try await prober.verdict() == nil)
         // The addresses have outlived their time, and each probe succeeds all the same.
         for fail in [names.fallSilent, names.breakDown, names.breakDownPartly] {
             fail()
-            let (questions, answered) = (names.questions, place.loop.statistics.answered)
-            _ = try await place.report { report in
+            let (questions, answered) = (names.questions, prober.loop.statistics.answered)
+            _ = try await prober.report { report in
                 #expect(!report.exceptions.contains { $0.stage == .lost })
-                return names.questions >= questions + 2 && place.loop.statistics.answered >= answered + 4
+                return names.questions >= questions + 2 && prober.loop.statistics.answered >= answered + 4
             }
         }
     }
@@ -52,22 +52,22 @@ import Testing
     @Test func aNameThatIsDeletedIsNotFoundAnyMore() async throws {
         let names = try TestNameServer(["one.example": ["127.0.0.1"]])
         let server = try TestServer(.accepts)
-        let place = try TestPlace(interval: .seconds(1), nameServer: names.address)
-        place.watch([(.tcp, "one.example:\(server.port)")])
-        #expect(try await place.verdict() == nil)
+        let prober = try TestProber(interval: .seconds(1), nameServer: names.address)
+        prober.watch([(.tcp, "one.example:\(server.port)")])
+        #expect(try await prober.verdict() == nil)
         names.delete("one.example")
-        let lost = try await place.report { $0.exceptions.first?.stage == .lost }
+        let lost = try await prober.report { $0.exceptions.first?.stage == .lost }
         #expect(lost.exceptions.first?.problem == TargetProblem(.nameNotFound))
     }
 
     @Test func aServerThatMovedIsFoundBeforeItsFormerAddressHasExpired() async throws {
         let names = try TestNameServer(["one.example": ["127.0.0.9"]], answersHoldSeconds: 250)
         let server = try TestServer(.accepts)
-        let place = try TestPlace(interval: .seconds(1), nameServer: names.address)
-        place.watch([(.tcp, "one.example:\(server.port)")])
-        #expect(try await place.verdict() == .refused)
+        let prober = try TestProber(interval: .seconds(1), nameServer: names.address)
+        prober.watch([(.tcp, "one.example:\(server.port)")])
+        #expect(try await prober.verdict() == .refused)
         names.move("one.example", to: "127.0.0.1")
-        _ = try await place.report { $0.exceptions.isEmpty }
+        _ = try await prober.report { $0.exceptions.isEmpty }
     }
 
     @Test func aDeadAddressIsNotTriedAgainWhenTheNameServerRotatesItsAnswers() async throws {
@@ -75,9 +75,9 @@ import Testing
         let server = try TestServer(.says(ProbeLoopTests.page))
         // It accepts, so that it can count its probes.
         let dead = try TestServer(.hangsUp, address: "127.0.0.9", port: server.port)
-        let place = try TestPlace(interval: .seconds(1), nameServer: names.address)
-        place.watch([(.http, "http://one.example:\(server.port)")])
-        _ = try await place.report { _ in place.loop.statistics.answered >= 13 }
+        let prober = try TestProber(interval: .seconds(1), nameServer: names.address)
+        prober.watch([(.http, "http://one.example:\(server.port)")])
+        _ = try await prober.report { _ in prober.loop.statistics.answered >= 13 }
         #expect(names.questions >= 4, "the order has changed")
         // The first probe may try it, and so may one that a busy machine delays. Without a memory, half of them would.
         #expect(dead.connections <= 2)
@@ -86,9 +86,9 @@ import Testing
     @Test func aNameIsLookedUpOnceForAllItsTargets() async throws {
         let names = try TestNameServer(["one.example": ["127.0.0.1"]], answersHoldSeconds: 250)
         let server = try TestServer(.accepts)
-        let place = try TestPlace(interval: .seconds(20), nameServer: names.address)
-        place.watch((0..<200).map { _ in (.tcp, "one.example:\(server.port)") })
-        _ = try await place.report { _ in place.loop.statistics.answered >= 50 }
+        let prober = try TestProber(interval: .seconds(20), nameServer: names.address)
+        prober.watch((0..<200).map { _ in (.tcp, "one.example:\(server.port)") })
+        _ = try await prober.report { _ in prober.loop.statistics.answered >= 50 }
         // A question without an answer is asked three times, a second apart. The test's own server may be that slow on a busy machine.
         #expect((1...3).contains(names.questions), "\(names.questions) questions for 200 targets")
     }

@@ -16,11 +16,11 @@ import Testing
     /// The verdict about a server, beside one that always answers.
     private func verdict(_ behaviour: TestServer.Behaviour, _ probe: Target.Probe) async throws -> TargetProblem? {
         let (server, neighbour) = (try TestServer(behaviour), try TestServer(.accepts))
-        let place = try TestPlace()
+        let prober = try TestProber()
         let scheme = probe == .http ? "http://" : ""
-        place.watch([(probe, "\(scheme)127.0.0.1:\(server.port)"), (.tcp, "127.0.0.1:\(neighbour.port)")])
-        let verdict = try await place.verdict()
-        #expect(try await place.verdict(2) == nil)
+        prober.watch([(probe, "\(scheme)127.0.0.1:\(server.port)"), (.tcp, "127.0.0.1:\(neighbour.port)")])
+        let verdict = try await prober.verdict()
+        #expect(try await prober.verdict(2) == nil)
         return verdict
     }
 
@@ -29,7 +29,7 @@ import Testing
     @Test func aPortWithoutAServerRefuses() async throws { #expect(try await verdict(.refuses, .tcp) == .refused) }
     @Test func aServerThatTakesNoConnectionIsSilent() async throws { #expect(try await verdict(.drops, .tcp) == .silent) }
 
-    /// The first is what connecting gives where IPv6 is turned off. It must not keep the place from judging all other targets.
+    /// The first is what connecting gives where IPv6 is turned off. It must not keep the prober from judging all other targets.
     @Test func anAddressWithoutAWayToItSaysNothingOfThisMachine() {
         let cause: String = "this node has no IPv6 route to it (cannot assign requested address)"
         #expect(SocketError(EADDRNOTAVAIL, isIPv6: true) == .target(TargetProblem(.unreachable), cause))
@@ -63,16 +63,16 @@ import Testing
     }
 
     @Test func aServerThatDiesIsLostAndComesBack() async throws {
-        let place = try TestPlace()
+        let prober = try TestProber()
         var server: TestServer? = try TestServer(.accepts)
         let port = server?.port ?? 0
-        place.watch([(.tcp, "127.0.0.1:\(port)")])
-        #expect(try await place.verdict() == nil)
+        prober.watch([(.tcp, "127.0.0.1:\(port)")])
+        #expect(try await prober.verdict() == nil)
         server = nil
-        let lost = try await place.report { $0.exceptions.first?.stage == .lost }
+        let lost = try await prober.report { $0.exceptions.first?.stage == .lost }
         #expect(lost.observer == NodeID(7) && lost.exceptions.first?.problem == .refused)
-        #expect(place.loop.statistics.failed(.refused) >= 2 && place.loop.statistics.answered >= 1)
-        #expect(place.loop.measurements.result(of: TargetID(1))?.detail == "127.0.0.1: connection refused")
+        #expect(prober.loop.statistics.failed(.refused) >= 2 && prober.loop.statistics.answered >= 1)
+        #expect(prober.loop.measurements.result(of: TargetID(1))?.detail == "127.0.0.1: connection refused")
     }
 
     private static let mayPing = [SOCK_DGRAM, SOCK_RAW].contains { type in
@@ -81,40 +81,40 @@ import Testing
     }
 
     @Test(.enabled(if: mayPing, "the kernel does not permit this user to ping")) func anEchoIsAnswered() async throws {
-        let place = try TestPlace()
-        place.watch([(.icmp, "127.0.0.1")])
-        #expect(try await place.verdict() == nil)
-        #expect(place.loop.measurements.result(of: TargetID(1))?.phases.last?.name == "rtt")
+        let prober = try TestProber()
+        prober.watch([(.icmp, "127.0.0.1")])
+        #expect(try await prober.verdict() == nil)
+        #expect(prober.loop.measurements.result(of: TargetID(1))?.phases.last?.name == "rtt")
     }
 
     @Test(.disabled(if: mayPing, "the kernel permits this user to ping")) func echoesThatAreNotPermittedHaveNoResult() async throws {
-        let place = try TestPlace()
-        place.watch([(.icmp, "127.0.0.1"), (.icmp, "127.0.0.2")])
-        let report = try await place.report { $0.isFit }
+        let prober = try TestProber()
+        prober.watch([(.icmp, "127.0.0.1"), (.icmp, "127.0.0.2")])
+        let report = try await prober.report { $0.isFit }
         #expect(report.exceptions.map(\.stage) == [.unprobed, .unprobed])
-        #expect(place.notices == [.echoesNotPermitted], "said once")
+        #expect(prober.notices == [.echoesNotPermitted], "said once")
     }
 
     @Test func aTargetFollowsItsModuleAndHasNoResultWithoutIt() async throws {
-        let (server, place) = (try TestServer(.says("pong\n")), try TestPlace(interval: .seconds(1)))
+        let (server, prober) = (try TestServer(.says("pong\n")), try TestProber(interval: .seconds(1)))
         defer { withExtendedLifetime(server) {} }
         var target = Target(name: "1", address: "127.0.0.1:\(server.port)")
         target.module = "chat"
-        place.loop.watch([(TargetID(1), target)], knownThrough: TargetID(1), turn: 0, of: 1)
-        _ = try await place.report { _ in place.notices.contains { $0.description.contains("chat") } }
-        #expect(place.loop.statistics.answered == 0)
+        prober.loop.watch([(TargetID(1), target)], knownThrough: TargetID(1), turn: 0, of: 1)
+        _ = try await prober.report { _ in prober.notices.contains { $0.description.contains("chat") } }
+        #expect(prober.loop.statistics.answered == 0)
         for (word, stages) in [("pong", []), ("other", [TargetException.Stage.lost])] {
             let text = "modules: {chat: {prober: tcp, tcp: {query_response: [{send: ping}, {expect_bytes: \(word)}]}}}"
-            place.loop.use(try ModuleSet(OptionFile(path: "modules"), text: text))
-            _ = try await place.report { $0.isFit && $0.exceptions.map(\.stage) == stages }
+            prober.loop.use(try ModuleSet(OptionFile(path: "modules"), text: text))
+            _ = try await prober.report { $0.isFit && $0.exceptions.map(\.stage) == stages }
         }
-        #expect(place.loop.statistics.rejected > 0 && place.loop.statistics.failed(.malformed) == 0)
+        #expect(prober.loop.statistics.rejected > 0 && prober.loop.statistics.failed(.malformed) == 0)
     }
 
     @Test func anAddressThatMakesNoSenseIsNeverUp() async throws {
-        let place = try TestPlace()
-        place.watch([(.tcp, "127.0.0.1"), (.http, "ftp://127.0.0.1/")])
-        #expect(try await place.verdict() == .invalidAddress)
-        _ = try await place.report { _ in place.loop.measurements.result(of: TargetID(2))?.obstacle != nil }
+        let prober = try TestProber()
+        prober.watch([(.tcp, "127.0.0.1"), (.http, "ftp://127.0.0.1/")])
+        #expect(try await prober.verdict() == .invalidAddress)
+        _ = try await prober.report { _ in prober.loop.measurements.result(of: TargetID(2))?.obstacle != nil }
     }
 }

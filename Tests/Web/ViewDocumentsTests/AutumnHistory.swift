@@ -44,7 +44,7 @@ struct AutumnHistory {
     static func wall(_ time: String) throws -> WallTime { WallTime(milliseconds: try #require(Timestamp("2026-\(time):00Z")).milliseconds) }
 
     mutating func judge(_ target: UInt32, _ problem: TargetProblem?, at time: String) throws {
-        try apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(target), problem: problem, places: 7)]), at: time)
+        try apply(TargetSetRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(target), problem: problem, probers: 7)]), at: time)
     }
 
     mutating func apply(_ part: TargetSetRound, at time: String) throws {

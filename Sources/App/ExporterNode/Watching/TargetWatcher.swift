@@ -64,7 +64,7 @@ final class TargetWatcher: Sendable {
         let share: ProberShare = order.share
         loop.watch(
             share.targets(of: order.targetSet), maintained: order.maintained, share: share, knownThrough: order.targetSet.lastID,
-            turn: order.turn, of: order.places)
+            turn: order.turn, of: order.proberCount)
         loop.ask(state.requests)
     }
 

@@ -188,7 +188,7 @@ extension Node {
         let voters = published.view.membership?.voters ?? []
         let turn = voters.firstIndex(of: own.id)
         let targetSet = turn == nil ? TargetSet() : published.view.targetSet
-        var order = WatchOrder(targetSet: targetSet, turn: turn ?? 0, places: max(1, voters.count))
+        var order = WatchOrder(targetSet: targetSet, turn: turn ?? 0, proberCount: max(1, voters.count))
         order.maintained = published.view.clusterTime.map(targetSet.targetsInMaintenance) ?? []
         order.members = targetSet.hasNamedProbers ? published.view.membership : nil
         guard !order.targetSet.rows.isEmpty || !watchOrder.targetSet.rows.isEmpty else { return }

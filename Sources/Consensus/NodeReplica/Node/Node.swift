@@ -35,7 +35,7 @@ public struct Node: Sendable {
     /// The member whose turn it is to upload a long list, according to the leader's last heartbeat.
     var toldUploader: NodeID?
     /// The targets that the prober was last told to probe.
-    var watchOrder = WatchOrder(targetSet: TargetSet(), turn: 0, places: 1)
+    var watchOrder = WatchOrder(targetSet: TargetSet(), turn: 0, proberCount: 1)
     var wantedProbes: ProbeWishes = ProbeWishes()
     /// The state that was last published to readers.
     public private(set) var published: ReplicaSnapshot

@@ -182,7 +182,7 @@ public struct WatchOrder: Equatable, Sendable {
     public let targetSet: TargetSet
     /// The position of this node among the voters.
     public let turn: Int
-    public let places: Int
+    public let proberCount: Int
     /// The targets in maintenance, ascending.
     public internal(set) var maintained: [TargetID] = []
     /// The configuration, which is needed only if some targets name their probers. Otherwise nil.
@@ -197,8 +197,8 @@ public struct WatchOrder: Equatable, Sendable {
     /// ID and the number of targets identify the set.
     func isSame(as other: WatchOrder) -> Bool {
         guard
-            (targetSet.lastID, targetSet.rows.count, turn, places) == (
-                other.targetSet.lastID, other.targetSet.rows.count, other.turn, other.places
+            (targetSet.lastID, targetSet.rows.count, turn, proberCount) == (
+                other.targetSet.lastID, other.targetSet.rows.count, other.turn, other.proberCount
             )
         else { return false }
         guard maintained == other.maintained, members?.voters == other.members?.voters,

@@ -1,6 +1,6 @@
 public import RaftCore
 
-/// One prober's report about all targets. A prober is a voter that probes targets, and the code also calls it a place.
+/// One prober's report about all targets. A prober is a voter that probes targets.
 ///
 /// The report lists only exceptions. If it covers a target and has no exception for it, the target's last probe succeeded.
 public struct TargetReport: Equatable, Sendable {

@@ -34,17 +34,17 @@ public struct TargetVerdict: Equatable, Sendable {
     public var problem: TargetProblem?
     /// The probers that agree with the verdict, as a bit mask like `TargetSetRound.fit`. For "down" these are the probers whose probes
     /// fail, and for "up" those that reach the target.
-    public var places: UInt8
+    public var probers: UInt8
     /// The probers that abstain on this target, as a bit mask. They remain in `TargetSetRound.fit`, because they do vote on the targets of
     /// another `ProberSet`.
     public var abstaining: UInt8
 
     public var isUp: Bool { problem == nil }
 
-    public init(target: TargetID, problem: TargetProblem?, places: UInt8, abstaining: UInt8 = 0) {
+    public init(target: TargetID, problem: TargetProblem?, probers: UInt8, abstaining: UInt8 = 0) {
         self.target = target
         self.problem = problem
-        self.places = places
+        self.probers = probers
         self.abstaining = abstaining
     }
 }

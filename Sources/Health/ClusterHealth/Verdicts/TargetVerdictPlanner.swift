@@ -38,7 +38,7 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         lookAgain = leadingSince
     }
 
-    /// Stores a prober's report in place of its previous one. The leader passes its own reports here too.
+    /// Stores a prober's report in prober of its previous one. The leader passes its own reports here too.
     ///
     /// While thousands of targets fail, reports arrive faster than a busy leader can judge them, and would leave it no time for heartbeats.
     /// So judging is delayed by 50 ms for each 2,000 failing targets in the report (`TargetReport.exceptions`), and one pass handles all
@@ -92,9 +92,9 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         var juries: [TargetVerdictRule.Jury] = []
         for (number, (set, positions)) in sets.enumerated() {
             let all: ProberPanel? = number > 0 && sets[0].set.isAll ? benches[0].panel : nil
-            let places =
+            let probers =
                 hasMajority ? benches[number].panel.voting(heard, of: set.voters, targetSet.rows, positions, beside: all, at: now) : []
-            juries.append(TargetVerdictRule.Jury(set: set, positions: positions, places: places))
+            juries.append(TargetVerdictRule.Jury(set: set, positions: positions, probers: probers))
         }
         var round: TargetSetRound = verdicts(targetSet, juries, heard: hasMajority ? heard.map(\.arrival.report.observer) : [], at: now)
         if hasMajority {
@@ -131,7 +131,7 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
             if now < allHeard, jury.set.voters.count(where: heard.contains) < Quorum.majority(of: jury.set.voters.count) {
                 // This leader is new, and too few of the set's probers have reported to it so far. Wait for the other reports.
                 deadline = allHeard
-            } else if jury.places.count < jury.needed {
+            } else if jury.probers.count < jury.needed {
                 let since: MonotonicInstant = benches[number].blindSince ?? now
                 (benches[number].blindSince, deadline) = (since, since + timing.blindAfter)
             } else {

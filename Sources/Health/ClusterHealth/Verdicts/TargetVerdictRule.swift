@@ -3,8 +3,8 @@ import RaftCore
 /// Decides which targets are up, from the reports of their probers.
 ///
 /// A `ProberSet` is the voters that probe a target. The set's `Jury` consists of the probers that have a fresh report and that
-/// `ProberPanel` lets vote. A `Place` is one prober in a jury, and `fit` is the bit mask of a jury's probers. A `Cohort` is a group of
-/// targets whose verdicts wait for each other.
+/// `ProberPanel` lets vote. A `VotingProber` is one prober in a jury, and `fit` is the bit mask of a jury's probers. A `Cohort` is a group
+/// of targets whose verdicts wait for each other.
 ///
 /// - Nothing is decided before a majority of the voters has reported, because a new leader has too little evidence until then.
 /// - A target is down once a strict majority of the jury, and at least two probers, have lost it. If the cluster has only one voter, or the
@@ -26,8 +26,8 @@ enum TargetVerdictRule {
     /// Whether `verdict` lists enough probers in its support, and all of them belong to the target's `set` and are allowed to vote.
     static func isJustified(_ verdict: TargetVerdict, fit: UInt8, set: ProberSet) -> Bool {
         let voting: UInt8 = fit & set.bits & ~verdict.abstaining
-        let hasOnlyVotingProbers: Bool = verdict.places & ~voting == 0
-        let hasEnoughProbers: Bool = verdict.places.nonzeroBitCount >= set.needed(voting: voting.nonzeroBitCount)
+        let hasOnlyVotingProbers: Bool = verdict.probers & ~voting == 0
+        let hasEnoughProbers: Bool = verdict.probers.nonzeroBitCount >= set.needed(voting: voting.nonzeroBitCount)
         return hasOnlyVotingProbers && hasEnoughProbers
     }
 
@@ -37,10 +37,10 @@ enum TargetVerdictRule {
         /// The positions of the set's targets in the target set, ascending.
         let positions: [Int]
         /// The probers that vote, each with its report.
-        let places: [Place]
+        let probers: [VotingProber]
 
-        var needed: Int { self.set.needed(voting: places.count) }
-        var fit: UInt8 { places.reduce(0) { $0 | $1.bit } }
+        var needed: Int { self.set.needed(voting: probers.count) }
+        var fit: UInt8 { probers.reduce(0) { $0 | $1.bit } }
     }
 
     /// The result of judging the current reports.
@@ -58,15 +58,15 @@ enum TargetVerdictRule {
 
         /// Includes one target in `tolerance`. `withoutResult` is the bit mask of the probers that have long had no result for the target.
         fileprivate mutating func count(withoutResult: UInt8, in jury: Jury) {
-            let (voting, lacking): (Int, Int) = (jury.places.count, withoutResult.nonzeroBitCount)
+            let (voting, lacking): (Int, Int) = (jury.probers.count, withoutResult.nonzeroBitCount)
             let survived: Int = (0...voting).count { failed in voting - failed - lacking >= jury.set.needed(voting: voting - failed) }
             guard survived > 0 else { return }
             var all: TargetTolerance = tolerance.take() ?? TargetTolerance(probers: .max)
             all.probers = min(all.probers, survived - 1)
             if survived == 1 {
                 all.dependent += 1
-                for place in jury.places where place.bit & withoutResult == 0 && !all.indispensable.contains(place.report.observer) {
-                    all.indispensable = (all.indispensable + [place.report.observer]).sorted()
+                for prober in jury.probers where prober.bit & withoutResult == 0 && !all.indispensable.contains(prober.report.observer) {
+                    all.indispensable = (all.indispensable + [prober.report.observer]).sorted()
                 }
             }
             tolerance = all
@@ -76,7 +76,7 @@ enum TargetVerdictRule {
     /// Judges the targets of all `juries` in one pass, because targets of different prober sets may die together too.
     ///
     /// - Parameter juries: only juries that have enough probers for a verdict.
-    /// - Complexity: O(targets × places)
+    /// - Complexity: O(targets × probers)
     static func judge(_ targetSet: TargetSet, juries: [Jury], timing: TargetSetTiming) -> Finding {
         var finding = Finding()
         var cohorts: [Cohort] = []
@@ -97,20 +97,20 @@ enum TargetVerdictRule {
     private static func judge(
         _ targetSet: TargetSet, _ jury: Jury, _ timing: TargetSetTiming, _ finding: inout Finding, _ cohorts: inout [Cohort]
     ) {
-        let (places, needed, noResult) = (jury.places, jury.needed, timing.blindAfter.tenths)
-        var cursors = places.map { TargetReport.Cursor(skippedTenths: $0.skippingTenths) }
+        let (probers, needed, noResult) = (jury.probers, jury.needed, timing.blindAfter.tenths)
+        var cursors = probers.map { TargetReport.Cursor(skippedTenths: $0.skippingTenths) }
         let abstaining: UInt8 = finding.fit & jury.set.bits & ~jury.fit
-        func verdict(_ target: TargetID, _ problem: TargetProblem?, by places: UInt8) -> TargetVerdict {
-            TargetVerdict(target: target, problem: problem, places: places, abstaining: abstaining)
+        func verdict(_ target: TargetID, _ problem: TargetProblem?, by probers: UInt8) -> TargetVerdict {
+            TargetVerdict(target: target, problem: problem, probers: probers, abstaining: abstaining)
         }
         for position in jury.positions {
             let row = targetSet.rows[position]
-            let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, noResult: noResult)
+            let evidence = TargetEvidence(of: row.id, at: position, probers, &cursors, noResult: noResult)
             if evidence.withoutResult != 0 { finding.count(withoutResult: evidence.withoutResult, in: jury) }
             let isReached: Bool = evidence.reaching.nonzeroBitCount >= needed
             let isLost: Bool = evidence.lost.nonzeroBitCount >= needed
             let mayBeLostNext: Bool = (evidence.lost | evidence.failing).nonzeroBitCount >= needed
-            let hasTooFewResults: Bool = places.count - evidence.withoutResult.nonzeroBitCount < needed
+            let hasTooFewResults: Bool = probers.count - evidence.withoutResult.nonzeroBitCount < needed
             // A target that its source no longer lists was probably switched off on purpose, so it does not go down.
             if row.isMissing, row.isUp != false, !isReached { continue }
             if row.hasNoData {
@@ -153,7 +153,7 @@ enum TargetVerdictRule {
     }
 
     /// A prober that votes, with its report and what `ProberPanel` knows about the prober.
-    struct Place {
+    struct VotingProber {
         let bit: UInt8
         let report: TargetReport
         let ageTenths: UInt32
@@ -185,32 +185,33 @@ private struct TargetEvidence {
     /// The greatest `TimingClasses.Limits` values among the probers whose last probe of the target did not succeed.
     private(set) var (interval, together, togetherWhenSlow): (UInt32, UInt32, UInt32) = (0, 0, 0)
 
-    /// - Parameter cursors: for each of `places`, the position in its report at which the search for `target` continues.
+    /// - Parameter cursors: for each of `probers`, the position in its report at which the search for `target` continues.
     init(
-        of target: TargetID, at position: Int, _ places: [TargetVerdictRule.Place], _ cursors: inout [TargetReport.Cursor], noResult: UInt32
+        of target: TargetID, at position: Int, _ probers: [TargetVerdictRule.VotingProber], _ cursors: inout [TargetReport.Cursor],
+        noResult: UInt32
     ) {
-        // Use indices, because copying a `Place` retains each array of its report, which would cost more than the rest of this loop.
-        for number in places.indices where target <= places[number].report.knownThrough {
-            if places[number].report.exception(for: target, from: &cursors[number]) == nil { reaching |= places[number].bit }
+        // Use indices, because copying a `VotingProber` retains each array of its report, which would cost more than the rest of this loop.
+        for number in probers.indices where target <= probers[number].report.knownThrough {
+            if probers[number].report.exception(for: target, from: &cursors[number]) == nil { reaching |= probers[number].bit }
         }
-        guard reaching.nonzeroBitCount < places.count else { return }
-        for number in places.indices where target <= places[number].report.knownThrough {
-            guard let exception = places[number].report.exception(for: target, from: &cursors[number]) else { continue }
-            let bit: UInt8 = places[number].bit
+        guard reaching.nonzeroBitCount < probers.count else { return }
+        for number in probers.indices where target <= probers[number].report.knownThrough {
+            guard let exception = probers[number].report.exception(for: target, from: &cursors[number]) else { continue }
+            let bit: UInt8 = probers[number].bit
             let hasLongHadNoResult: Bool = exception.stage == .unprobed && exception.silenceTenths >= noResult
             if hasLongHadNoResult { withoutResult |= bit }
-            guard let classes = places[number].classes else { continue }
+            guard let classes = probers[number].classes else { continue }
             let limits = classes.limits[classes.ofRow[position]]
             interval = max(interval, limits.interval)
             (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
-            let mayAnotherReach: Bool = reaching != 0 || places[number].awaitsAnother
+            let mayAnotherReach: Bool = reaching != 0 || probers[number].awaitsAnother
             let isDisputed = !exception.problem.isAnswer && mayAnotherReach
-            let wasLatelyIsolated: Bool = places[number].sinceIsolationTenths < limits.recovery
+            let wasLatelyIsolated: Bool = probers[number].sinceIsolationTenths < limits.recovery
             isSlow = isSlow || exception.isSlow
             switch exception.stage {
             case .unprobed, .wavering: break
             case .failing: failing |= bit
-            case .lost where isDisputed && exception.silenceTenths < limits.disputed(witnessCycle: places[number].witnessCycle):
+            case .lost where isDisputed && exception.silenceTenths < limits.disputed(witnessCycle: probers[number].witnessCycle):
                 // This prober may have lost its own uplink, so its vote does not count yet. Count the target as failing instead, so that
                 // the verdicts of other targets wait for it. Do not do so if the silence is shorter than `missed`, because the target has
                 // then responded since it was lost. `missed` is the silence after one failed probe. It is capped at 1.25 intervals, because
@@ -224,15 +225,15 @@ private struct TargetEvidence {
                 let isBetterReason: Bool = exception.problem.isAnswer && !problem.isAnswer
                 if lost == 0 || isBetterReason { problem = exception.problem }
                 lost |= bit
-                silences.append(exception.silenceTenths &+ places[number].ageTenths)
+                silences.append(exception.silenceTenths &+ probers[number].ageTenths)
             }
         }
     }
 
-    /// The longest silence of the target that at least `places` probers confirm. The caller subtracts it from the time that the verdict may
-    /// wait for other targets. If one prober's silence were enough, a prober that has had no route to the target for an hour would end that
-    /// wait at once.
+    /// The longest silence of the target that at least `probers` probers confirm. The caller subtracts it from the time that the verdict
+    /// may wait for other targets. If one prober's silence were enough, a prober that has had no route to the target for an hour would end
+    /// that wait at once.
     ///
-    /// - Precondition: at least `places` probers have lost the target.
-    func silence(sharedBy places: Int) -> UInt32 { silences.sorted(by: >)[places - 1] }
+    /// - Precondition: at least `probers` probers have lost the target.
+    func silence(sharedBy probers: Int) -> UInt32 { silences.sorted(by: >)[probers - 1] }
 }

@@ -49,14 +49,14 @@ struct WarningPlanner: Equatable, Sendable {
         known: TargetWarnings, at now: MonotonicInstant
     ) -> ClusterWarnings? {
         guard now >= nextLook ?? now else { return nil }
-        incomplete = juries.filter { $0.places.count < $0.set.voters.count }.map { jury in
+        incomplete = juries.filter { $0.probers.count < $0.set.voters.count }.map { jury in
             incomplete.first { $0.set.isSame(as: jury.set) } ?? Gap(set: jury.set, since: now)
         }
         var warnings: ClusterWarnings = ClusterWarnings()
         seen.keep { node, _ in voters.contains(node) }
         for voter in voters {
             let report: TargetReport? = reports.first { $0.observer == voter }
-            let votes: Bool = juries.allSatisfy { !$0.set.voters.contains(voter) || $0.places.contains { $0.report.observer == voter } }
+            let votes: Bool = juries.allSatisfy { !$0.set.voters.contains(voter) || $0.probers.contains { $0.report.observer == voter } }
             let found: ProberTrouble? = down.contains(voter) ? nil : trouble(report, votes: votes)
             warnings.probers[voter] = settle(found, of: voter, committed: targetSet.warnings.probers[voter], at: now)
         }
@@ -94,7 +94,7 @@ struct WarningPlanner: Equatable, Sendable {
     )
         -> [ClusterWarnings.Item]
     {
-        let (voting, majority): ([TargetReport], Int) = (jury.places.map(\.report), jury.set.majority)
+        let (voting, majority): ([TargetReport], Int) = (jury.probers.map(\.report), jury.set.majority)
         let minute: UInt64 = UInt64((timing.second * 60).wholeNanoseconds / 1_000_000)
         var cursors: [TargetReport.Cursor] = voting.map { _ in TargetReport.Cursor() }
         var opinions: [WarningOpinion] = voting.map { _ in WarningOpinion() }

@@ -5,7 +5,7 @@ import WireFormat
 
 /// Every verdict about targets follows from reports that reached the leader, and every entry about them changes something.
 ///
-/// The reports are counted again by the words of the documentation, not by the rule. More than half of the places that can judge must
+/// The reports are counted again by the words of the documentation, not by the rule. More than half of the probers that can judge must
 /// agree, and at least two. With a single voter, its own probes decide. All that holds among the `Probers` of each target, and no verdict
 /// rests on another voter.
 struct TargetEvidence {
@@ -18,13 +18,13 @@ struct TargetEvidence {
         var term: Term
         var newest: [NodeID: (report: TargetReport, at: MonotonicInstant)] = [:]
         let ledAt: MonotonicInstant
-        /// When it last made a round while enough places could judge, by `Probers.key`.
+        /// When it last made a round while enough probers could judge, by `Probers.key`.
         var couldJudge: [String: MonotonicInstant] = [:]
     }
 
     /// How long a report counts.
     var freshness = Duration.seconds(3)
-    /// For how long too few places can judge, before no state is known: three intervals.
+    /// For how long too few probers can judge, before no state is known: three intervals.
     var blindAfter = Duration.zero
 
     // MARK: What happens
@@ -82,14 +82,14 @@ struct TargetEvidence {
         let isHeard = fresh.count >= Quorum.majority(of: voters.count)
         let losesSets: Bool = sets.count > 1 && part.isBlind == nil && part.dataRegained.isEmpty && part.warnings == nil
         guard isHeard || ((part.isBlind == true || losesSets) && part.verdicts.isEmpty) else {
-            throw fail(id, entry, "judges servers by the reports of \(fresh.count) places of \(voters.count)")
+            throw fail(id, entry, "judges servers by the reports of \(fresh.count) probers of \(voters.count)")
         }
         for set in sets {
             let objection: String? = objectionToGivingUp(set, isHeard ? fresh : [], by: id, wasBlind: targetSet.isBlind, local: local)
-            if part.isBlind == true, let objection { throw fail(id, entry, "says that no place can judge, and \(objection)") }
+            if part.isBlind == true, let objection { throw fail(id, entry, "says that no prober can judge, and \(objection)") }
             for target in part.dataLost where set.has(target) && !set.own(fresh).contains(where: { lacksResult($0, of: target) }) {
                 guard let objection = sets.count > 1 ? objection : "it has only one set" else { continue }
-                throw fail(id, entry, "says that \(target) has no data, all places have a result, and \(objection)")
+                throw fail(id, entry, "says that \(target) has no data, all probers have a result, and \(objection)")
             }
         }
         for verdict in part.verdicts {
@@ -97,8 +97,8 @@ struct TargetEvidence {
                 throw fail(id, entry, "judges \(verdict.target), which is not watched")
             }
             func named(by bits: UInt8) -> [NodeID] { voters.indices.filter { bits >> $0 & 1 == 1 }.map { voters[$0] } }
-            guard named(by: verdict.places).allSatisfy(set.voters.contains) else {
-                throw Violation("named-probers", "round \(entry.index) judges \(verdict.target) by \(named(by: verdict.places))")
+            guard named(by: verdict.probers).allSatisfy(set.voters.contains) else {
+                throw Violation("named-probers", "round \(entry.index) judges \(verdict.target) by \(named(by: verdict.probers))")
             }
             let voting = set.own(fresh).filter { named(by: part.fit & ~verdict.abstaining).contains($0.observer) }
             guard certain(fresh, set).allSatisfy(voting.contains), voting.allSatisfy({ mayVote($0, among: set.own(fresh), set) }) else {
@@ -162,7 +162,7 @@ struct TargetEvidence {
         }
         guard agreeing * 2 > fit.count, agreeing >= set.fewest else {
             let state = verdict.isUp ? "up" : "down"
-            throw fail(id, entry, "calls \(verdict.target) \(state) by \(agreeing) of the \(fit.count) places that can judge")
+            throw fail(id, entry, "calls \(verdict.target) \(state) by \(agreeing) of the \(fit.count) probers that can judge")
         }
     }
 

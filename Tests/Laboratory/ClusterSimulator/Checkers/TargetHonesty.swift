@@ -1,10 +1,10 @@
 import ClusterHealth
 import RaftCore
 
-/// A place says of targets only what its probes have shown. The probes are counted again here, by the words of the documentation.
+/// A prober says of targets only what its probes have shown. The probes are counted again here, by the words of the documentation.
 struct TargetHonesty {
     /// By machine.
-    private var places: [Int: [TargetID: Record]] = [:]
+    private var probers: [Int: [TargetID: Record]] = [:]
     /// By machine. Each target is in one of them.
     private var groups: [Int: [Group]] = [:]
     /// By machine: when it has waited long enough for its first results, and may vote without the missing ones.
@@ -19,17 +19,17 @@ struct TargetHonesty {
         var isDeaf: Bool = false
     }
 
-    /// A target as its probes from one place have found it.
+    /// A target as its probes from one prober have found it.
     private struct Record {
-        /// It was on the first list, so that the place cannot judge without it.
+        /// It was on the first list, so that the prober cannot judge without it.
         var isInitial: Bool
         var timing: TargetTiming
         let addedAt: MonotonicInstant
-        /// When the place last had a reason to have no result: the target was new, or the place could not judge.
+        /// When the prober last had a reason to have no result: the target was new, or the prober could not judge.
         var excusedAt: MonotonicInstant
         /// Its last probe had no result.
         var lacksResult = false
-        /// Since the place last stood still.
+        /// Since the prober last stood still.
         var results = 0
         /// Equal results at the end.
         var failures = 0
@@ -51,7 +51,7 @@ struct TargetHonesty {
         var silentSince: MonotonicInstant?
         /// Whether the last probe was answered in any way.
         var isSeen = false
-        /// Failures in a row that say nothing of the target, because the place was deaf.
+        /// Failures in a row that say nothing of the target, because the prober was deaf.
         var deafFailures = 0
     }
 
@@ -61,7 +61,7 @@ struct TargetHonesty {
     // MARK: What happens
 
     mutating func started(_ slot: Int) {
-        places[slot] = [:]
+        probers[slot] = [:]
         groups[slot] = []
     }
 
@@ -70,55 +70,55 @@ struct TargetHonesty {
         _ ids: [TargetID], timings: [TargetTiming], named: [(targets: [TargetID], probers: Int)] = [], from slot: Int,
         at local: MonotonicInstant
     ) {
-        let former = places[slot] ?? [:]
+        let former = probers[slot] ?? [:]
         var records: [TargetID: Record] = [:]
         for (id, timing) in zip(ids, timings) {
             records[id] = former[id] ?? Record(isInitial: former.isEmpty, timing: timing, addedAt: local, excusedAt: local)
             records[id]?.timing = timing
         }
-        places[slot] = records
+        probers[slot] = records
         let common: [TargetID] = Set(ids).subtracting(named.flatMap(\.targets)).sorted()
         groups[slot] = (named + [(common, .max)]).filter { !$0.targets.isEmpty }.map { Group(targets: $0.targets, probers: $0.probers) }
     }
 
-    /// The process was frozen. Its place has to look again at each server for which that was longer than an interval and a timeout.
+    /// The process was frozen. Its prober has to look again at each server for which that was longer than an interval and a timeout.
     ///
     /// - Returns: whether there is one.
     mutating func stoodStill(_ slot: Int, from start: MonotonicInstant, to end: MonotonicInstant) -> Bool {
         var isDisturbed = false
-        for (id, record) in places[slot] ?? [:] {
-            places[slot]?[id]?.excusedAt = end
+        for (id, record) in probers[slot] ?? [:] {
+            probers[slot]?[id]?.excusedAt = end
             let noticed = max(record.timing.interval * 3 / 2, record.timing.timeout * 3 + record.timing.interval / 2)
             guard record.addedAt <= start, end - start > noticed else { continue }
-            places[slot]?[id]?.results = 0
-            places[slot]?[id]?.isInitial = true
+            probers[slot]?[id]?.results = 0
+            probers[slot]?[id]?.isInitial = true
             isDisturbed = true
         }
         return isDisturbed
     }
 
     mutating func endedWithoutResult(_ target: TargetID, from slot: Int) {
-        places[slot]?[target]?.lacksResult = true
-        places[slot]?[target]?.isInitial = false
+        probers[slot]?[target]?.lacksResult = true
+        probers[slot]?[target]?.isInitial = false
     }
 
     mutating func wished(_ wishes: ProbeWishes, at slot: Int) {
         let awaited: [TargetID] = wishes.awaited.map(\.target)
-        for target in (places[slot] ?? [:]).keys { places[slot]?[target]?.isAwaited = awaited.contains(target) }
-        for target in wishes.rechecks + awaited { places[slot]?[target]?.isRecheckWanted = true }
+        for target in (probers[slot] ?? [:]).keys { probers[slot]?[target]?.isAwaited = awaited.contains(target) }
+        for target in wishes.rechecks + awaited { probers[slot]?[target]?.isRecheckWanted = true }
     }
 
     mutating func began(_ target: TargetID, from slot: Int, at local: MonotonicInstant) {
-        if let record = places[slot]?[target] {
-            places[slot]?[target]?.mayBeRecheck = record.isRecheckWanted && record.timing.interval > record.timing.pace
-            places[slot]?[target]?.isRecheckWanted = record.isAwaited
+        if let record = probers[slot]?[target] {
+            probers[slot]?[target]?.mayBeRecheck = record.isRecheckWanted && record.timing.interval > record.timing.pace
+            probers[slot]?[target]?.isRecheckWanted = record.isAwaited
         }
-        if places[slot]?[target]?.silentSince == nil { places[slot]?[target]?.silentSince = local }
+        if probers[slot]?[target]?.silentSince == nil { probers[slot]?[target]?.silentSince = local }
     }
 
     /// - Parameter isSeen: the target's machine has answered in any way.
     mutating func ended(_ target: TargetID, isAnswered: Bool, isSeen: Bool? = nil, from slot: Int, at local: MonotonicInstant) {
-        guard var record = places[slot]?[target] else { return }
+        guard var record = probers[slot]?[target] else { return }
         defer { listen(slot) }
         record.isSeen = isSeen ?? isAnswered
         let wasLost = record.results > 0 && !record.lacksResult ? record.mayBeLost : nil
@@ -145,15 +145,15 @@ struct TargetHonesty {
             if record.failures >= 2 { record.mayBeLost = true }
         }
         if record.mayBeLost != wasLost { record.settledAt = local }
-        places[slot]?[target] = record
+        probers[slot]?[target] = record
     }
 
     /// A prober that has reached none of a group of ten or more cannot judge it. Once it reaches a tenth again, it begins the group anew.
     private mutating func listen(_ slot: Int) {
         for (index, group) in (groups[slot] ?? []).enumerated() where group.targets.count >= 10 {
             // Then it neither is nor becomes deaf, which is the usual case.
-            if !group.isDeaf, group.targets.contains(where: { places[slot]?[$0]?.isSeen == true }) { continue }
-            let records: [Record] = group.targets.compactMap { places[slot]?[$0] }
+            if !group.isDeaf, group.targets.contains(where: { probers[slot]?[$0]?.isSeen == true }) { continue }
+            let records: [Record] = group.targets.compactMap { probers[slot]?[$0] }
             let seen: Int = records.count(where: \.isSeen)
             if records.contains(where: { $0.results == 0 }) {
                 groups[slot]?[index].isDeaf = false
@@ -161,50 +161,50 @@ struct TargetHonesty {
                 groups[slot]?[index].isDeaf = true
             } else if seen * 10 >= records.count {
                 groups[slot]?[index].isDeaf = false
-                for (id, record) in zip(group.targets, records) { places[slot]?[id]?.deafFailures = record.failures }
+                for (id, record) in zip(group.targets, records) { probers[slot]?[id]?.deafFailures = record.failures }
             }
         }
     }
 
     // MARK: Questions
 
-    /// Whether a place has no reason to call a target lost.
+    /// Whether a prober has no reason to call a target lost.
     func reaches(_ target: TargetID, from slot: Int) -> Bool {
-        guard let record = places[slot]?[target] else { return false }
+        guard let record = probers[slot]?[target] else { return false }
         return record.results > 0 && !record.mayBeLost && !record.lacksResult
     }
 
-    /// Whether a place has had no reason to call a target lost since an instant of its own clock.
+    /// Whether a prober has had no reason to call a target lost since an instant of its own clock.
     func reaches(_ target: TargetID, from slot: Int, since instant: MonotonicInstant) -> Bool {
-        guard reaches(target, from: slot), let settledAt = places[slot]?[target]?.settledAt else { return false }
+        guard reaches(target, from: slot), let settledAt = probers[slot]?[target]?.settledAt else { return false }
         return settledAt <= instant
     }
 
-    /// Whether a target has answered its last probe from a place.
+    /// Whether a target has answered its last probe from a prober.
     func answers(_ target: TargetID, from slot: Int) -> Bool {
-        places[slot]?[target].map { $0.results > 0 && $0.failures == 0 && !$0.lacksResult } ?? false
+        probers[slot]?[target].map { $0.results > 0 && $0.failures == 0 && !$0.lacksResult } ?? false
     }
 
     /// Whether the next failure of a target will be a surprise.
     func isSteady(_ target: TargetID, from slot: Int) -> Bool {
-        guard let record = places[slot]?[target], answers(target, from: slot), record.losses < 2 else { return false }
+        guard let record = probers[slot]?[target], answers(target, from: slot), record.losses < 2 else { return false }
         return !record.hasFailed || record.answers > TargetHonesty.answersNeeded.most
     }
 
     // MARK: The report
 
     mutating func said(_ report: TargetReport, from slot: Int, _ id: NodeID, at local: MonotonicInstant) throws(Violation) {
-        guard report.observer == id else { throw Violation("target-honesty", "\(id) reports as place \(report.observer)") }
+        guard report.observer == id else { throw Violation("target-honesty", "\(id) reports as prober \(report.observer)") }
         if report.isFit, isCutOff(slot) { throw Violation("target-honesty", "\(id) is fit, and reaches no target") }
-        if !report.isFit { for id in (places[slot] ?? [:]).keys { places[slot]?[id]?.excusedAt = local } }
+        if !report.isFit { for id in (probers[slot] ?? [:]).keys { probers[slot]?[id]?.excusedAt = local } }
         guard report.isReady else {
             if report.exceptions.isEmpty { return }
             throw Violation("target-honesty", "\(id) names servers, and says that it cannot judge")
         }
-        for target in (places[slot] ?? [:]).keys.sorted() {
+        for target in (probers[slot] ?? [:]).keys.sorted() {
             let exception = report.exceptions.first { $0.target == target }
             let isWarm = report.isProvisional || local >= warmAt[slot] ?? .never
-            guard let record = places[slot]?[target], let lie = lie(exception, record, isWarm: isWarm, at: local) else { continue }
+            guard let record = probers[slot]?[target], let lie = lie(exception, record, isWarm: isWarm, at: local) else { continue }
             let words = exception.map { "\($0.stage), silent for \($0.silenceTenths) tenths of a second" } ?? "reached"
             throw Violation("target-honesty", "\(id) calls \(target) \(words), \(lie)")
         }

@@ -45,8 +45,8 @@ extension Simulator {
         case .careless: try askCarelessly()
         case .putAside: try putAside(for: duration)
         case .permanent, .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood, .leaderHitForGood, .laterVersion,
-            .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .listInPartition,
-            .serversDie, .rackDiesAlone, .deafPlace, .serversAside, .sourcePolled, .noResults, .uplinkLost, .warningRaised, .slowDisks,
+            .serverDead, .rackDead, .halfDeafProber, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .listInPartition,
+            .serversDie, .rackDiesAlone, .deafProber, .serversAside, .sourcePolled, .noResults, .uplinkLost, .warningRaised, .slowDisks,
             .maintenancePlanned, .planBegun, .probersEdited, .proberLost:
             break
         }

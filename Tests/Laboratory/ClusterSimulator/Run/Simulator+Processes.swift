@@ -371,7 +371,7 @@ extension Simulator {
         checkers.detector.faultEnded(at: slot, now)
         checkers.detector.holdUpEnded(now)
         arm(slot)
-        placeThawed(slot)
+        proberThawed(slot)
     }
 
     /// A process that was told to stop has waited long enough, or was told that everybody knows.

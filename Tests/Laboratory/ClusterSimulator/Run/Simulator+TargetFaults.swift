@@ -24,12 +24,12 @@ extension Simulator {
         switch fault.kind {
         case .serverDead: begin(ActiveTargetFault(kind: .serverDead, servers: [server]), for: duration)
         case .rackDead: begin(ActiveTargetFault(kind: .rackDead, servers: servers(inRackOf: server)), for: duration)
-        case .halfDeafPlace: begin(ActiveTargetFault(kind: .halfDeafPlace, servers: someServers(), place: slot), for: duration)
-        case .deafPlace:
-            begin(ActiveTargetFault(kind: .deafPlace, servers: Array(targets.servers.indices), place: slot), for: duration)
+        case .halfDeafProber: begin(ActiveTargetFault(kind: .halfDeafProber, servers: someServers(), prober: slot), for: duration)
+        case .deafProber:
+            begin(ActiveTargetFault(kind: .deafProber, servers: Array(targets.servers.indices), prober: slot), for: duration)
         case .noResults:
-            let place = targets.random.number(below: 2) == 0 ? nil : slot
-            begin(ActiveTargetFault(kind: .noResults, servers: someServers(), place: place), for: duration)
+            let prober = targets.random.number(below: 2) == 0 ? nil : slot
+            begin(ActiveTargetFault(kind: .noResults, servers: someServers(), prober: prober), for: duration)
         case .serversAside:
             let servers = someServers().map { TargetWorld.name(of: $0) }
             try setServersAside(servers, for: targets.random.number(below: 2) == 0 ? nil : duration, at: slot)
@@ -58,13 +58,13 @@ extension Simulator {
         targets.activeFaults[targets.lastFault] = fault
         report.faults.count(fault.kind)
         change(fault, by: 1)
-        if trace != nil { trace?("\(now / 1_000)us #\(report.events) fault \(fault.kind.label) \(fault.servers) \(fault.place ?? -1)") }
+        if trace != nil { trace?("\(now / 1_000)us #\(report.events) fault \(fault.kind.label) \(fault.servers) \(fault.prober ?? -1)") }
     }
 
     mutating func endTargetFault(_ number: Int) {
         guard let fault = targets.activeFaults.removeValue(forKey: number) else { return }
         change(fault, by: -1)
-        if trace != nil { trace?("\(now / 1_000)us #\(report.events) end of \(fault.kind.label) \(fault.servers) \(fault.place ?? -1)") }
+        if trace != nil { trace?("\(now / 1_000)us #\(report.events) end of \(fault.kind.label) \(fault.servers) \(fault.prober ?? -1)") }
     }
 
     mutating func healServers() {
@@ -76,11 +76,11 @@ extension Simulator {
         case .answersLost: targets.losing += step
         case .answersLate: targets.delaying += step
         case .noResults:
-            for place in fault.place.map({ [$0] }) ?? Array(machines.indices) {
-                for server in fault.servers { targets.obstacles[place * targets.servers.count + server] += step }
+            for prober in fault.prober.map({ [$0] }) ?? Array(machines.indices) {
+                for server in fault.servers { targets.obstacles[prober * targets.servers.count + server] += step }
             }
-        case .halfDeafPlace, .deafPlace, .uplinkLost:
-            for server in fault.servers { targets.cuts[(fault.place ?? 0) * targets.servers.count + server] += step }
+        case .halfDeafProber, .deafProber, .uplinkLost:
+            for server in fault.servers { targets.cuts[(fault.prober ?? 0) * targets.servers.count + server] += step }
         default:
             let lastWords: TargetProblem? = targets.random.element(
                 of: [

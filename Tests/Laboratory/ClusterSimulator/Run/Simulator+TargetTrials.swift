@@ -50,20 +50,20 @@ extension Simulator {
         return true
     }
 
-    /// In calm, a minority of the places loses its way to some servers. Once that is old, some racks die, one after another.
+    /// In calm, a minority of the probers loses its way to some servers. Once that is old, some racks die, one after another.
     private mutating func prepareCalm() throws(Violation) -> Bool {
         switch targets.stage.next {
         case 1:
             healServers()
             guard !targets.shown.rows.isEmpty else { return false }
-            // The places take turns by the wall clock.
+            // The probers take turns by the wall clock.
             for slot in machines.indices { machines[slot].clock.correctWall() }
             let voters = voterSlots
             let order = targets.random.shuffled(voters.count).prefix(Quorum.tolerance(of: voters.count))
             if targets.random.number(below: 2) == 0, pendingScenario?.losesUplinks != true {
                 let server = targets.random.element(of: Array(targets.servers.indices))
                 for position in order {
-                    begin(ActiveTargetFault(kind: .halfDeafPlace, servers: [server], place: voters[position]), for: Simulator.forGood)
+                    begin(ActiveTargetFault(kind: .halfDeafProber, servers: [server], prober: voters[position]), for: Simulator.forGood)
                 }
             }
             // In a new cluster no target has been flapping, and the probes only have to reach their slots.
@@ -100,7 +100,7 @@ extension Simulator {
         let count = Int(targets.random.number(from: Int64(Quorum.majority(of: voters.count)), to: Int64(voters.count)))
         let shared: [Int] = targets.servers.indices.filter { targets.labels.first(of: $0) == nil }
         for position in targets.random.shuffled(voters.count).prefix(count) {
-            begin(ActiveTargetFault(kind: .uplinkLost, servers: shared, place: voters[position]), for: duration)
+            begin(ActiveTargetFault(kind: .uplinkLost, servers: shared, prober: voters[position]), for: duration)
         }
         let end = now + duration + cycle + 4 * longest(\.interval)
         targets.uplinkTrialEnds = end
@@ -110,7 +110,7 @@ extension Simulator {
     /// The machines of the voters; none while the configuration changes.
     private var voterSlots: [Int] { (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) } }
 
-    /// The others are called down still, were lost so often that a place hesitates, or have probers of whom no verdict is promised.
+    /// The others are called down still, were lost so often that a prober hesitates, or have probers of whom no verdict is promised.
     private var steadyServers: [Int] {
         // Before calm, only a majority of all voters is sure to reach the leader.
         let sets: [Probers] = proberSets.filter { set in
@@ -146,7 +146,7 @@ extension Simulator {
         heap.push(.phaseEnds(number: phaseNumber), at: now + bound)
     }
 
-    /// How long after its death a server may be shown up, where all places can judge. Each place probes it within an interval and an
+    /// How long after its death a server may be shown up, where all probers can judge. Each prober probes it within an interval and an
     /// eighth, confirms the failure, and waits for that answer too.
     private func bound(for timing: TargetTiming) -> Int64 {
         let travel = plan.network.latency + plan.network.jitter + plan.disk.latency + plan.disk.jitter
@@ -190,7 +190,7 @@ extension Simulator {
 
     // MARK: Calm
 
-    /// With nothing going on, each server that enough places reach is shown up.
+    /// With nothing going on, each server that enough probers reach is shown up.
     func checkSettledServers() throws(Violation) {
         guard targets.plan.isOn, !areProbersNew else { return }
         try checkLackingProbers()
@@ -208,7 +208,7 @@ extension Simulator {
             }
             guard reaching >= max(Quorum.majority(of: voters.count), set.fewest) else { continue }
             let state = targets.shown.isBlind || row.hasNoData ? "unknown" : row.isUp == nil ? "new" : "down"
-            throw Violation("settled-servers", "\(target.name) is called \(state), \(reaching) of \(voters.count) places reach it")
+            throw Violation("settled-servers", "\(target.name) is called \(state), \(reaching) of \(voters.count) probers reach it")
         }
     }
 
@@ -222,7 +222,7 @@ extension Simulator {
         guard let set = proberSets.first(where: { $0.has(row.id) }) else { return }
         let (voters, reaching): ([NodeID], Int) = (set.voters, running(set).count { checkers.targets.honesty.reaches(row.id, from: $0) })
         guard reaching >= Quorum.majority(of: voters.count) else { return }
-        throw Violation("undisturbed-server", "\(name) is shown down, and \(reaching) places of \(voters.count) reach it")
+        throw Violation("undisturbed-server", "\(name) is shown down, and \(reaching) probers of \(voters.count) reach it")
     }
 
     /// All targets have become unknown. In calm, they may not while enough probers of a set run that are not isolated, because those vote.

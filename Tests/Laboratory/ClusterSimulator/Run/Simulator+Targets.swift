@@ -8,8 +8,8 @@ import WireFormat
 
 /// What can be due for targets.
 enum TargetEvent {
-    /// A place has probes to begin or to end, or a report to make.
-    case place(slot: Int, boot: UInt32)
+    /// A prober has probes to begin or to end, or a report to make.
+    case prober(slot: Int, boot: UInt32)
     /// A process reads its file.
     case file(slot: Int, boot: UInt32)
     case fault(position: Int)
@@ -19,9 +19,9 @@ enum TargetEvent {
 extension Simulator {
     mutating func take(_ event: TargetEvent) throws(Violation) {
         switch event {
-        case .place(let slot, let boot):
-            guard machines[slot].boot == boot, targets.places[slot]?.boot == boot, targets.places[slot]?.armedAt == now else { return }
-            targets.places[slot]?.armedAt = nil
+        case .prober(let slot, let boot):
+            guard machines[slot].boot == boot, targets.probers[slot]?.boot == boot, targets.probers[slot]?.armedAt == now else { return }
+            targets.probers[slot]?.armedAt = nil
             // One that is frozen is woken when it runs on.
             if machines[slot].isRunning { try probe(from: slot) }
         case .file(let slot, let boot):
@@ -31,55 +31,55 @@ extension Simulator {
         }
     }
 
-    // MARK: Places
+    // MARK: Probers
 
     /// A node wants exactly the targets of an order probed.
     mutating func watch(_ order: WatchOrder, from slot: Int) {
         let moment = machines[slot].clock.moment(at: now)
         let boot = machines[slot].boot
-        if targets.places[slot]?.boot != boot {
+        if targets.probers[slot]?.boot != boot {
             let prober = Prober(timing: targets.plan.timing, startedAt: moment.monotonic)
-            targets.places[slot] = Place(boot: boot, prober: prober, reportedAt: now)
+            targets.probers[slot] = SimulatedProber(boot: boot, core: prober, reportedAt: now)
             checkers.targets.honesty.started(slot)
             checkers.targets.opinions.started(slot)
             checkers.targets.opinions.thresholds = targets.plan.thresholds
         }
-        if targets.places[slot]?.servers.isEmpty == true { beginWarmUp(slot) }
+        if targets.probers[slot]?.servers.isEmpty == true { beginWarmUp(slot) }
         let share: ProberShare = order.share
         let own: [(TargetID, Target)] = share.targets(of: order.targetSet)
         let (ids, listed): ([TargetID], [Target]) = (own.map(\.0), own.map(\.1))
         // A node may get a target back before these end. Its prober no longer knows them then.
-        targets.places[slot]?.underWay.removeAll { ids.isEmpty || share.skipped.contains($0.target) }
+        targets.probers[slot]?.underWay.removeAll { ids.isEmpty || share.skipped.contains($0.target) }
         let settings = ProberTiming(targets.plan.timing, for: listed) { targets.plan.timeout(of: $0.module, on: slot) }
         let thresholds: [WarningThresholds] = Array(repeating: targets.plan.thresholds, count: ids.count)
         let timings = listed.map { targets.plan.timing(of: $0, on: slot) }
-        targets.places[slot]?.servers = ids.indices.map { (ids[$0], TargetWorld.server(named: listed[$0].name), timings[$0]) }
-        targets.places[slot]?.skipped = order.targetSet.rows.map(\.id).filter { !ids.contains($0) }
-        targets.places[slot]?.prober.watch(
+        targets.probers[slot]?.servers = ids.indices.map { (ids[$0], TargetWorld.server(named: listed[$0].name), timings[$0]) }
+        targets.probers[slot]?.skipped = order.targetSet.rows.map(\.id).filter { !ids.contains($0) }
+        targets.probers[slot]?.core.watch(
             ids, timings: timings, thresholds: thresholds, settings: settings, maintained: order.maintained, share: share,
-            knownThrough: order.targetSet.lastID, turn: order.turn, of: order.places,
+            knownThrough: order.targetSet.lastID, turn: order.turn, of: order.proberCount,
             at: moment.monotonic,
             wall: moment.wall)
         checkers.targets.opinions.watches(ids, from: slot)
         checkers.targets.honesty.watches(
             ids, timings: timings, named: share.parts.map { ($0.targets, $0.set.voters.count) }, from: slot, at: moment.monotonic)
-        armPlace(slot)
+        armProber(slot)
     }
 
     /// A node's pages wait for newer probes.
     mutating func ask(_ requests: ProbeWishes, of slot: Int) {
-        guard targets.places[slot]?.boot == machines[slot].boot else { return }
+        guard targets.probers[slot]?.boot == machines[slot].boot else { return }
         let moment = machines[slot].clock.moment(at: now)
         checkers.targets.honesty.wished(requests, at: slot)
-        targets.places[slot]?.prober.ask(requests, at: moment.monotonic)
-        armPlace(slot)
+        targets.probers[slot]?.core.ask(requests, at: moment.monotonic)
+        armProber(slot)
     }
 
     /// Each voter probes exactly those servers in its view that name it or nobody, and no other node probes any.
     func checkOrder(_ slot: Int, _ published: ReplicaSnapshot) throws(Violation) {
         let isVoter = published.view.membership?.member(machines[slot].identity.id)?.role == .voter
-        let place = targets.places[slot].flatMap { $0.boot == machines[slot].boot ? $0 : nil }
-        let (watched, targetSet) = (place?.servers ?? [], published.view.targetSet)
+        let prober = targets.probers[slot].flatMap { $0.boot == machines[slot].boot ? $0 : nil }
+        let (watched, targetSet) = (prober?.servers ?? [], published.view.targetSet)
         var wanted: [TargetRow] = isVoter ? targetSet.rows : []
         if isVoter, targets.plan.probers != .all {
             let own: [NodeID] = [machines[slot].identity.id]
@@ -92,69 +92,69 @@ extension Simulator {
     /// Ends and begins probes, and reports. This is the loop of production's prober, without its sockets.
     private mutating func probe(from slot: Int) throws(Violation) {
         let moment = machines[slot].clock.moment(at: now)
-        while let first = targets.places[slot]?.underWay.first, first.ends <= now {
-            targets.places[slot]?.underWay.removeFirst()
+        while let first = targets.probers[slot]?.underWay.first, first.ends <= now {
+            targets.probers[slot]?.underWay.removeFirst()
             guard first.hasResult else {
                 checkers.targets.honesty.endedWithoutResult(first.target, from: slot)
-                targets.places[slot]?.prober.endedWithoutResult(first.target, at: moment.monotonic)
+                targets.probers[slot]?.core.endedWithoutResult(first.target, at: moment.monotonic)
                 continue
             }
             checkers.targets.honesty.ended(
                 first.target, isAnswered: first.problem == nil, isSeen: targets.sees(first.problem), from: slot, at: moment.monotonic)
             let took: Duration = .nanoseconds(first.ends - first.began)
-            let isRegular: Bool? = targets.places[slot]?.prober.ended(
+            let isRegular: Bool? = targets.probers[slot]?.core.ended(
                 first.target, first.problem, facts: ProbeFacts(duration: took), at: moment.monotonic)
             checkers.targets.opinions.ended(
                 first.target, latency: first.problem == nil ? took : nil, isRegular: isRegular == true, from: slot, at: moment.monotonic)
         }
-        for target in targets.places[slot]?.prober.takeDue(at: moment.monotonic, wall: moment.wall) ?? [] {
-            guard let (_, server, timing) = targets.places[slot]?.servers.first(where: { $0.target == target }) else { continue }
+        for target in targets.probers[slot]?.core.takeDue(at: moment.monotonic, wall: moment.wall) ?? [] {
+            guard let (_, server, timing) = targets.probers[slot]?.servers.first(where: { $0.target == target }) else { continue }
             let latency = 2 * (plan.network.latency + targets.random.number(from: 0, to: plan.network.jitter + 1))
             let (problem, wait) = targets.outcome(of: server, timing, from: slot, latency: latency)
             let hasResult = !targets.isObstructed(server, from: slot)
             checkers.targets.honesty.began(target, from: slot, at: moment.monotonic)
-            targets.places[slot]?.begin(target, at: now, ends: now + (hasResult ? wait : latency), problem, hasResult: hasResult)
+            targets.probers[slot]?.begin(target, at: now, ends: now + (hasResult ? wait : latency), problem, hasResult: hasResult)
         }
         var report: TargetReport?
-        if let place = targets.places[slot], place.prober.revision > 0, now >= reportDue(place) {
-            targets.places[slot]?.reportedAt = now
-            targets.places[slot]?.reportedRevision = place.prober.revision
-            report = place.prober.report(observer: machines[slot].identity.id, at: moment.monotonic)
+        if let prober = targets.probers[slot], prober.core.revision > 0, now >= reportDue(prober) {
+            targets.probers[slot]?.reportedAt = now
+            targets.probers[slot]?.reportedRevision = prober.core.revision
+            report = prober.core.report(observer: machines[slot].identity.id, at: moment.monotonic)
         }
-        armPlace(slot)
+        armProber(slot)
         guard let report else { return }
-        guard !report.isReady || report.skipped == targets.places[slot]?.skipped else {
+        guard !report.isReady || report.skipped == targets.probers[slot]?.skipped else {
             throw Violation("named-probers", "\(machines[slot].name) says that it skips \(report.skipped), and skips others")
         }
         try checkers.targets.honesty.said(report, from: slot, machines[slot].identity.id, at: moment.monotonic)
-        try checkers.targets.opinions.said(report, of: targets.places[slot]?.servers.map(\.target) ?? [], from: slot, at: moment.monotonic)
+        try checkers.targets.opinions.said(report, of: targets.probers[slot]?.servers.map(\.target) ?? [], from: slot, at: moment.monotonic)
         try feed(.targetsObserved(report), to: slot)
     }
 
     /// Soon after a change, and else once a second: a report counts for three.
-    private func reportDue(_ place: Place) -> Int64 {
-        place.reportedAt
-            + (place.prober.revision == place.reportedRevision ? targets.plan.timing.second.wholeNanoseconds : plan.timing.heartbeat)
+    private func reportDue(_ prober: SimulatedProber) -> Int64 {
+        prober.reportedAt
+            + (prober.core.revision == prober.reportedRevision ? targets.plan.timing.second.wholeNanoseconds : plan.timing.heartbeat)
     }
 
-    /// Sees to it that an event comes when a place has something to do.
-    mutating func armPlace(_ slot: Int) {
-        guard let place = targets.places[slot], place.boot == machines[slot].boot, !machines[slot].clock.isSuspended else { return }
-        var due = reportDue(place)
-        if let first = place.underWay.first { due = min(due, first.ends) }
-        let next = place.prober.nextDue
+    /// Sees to it that an event comes when a prober has something to do.
+    mutating func armProber(_ slot: Int) {
+        guard let prober = targets.probers[slot], prober.boot == machines[slot].boot, !machines[slot].clock.isSuspended else { return }
+        var due = reportDue(prober)
+        if let first = prober.underWay.first { due = min(due, first.ends) }
+        let next = prober.core.nextDue
         if next != .never { due = min(due, machines[slot].clock.trueInstant(forLocal: next.nanoseconds)) }
         due = max(now, due)
-        if let armed = place.armedAt, armed <= due, armed >= now { return }
-        targets.places[slot]?.armedAt = due
-        heap.push(.targets(.place(slot: slot, boot: place.boot)), at: due)
+        if let armed = prober.armedAt, armed <= due, armed >= now { return }
+        targets.probers[slot]?.armedAt = due
+        heap.push(.targets(.prober(slot: slot, boot: prober.boot)), at: due)
     }
 
     /// A process runs on.
-    mutating func placeThawed(_ slot: Int) {
+    mutating func proberThawed(_ slot: Int) {
         let isDisturbed = checkers.targets.honesty.stoodStill(slot, from: machines[slot].frozenSince, to: local(slot))
         if isDisturbed { beginWarmUp(slot) }
-        armPlace(slot)
+        armProber(slot)
     }
 
     private mutating func beginWarmUp(_ slot: Int) {

@@ -156,7 +156,7 @@ struct Simulator {
         // By itself, so that the run is the same with and without.
         var rehearsed = RandomSource(seed: plan.seed &* 0x9E6C_63D1 &+ 0x0E4E)
         try ViewRehearsal.check(&rehearsed)
-        if targets.plan.isOn { try PlaceRehearsal.check(targets.plan.timing, &targets.random) }
+        if targets.plan.isOn { try ProberRehearsal.check(targets.plan.timing, &targets.random) }
         let late = plan.isFoundingTroubled && plan.scenario == nil ? expectLateFounder() : nil
         if plan.scenario?.losesBootstrap == true { machines[0].diskStalledUntil = Simulator.forGood }
         for slot in machines.indices {

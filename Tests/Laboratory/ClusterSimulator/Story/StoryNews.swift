@@ -52,7 +52,7 @@ struct StoryNews {
         case .answerProof(_, .proven(let state)): "serves the view of entry \(state.appliedIndex)"
         case .answerProof(_, .failed(let reason)): "serves no view: \(reason)"
         case .answerLookup(_, let finding): "finds \(finding)"
-        case .watch(let order): "probes \(order.targetSet.rows.count) servers as place \(order.turn) of \(order.places)"
+        case .watch(let order): "probes \(order.targetSet.rows.count) servers as prober \(order.turn) of \(order.proberCount)"
         case .requestProbes(let requests):
             "is asked for probes of \(requests.awaited.count + requests.rechecks.count + requests.lookups.count) servers"
         case .stopAnnounced: "has told the others that it stops"

@@ -53,9 +53,9 @@ enum AgedStores {
         let byHour = Dictionary(grouping: view.targetSet.rows.map(\.id)) { Int($0.rawValue % 168) }
         for (hour, offset) in stride(from: 0, to: length, by: 3_600_000).enumerated() {
             let targets = byHour[hour % 168] ?? []
-            apply(at: offset, targets.map { TargetVerdict(target: $0, problem: .refused, places: 7) })
+            apply(at: offset, targets.map { TargetVerdict(target: $0, problem: .refused, probers: 7) })
             apply(at: offset + 30_000, [])
-            apply(at: offset + 300_000, targets.map { TargetVerdict(target: $0, problem: nil, places: 7) })
+            apply(at: offset + 300_000, targets.map { TargetVerdict(target: $0, problem: nil, probers: 7) })
         }
         apply(at: length, [])
     }

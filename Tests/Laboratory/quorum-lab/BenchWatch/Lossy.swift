@@ -3,7 +3,7 @@ import Glibc
 
 /// Among 1,000 servers, 10 lose 80 % of their packets, and one node cannot reach every second server. Each minute the leader is killed.
 enum Lossy {
-    /// A place needs some failures to tell a lossy server from one that had a bad moment.
+    /// A prober needs some failures to tell a lossy server from one that had a bad moment.
     private static let settling = Duration.seconds(120)
     private static let lossy = (0..<10).map { $0 * 97 + 5 }
 

@@ -186,7 +186,7 @@ extension Timeline {
             $0.at(315) { $0.servers.set(.up, $0.servers.states.keys.filter { $0 != "r1-1" }) }
             $0.fires(Alert("QuorumServerDown", member: "r1-1"))
         },
-        Timeline("servers-unwatched", "For ten minutes too few places can judge. A server that was down before stays so.", watching) {
+        Timeline("servers-unwatched", "For ten minutes too few probers can judge. A server that was down before stays so.", watching) {
             $0.at(200) { $0.servers.set(.down, ["r1-1"]) }
             $0.at(400) {
                 $0.servers.isBlind = true

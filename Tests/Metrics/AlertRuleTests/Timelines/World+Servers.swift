@@ -2,7 +2,7 @@ extension World {
     /// The targets. The name of each begins with its rack: `r7-1`.
     struct Servers {
         var states: [String: State] = [:]
-        /// Too few places can judge them.
+        /// Too few probers can judge them.
         var isBlind = false
         var flapping: Set<String> = []
         /// The kinds of warning, and the titles, by target.

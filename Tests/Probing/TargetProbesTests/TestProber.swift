@@ -5,7 +5,7 @@ import TargetProbes
 import Testing
 
 /// A running `ProbeLoop` whose reports a test can wait for.
-final class TestPlace: Sendable {
+final class TestProber: Sendable {
     let loop: ProbeLoop
     private let reports: AsyncStream<TargetReport>
     private let noticed: NoticeBox
@@ -49,7 +49,7 @@ final class TestPlace: Sendable {
         throw CancellationError()
     }
 
-    /// Waits until the place has lost a target or reaches it.
+    /// Waits until the prober has lost a target or reaches it.
     ///
     /// - Returns: the problem; nil when the target is reached.
     func verdict(_ target: UInt32 = 1) async throws -> TargetProblem? {

@@ -3,10 +3,10 @@ import HealthTwin
 import ProbeScheduling
 import RaftCore
 
-/// A place probes three servers for longer than a run lasts, and says of each what its outcomes mean.
+/// A prober probes three servers for longer than a run lasts, and says of each what its outcomes mean.
 ///
 /// In a run, a server hardly ever comes back three times and is steady afterwards.
-enum PlaceRehearsal {
+enum ProberRehearsal {
     private static let servers = [TargetID(1), TargetID(2), TargetID(3)]
 
     static func check(_ timing: TargetSetTiming, _ random: inout RandomSource) throws(Violation) {
@@ -39,7 +39,7 @@ enum PlaceRehearsal {
                 let stage = report.exceptions.first { $0.target == target }?.stage
                 guard stage != twin.stage else { continue }
                 let words = [stage, twin.stage].map { $0.map { "\($0)" } ?? "reached" }
-                throw Violation("place-history", "after \(step) steps, a place calls a server \(words[0]), and its probes say \(words[1])")
+                throw Violation("place-history", "after \(step) steps, a prober calls a server \(words[0]), and its probes say \(words[1])")
             }
         }
     }
