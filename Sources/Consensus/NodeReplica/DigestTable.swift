@@ -12,11 +12,11 @@ struct DigestTable: Equatable, Sendable {
     private var reported = NodeMap<ViewDigest>()
     /// The newest digest on which a majority of the voters agrees, as counted by this node or announced by the leader.
     private(set) var agreed: ViewDigest?
-    /// The last index for which `Finding.doubt` was returned, so that each index is reported only once.
+    /// The last index for which `Comparison.doubt` was returned, so that each index is reported only once.
     private var lastDoubt = LogIndex.zero
 
     /// The result of comparing digests.
-    enum Finding: Equatable, Sendable {
+    enum Comparison: Equatable, Sendable {
         case nothing
         /// This node's view is not the one a majority has.
         case selfDiffers(at: LogIndex)
@@ -37,13 +37,13 @@ struct DigestTable: Equatable, Sendable {
     }
 
     /// On a follower, compares this node's digest with the majority's, which the leader has sent.
-    mutating func told(_ digest: ViewDigest) -> Finding {
+    mutating func told(_ digest: ViewDigest) -> Comparison {
         agreed = digest
         return comparison(with: digest)
     }
 
     /// On the leader, records another node's digest, and looks for a majority among the voters' digests at that index.
-    mutating func reported(_ digest: ViewDigest, by node: NodeID, id: NodeID, voters: [NodeID]) -> Finding {
+    mutating func reported(_ digest: ViewDigest, by node: NodeID, id: NodeID, voters: [NodeID]) -> Comparison {
         reported[node] = digest
         reported.keep { peer, _ in voters.contains(peer) }
         guard voters.contains(node) else { return .nothing }
@@ -66,7 +66,7 @@ struct DigestTable: Equatable, Sendable {
 
     private func mine(at other: ViewDigest) -> ViewDigest? { own.last { $0.index == other.index && $0.format == other.format } }
 
-    private func comparison(with digest: ViewDigest) -> Finding {
+    private func comparison(with digest: ViewDigest) -> Comparison {
         guard let mine = mine(at: digest), mine != digest else { return .nothing }
         return .selfDiffers(at: digest.index)
     }

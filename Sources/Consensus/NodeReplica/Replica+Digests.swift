@@ -24,8 +24,8 @@ extension Replica {
         }
     }
 
-    private mutating func act(on finding: DigestTable.Finding) {
-        switch finding {
+    private mutating func act(on comparison: DigestTable.Comparison) {
+        switch comparison {
         case .nothing: break
         case .selfDiffers(let index):
             effects.append(.diverged("the view at entry \(index) is not the one that a majority of the voters has"))

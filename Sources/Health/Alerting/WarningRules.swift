@@ -10,9 +10,9 @@ import StatusDocuments
 struct WarningRules: Sendable {
     private let sender: AlertSender
     /// The conditions that currently hold, pending or firing, sorted by subject.
-    private var findings: [Finding] = []
+    private var conditions: [Condition] = []
 
-    private struct Finding {
+    private struct Condition {
         let subject: Alert.Subject
         var since: ClusterTime
         /// The inputs from which a target's alert was made. They include the current minute, so the alert's figures are refreshed only once
@@ -43,7 +43,7 @@ struct WarningRules: Sendable {
         }
     }
 
-    private typealias Result = (finding: Finding, alert: Alert?)
+    private typealias Result = (condition: Condition, alert: Alert?)
 
     /// `targetWait` is how long a warning waits before it alerts, and `unwatchedWait` is the same for `QuorumServersUnwatched`. Both match
     /// the Prometheus rules unless the operator has set a shorter hold. `unwatchedWait` has a minimum, because a restart of all probers
@@ -61,65 +61,66 @@ struct WarningRules: Sendable {
         let moment: Moment = Moment(view: view, time: time, wall: wall, probes: probes, reports: reports, former: former)
         var results: [Result] = due.unwatched.map { [unwatched($0, at: moment)] } ?? []
         for loss in due.losses {
-            let finding: Finding = finding(loss.name, loss.own["probers"], at: moment)
-            let alert: Alert = sender.probersMissing(loss).identified(by: since(finding, at: moment))
-            results.append((finding, isDue(finding, after: targetWait, at: moment) ? alert : nil))
+            let condition: Condition = condition(loss.name, loss.own["probers"], at: moment)
+            let alert: Alert = sender.probersMissing(loss).identified(by: since(condition, at: moment))
+            results.append((condition, isDue(condition, after: targetWait, at: moment) ? alert : nil))
         }
         for warning in due.warnings where sender.isImmediate || warning.row.posting.applies(in: view, sendsWarnings: sender.sendsWarnings) {
             results.append(target(warning, at: moment))
         }
-        findings = results.map(\.finding).sorted { $0.subject < $1.subject }
+        conditions = results.map(\.condition).sorted { $0.subject < $1.subject }
         return results.compactMap(\.alert)
     }
 
-    private func finding(_ name: String, _ member: String, at moment: Moment) -> Finding {
+    private func condition(_ name: String, _ member: String, at moment: Moment) -> Condition {
         let subject: Alert.Subject = Alert.Subject(name: name, member: member)
-        return findings.position(of: subject, by: \.subject).map { findings[$0] } ?? Finding(subject: subject, since: moment.time)
+        return conditions.position(of: subject, by: \.subject).map { conditions[$0] } ?? Condition(subject: subject, since: moment.time)
     }
 
-    private func isDue(_ finding: Finding, after wait: Duration, at moment: Moment) -> Bool {
-        sender.isImmediate || .milliseconds(moment.time.millisecondsSince(finding.since)) >= wait || moment.held(finding.subject) != nil
+    private func isDue(_ condition: Condition, after wait: Duration, at moment: Moment) -> Bool {
+        sender.isImmediate || .milliseconds(moment.time.millisecondsSince(condition.since)) >= wait || moment.held(condition.subject) != nil
     }
 
     /// The label `since`, which distinguishes this page from an earlier one about the same subject. Only the leader that first saw the
     /// condition knows the time, so an adopted alert keeps its label.
-    private func since(_ finding: Finding, at moment: Moment) -> String {
-        if let held = moment.held(finding.subject) { return held.labels["since"] }
+    private func since(_ condition: Condition, at moment: Moment) -> String {
+        if let held = moment.held(condition.subject) { return held.labels["since"] }
         guard moment.view.identifiesOutages, !sender.isImmediate else { return "" }
-        return WallTime(milliseconds: moment.wall.milliseconds &- Int64(clamping: moment.time.millisecondsSince(finding.since))).alertLabel
+        return WallTime(milliseconds: moment.wall.milliseconds &- Int64(clamping: moment.time.millisecondsSince(condition.since)))
+            .alertLabel
     }
 
     private func unwatched(_ due: DueAlert, at moment: Moment) -> Result {
         let targetSet: TargetSet = moment.view.targetSet
-        var finding: Finding = finding(due.name, "", at: moment)
+        var condition: Condition = condition(due.name, "", at: moment)
         // If too few probers are ready (`isBlind`), count the wait from when that began, so that a change of leader does not postpone the
         // alert. Skip this if every target has the label `quorum_probers`, because `QuorumProbersMissing` may then already have alerted for
         // that period.
         if targetSet.isBlind, targetSet.proberGroups.contains(where: { $0.names == nil }),
             let event = targetSet.events.last(where: { $0.kind == .blind })
         {
-            finding.since = min(finding.since, event.clusterTime)
+            condition.since = min(condition.since, event.clusterTime)
         }
-        let alert: Alert = sender.serversUnwatched(due, moment.view).identified(by: since(finding, at: moment))
-        return (finding, isDue(finding, after: unwatchedWait, at: moment) ? alert : nil)
+        let alert: Alert = sender.serversUnwatched(due, moment.view).identified(by: since(condition, at: moment))
+        return (condition, isDue(condition, after: unwatchedWait, at: moment) ? alert : nil)
     }
 
     private func target(_ warning: DueList.Warning, at moment: Moment) -> Result {
         let id: TargetID = moment.view.targetSet.rows[warning.position].id
         let target: Target = warning.target
-        var finding: Finding = finding(warning.row.alert, target.name, at: moment)
-        guard warning.row.standsInForPage || isDue(finding, after: targetWait, at: moment) else { return (finding, nil) }
-        let (held, minute): (Alert?, UInt64) = (moment.held(finding.subject), moment.time.milliseconds / 60_000)
-        if let held, let source = finding.source, source == (target, warning.title, warning.parent, minute) { return (finding, held) }
-        finding.source = (target, warning.title, warning.parent, minute)
+        var condition: Condition = condition(warning.row.alert, target.name, at: moment)
+        guard warning.row.standsInForPage || isDue(condition, after: targetWait, at: moment) else { return (condition, nil) }
+        let (held, minute): (Alert?, UInt64) = (moment.held(condition.subject), moment.time.milliseconds / 60_000)
+        if let held, let source = condition.source, source == (target, warning.title, warning.parent, minute) { return (condition, held) }
+        condition.source = (target, warning.title, warning.parent, minute)
         // The view records only when a target's newest warning was raised. If this node saw this warning earlier, use that earlier time.
-        let raisedAt: ClusterTime = min(finding.since, moment.view.targetSet.warnings.item(of: id)?.raisedAt ?? finding.since)
+        let raisedAt: ClusterTime = min(condition.since, moment.view.targetSet.warnings.item(of: id)?.raisedAt ?? condition.since)
         let age: Int64 = Int64(clamping: moment.time.millisecondsSince(raisedAt))
         let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(
             raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target),
             losses: warning.row.kind == "partial" ? moment.losses(of: id) : [],
             downSince: warning.row.standsInForPage ? moment.view.outage(ofTargetAt: warning.position)?.since : nil)
-        return (finding, sender.warning(warning, facts, continuing: held))
+        return (condition, sender.warning(warning, facts, continuing: held))
     }
 }
 

@@ -6,11 +6,11 @@ struct Evaluation {
     static let stepsPerPart: Int = 16
 
     var body: JSONBody
-    private(set) var findings: [Finding] = []
+    private(set) var readValues: [ReadValue] = []
     private let source: [UInt8]
     private var variables: [Value] = []
     /// The cached results of subexpressions in loops that read no loop variable. Otherwise each iteration would read the body again.
-    private var known: [ObjectIdentifier: (result: Result<Value, Fault>, findings: [Finding])] = [:]
+    private var known: [ObjectIdentifier: (result: Result<Value, Fault>, readValues: [ReadValue])] = [:]
 
     init(_ body: JSONBody, source: [UInt8]) { (self.body, self.source) = (body, source) }
 
@@ -23,12 +23,12 @@ struct Evaluation {
         try body.spend(Self.stepsPerPart)
         guard !variables.isEmpty, expression.outerVariable == nil, !expression.operands.isEmpty else { return try compute(expression) }
         if let former = known[ObjectIdentifier(expression)] {
-            findings += former.findings
+            readValues += former.readValues
             return try former.result.get()
         }
-        let mark: Int = findings.count
+        let mark: Int = readValues.count
         let result: Result<Value, Fault> = Result { () throws(Fault) in try compute(expression) }
-        known[ObjectIdentifier(expression)] = (result, Array(findings[mark...].prefix(Finding.maximumShown)))
+        known[ObjectIdentifier(expression)] = (result, Array(readValues[mark...].prefix(ReadValue.maximumShown)))
         return try result.get()
     }
 
@@ -76,7 +76,7 @@ struct Evaluation {
     ///
     /// - Parameter isTest: true inside `has`, where a field of a scalar counts as missing and not as an error.
     private mutating func member(_ expression: Expression, isTest: Bool) throws(Fault) -> Value? {
-        let mark: Int = findings.count
+        let mark: Int = readValues.count
         let found: Value?
         switch (try value(of: expression.operands[0]), try value(of: expression.operands[1])) {
         case (.map(let map), .text(let key)): found = try body.member(key, ofMap: map)
@@ -89,52 +89,52 @@ struct Evaluation {
             guard isTest else { throw .failed }
             return nil
         }
-        findings.removeSubrange(mark...)
-        findings.append(Finding(path: source[expression.range], value: found))
+        readValues.removeSubrange(mark...)
+        readValues.append(ReadValue(path: source[expression.range], value: found))
         return found
     }
 
     private mutating func logic(_ operands: [Expression], decidedBy: Bool) throws(Fault) -> Bool {
-        let start: Int = findings.count
-        var failed: [Finding]?
+        let start: Int = readValues.count
+        var failed: [ReadValue]?
         for operand in operands {
-            let mark: Int = findings.count
+            let mark: Int = readValues.count
             let truth: Bool? = try truthOrError(of: operand)
             if truth == decidedBy {
-                findings.removeSubrange(start..<mark)
+                readValues.removeSubrange(start..<mark)
                 return decidedBy
             }
-            if truth == nil, failed == nil { failed = Array(findings[mark...]) }
+            if truth == nil, failed == nil { failed = Array(readValues[mark...]) }
         }
         guard let failed else { return !decidedBy }
         // For `&&`, keep only the values of the operand that failed, because the true operands do not explain the error.
-        if !decidedBy { findings.replaceSubrange(start..., with: failed) }
+        if !decidedBy { readValues.replaceSubrange(start..., with: failed) }
         throw .failed
     }
 
     private mutating func loop(_ range: Expression, _ test: Expression, _ variable: String, decidedBy: Bool) throws(Fault) -> Bool {
-        let start: Int = findings.count
+        let start: Int = readValues.count
         var rest: Value = try value(of: range)
-        let mark: Int = findings.count
-        var (index, failed): (Int, [Finding]?) = (0, nil)
-        func named(_ found: ArraySlice<Finding>) -> [Finding] {
+        let mark: Int = readValues.count
+        var (index, failed): (Int, [ReadValue]?) = (0, nil)
+        func named(_ found: ArraySlice<ReadValue>) -> [ReadValue] {
             guard case .list = rest, mark == start + 1 else { return Array(found) }
-            return found.map { $0.replacing(variable, by: findings[start].path + "[\(index)]".utf8) }
+            return found.map { $0.replacing(variable, by: readValues[start].path + "[\(index)]".utf8) }
         }
         while let element = try body.nextInLoop(&rest) {
             variables.append(element)
             defer { variables.removeLast() }
             let truth: Bool? = try truthOrError(of: test)
             if truth == decidedBy {
-                findings.replaceSubrange(start..., with: named(findings[mark...]))
+                readValues.replaceSubrange(start..., with: named(readValues[mark...]))
                 return decidedBy
             }
-            if truth == nil, failed == nil { failed = named(findings[mark...]) }
-            findings.removeSubrange(mark...)
+            if truth == nil, failed == nil { failed = named(readValues[mark...]) }
+            readValues.removeSubrange(mark...)
             index += 1
         }
         guard let failed else { return !decidedBy }
-        findings.replaceSubrange(start..., with: failed)
+        readValues.replaceSubrange(start..., with: failed)
         throw .failed
     }
 
@@ -148,7 +148,7 @@ struct Evaluation {
     }
 
     private mutating func note(_ value: Value, at expression: Expression) -> Value {
-        findings.append(Finding(path: source[expression.range], value: value))
+        readValues.append(ReadValue(path: source[expression.range], value: value))
         return value
     }
 }

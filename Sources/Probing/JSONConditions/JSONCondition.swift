@@ -60,9 +60,9 @@ public struct JSONCondition: Sendable {
             if error == .exhausted { return .exhausted }
         }
         var (shown, paths): ([String], [ArraySlice<UInt8>]) = ([], [])
-        for finding in evaluation.findings where shown.count < Finding.maximumShown && !paths.contains(finding.path) {
-            paths.append(finding.path)
-            shown.append(finding.words(in: &evaluation.body))
+        for readValue in evaluation.readValues where shown.count < ReadValue.maximumShown && !paths.contains(readValue.path) {
+            paths.append(readValue.path)
+            shown.append(readValue.words(in: &evaluation.body))
         }
         return .mismatch(found: shown.joined(separator: ", "))
     }

@@ -25,59 +25,61 @@ enum Architecture {
     ]
 
     /// Libraries stay behind the one target that was made for them.
-    static func librariesStayBehindTheirTarget(_ file: SourceFile) -> [Finding] {
+    static func librariesStayBehindTheirTarget(_ file: SourceFile) -> [Violation] {
         guard file.isProgram, let target = file.target else { return [] }
         return file.imports.filter { guarded[$0].map { !$0.contains(target) } ?? false }
-            .map { Finding(file, "\(target) may not see \($0)") }
+            .map { Violation(file, "\(target) may not see \($0)") }
     }
 
     /// A pure target imports only pure ones, and the wire format.
-    static func pureTargetsImportOnlyPureOnes(_ file: SourceFile) -> [Finding] {
+    static func pureTargetsImportOnlyPureOnes(_ file: SourceFile) -> [Violation] {
         guard isPure(file) else { return [] }
-        return file.imports.filter { !pure.contains($0) && $0 != "WireFormat" }.map { Finding(file, "a pure target may not import \($0)") }
+        return file.imports.filter { !pure.contains($0) && $0 != "WireFormat" }.map {
+            Violation(file, "a pure target may not import \($0)")
+        }
     }
 
     /// Order of hashing differs from process to process, so pure code holds sorted collections.
-    static func pureTargetsHoldNoHashedCollection(_ file: SourceFile) -> [Finding] {
+    static func pureTargetsHoldNoHashedCollection(_ file: SourceFile) -> [Violation] {
         guard isPure(file) else { return [] }
         let named = #"\b(Set|Dictionary)\b\s*[<(.]"#
         let written = #"\[\s*(?!keyPath:)[A-Za-z_.]+\s*:\s*[A-Za-z_.\[]+[\]?>\s,]*\]|\[:\]"#
-        return file.findings(of: pattern(named + "|" + written), "a hashed collection")
+        return file.violations(of: pattern(named + "|" + written), "a hashed collection")
     }
 
     /// Time and chance are passed in.
-    static func pureTargetsReadNoClockAndDrawNoLots(_ file: SourceFile) -> [Finding] {
+    static func pureTargetsReadNoClockAndDrawNoLots(_ file: SourceFile) -> [Violation] {
         guard isPure(file) else { return [] }
         let clocks = #"\bDate\(|\b(Continuous|Suspending)Clock\b|\bDispatchTime\b|\bclock_gettime\b|\bUUID\("#
         let lots = #"\.random\(|\.randomElement\(|\.shuffled\(|\.shuffle\(|\bSystemRandomNumberGenerator\b"#
-        return file.findings(of: pattern(clocks), "reads a clock or makes an identity of its own")
-            + file.findings(of: pattern(lots), "draws its own randomness")
+        return file.violations(of: pattern(clocks), "reads a clock or makes an identity of its own")
+            + file.violations(of: pattern(lots), "draws its own randomness")
     }
 
     /// Pure code waits for nothing.
-    static func pureTargetsAreSynchronous(_ file: SourceFile) -> [Finding] {
+    static func pureTargetsAreSynchronous(_ file: SourceFile) -> [Violation] {
         guard isPure(file) else { return [] }
-        return file.findings(of: pattern(#"\b(async|await|actor)\b"#), "waits, or holds an actor")
+        return file.violations(of: pattern(#"\b(async|await|actor)\b"#), "waits, or holds an actor")
     }
 
     /// Log lines are written where bytes move, never where decisions are made.
-    static func logLinesOnlyInTargetsThatDoInputAndOutput(_ file: SourceFile) -> [Finding] {
+    static func logLinesOnlyInTargetsThatDoInputAndOutput(_ file: SourceFile) -> [Violation] {
         guard file.isProgram, let target = file.target, !logging.contains(target) else { return [] }
-        return file.findings(of: pattern(#"\bLogger\b|\blogger\."#), "\(target) may not log")
+        return file.violations(of: pattern(#"\bLogger\b|\blogger\."#), "\(target) may not log")
     }
 
     /// HTTP is given its routes as values.
-    static func theServerKnowsNeitherRaftNorHealth(_ file: SourceFile) -> [Finding] {
+    static func theServerKnowsNeitherRaftNorHealth(_ file: SourceFile) -> [Violation] {
         guard file.isProgram, file.target == "MetricsServer" else { return [] }
         let names = #"\b(Raft\w*|NodeID|Term|LogIndex|Replica\w*|ClusterHealth\w*|MemberState|Membership|leader\w*|isLeader)\b"#
-        return file.findings(of: pattern(names), "names consensus or health")
+        return file.violations(of: pattern(names), "names consensus or health")
     }
 
     /// Only the composition root starts what outlives a call.
-    static func onlyTheNodeStartsTasks(_ file: SourceFile) -> [Finding] {
+    static func onlyTheNodeStartsTasks(_ file: SourceFile) -> [Violation] {
         guard file.isProgram, let target = file.target, target != "ExporterNode" else { return [] }
         let start = pattern(#"\bTask\s*(<[^>]*>)?\s*(\([^)]*\))?\s*\{|\bTask\.(detached|immediate)\b|\bTask\.init\b"#)
-        return file.findings(of: start, "starts a task that outlives its call")
+        return file.violations(of: start, "starts a task that outlives its call")
     }
 
     private static func isPure(_ file: SourceFile) -> Bool { file.isProgram && pure.contains(file.target ?? "") }

@@ -74,7 +74,7 @@ struct ArchitectureTests {
 
 /// The rule has nothing to say about any file of the project.
 func expectClean(_ rule: Rule, sourceLocation: SourceLocation = #_sourceLocation) throws {
-    for finding in try Repository.swiftFiles().flatMap(rule) { Issue.record("\(finding)", sourceLocation: sourceLocation) }
+    for violation in try Repository.swiftFiles().flatMap(rule) { Issue.record("\(violation)", sourceLocation: sourceLocation) }
 }
 
 /// The rule finds something in a planted file.

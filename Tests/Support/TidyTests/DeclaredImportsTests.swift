@@ -44,9 +44,9 @@ private struct Manifest {
 
     func module(of file: SourceFile) -> Module? { modules.first { file.path.hasPrefix($0.path) } }
 
-    func undeclaredImports(_ file: SourceFile) -> [Finding] {
+    func undeclaredImports(_ file: SourceFile) -> [Violation] {
         guard let own = module(of: file) else { return [] }
         return file.imports.filter { name in !own.dependencies.contains(name) && modules.contains { $0.name == name } }
-            .map { Finding(file, "add \($0) to the dependencies of \(own.name) in Package.swift") }
+            .map { Violation(file, "add \($0) to the dependencies of \(own.name) in Package.swift") }
     }
 }

@@ -37,6 +37,6 @@ struct HouseStyleTests {
 
     private func expectCleanEverywhere(_ rule: Rule) throws {
         try expectClean(rule)
-        for finding in try Repository.otherFiles().flatMap(rule) { Issue.record("\(finding)") }
+        for violation in try Repository.otherFiles().flatMap(rule) { Issue.record("\(violation)") }
     }
 }

@@ -8,12 +8,12 @@ struct Layers {
     /// The group of each module.
     let groups: [String: String]
 
-    func importsGoDown(_ file: SourceFile) -> [Finding] {
+    func importsGoDown(_ file: SourceFile) -> [Violation] {
         guard file.isProgram, let own = file.path.split(separator: "/").dropFirst().first.map({ String($0) }) else { return [] }
-        guard let height = Self.height(of: own) else { return [Finding(file, "the group \(own) is in no layer")] }
+        guard let height = Self.height(of: own) else { return [Violation(file, "the group \(own) is in no layer")] }
         return file.imports.compactMap { module in
             guard let group = groups[module], group != own, module != Self.exception || height == 0 else { return nil }
-            return Self.height(of: group) ?? .max < height ? nil : Finding(file, "\(own) may not import \(module), which is in \(group)")
+            return Self.height(of: group) ?? .max < height ? nil : Violation(file, "\(own) may not import \(module), which is in \(group)")
         }
     }
 

@@ -12,14 +12,14 @@ struct Askers {
     enum Asker {
         case proof(CheckedContinuation<ProofOutcome, Never>)
         case command(CheckedContinuation<OperatorOutcome, Never>)
-        case lookup(CheckedContinuation<NodeLookup.Finding, Never>)
+        case lookup(CheckedContinuation<NodeLookup.Outcome, Never>)
         case stop(CheckedContinuation<Void, Never>)
     }
 
     enum Answer {
         case proof(ProofOutcome)
         case command(OperatorOutcome)
-        case lookup(NodeLookup.Finding)
+        case lookup(NodeLookup.Outcome)
         case stopped
         /// The node stopped before it could respond.
         case none

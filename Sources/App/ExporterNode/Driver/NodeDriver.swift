@@ -97,7 +97,7 @@ actor NodeDriver {
     /// Looks up the node that waits to join at an address.
     ///
     /// - Parameter member: the member that the node replaces, or nil if the node is only added.
-    func look(_ lookup: NodeLookup, replacing member: NodeID?) async -> NodeLookup.Finding {
+    func look(_ lookup: NodeLookup, replacing member: NodeID?) async -> NodeLookup.Outcome {
         await withCheckedContinuation { continuation in
             let ticket = askers.add(.lookup(continuation))
             perform(.lookup(lookup, replacing: member, ticket: ticket))

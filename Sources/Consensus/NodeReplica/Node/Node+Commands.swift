@@ -189,7 +189,7 @@ extension Node {
             return emit(.answerLookup(ticket: ticket, .nothing(OperatorWords.tooMany)))
         }
         if let hello = neighbours.hello(at: lookup.address) {
-            return emit(.answerLookup(ticket: ticket, lookup.finding(hello, refusal: nil, members: published.status.membership)))
+            return emit(.answerLookup(ticket: ticket, lookup.outcome(hello, refusal: nil, members: published.status.membership)))
         }
         commands.add(Commands.Lookup(ticket: ticket, lookup: lookup))
         timers.set(.lookup(ticket), at: now + lookup.timeout)
@@ -197,10 +197,10 @@ extension Node {
         if let replacing { emit(.probe(replacing)) }
     }
 
-    /// Finishes each pending lookup for which `finding` returns a result.
-    mutating func endLookups(_ finding: (NodeLookup) -> NodeLookup.Finding?) {
+    /// Finishes each pending lookup for which `outcome` returns a result.
+    mutating func endLookups(_ outcome: (NodeLookup) -> NodeLookup.Outcome?) {
         for pending in commands.lookups {
-            if let found = finding(pending.lookup) { end(pending.ticket, found) }
+            if let found = outcome(pending.lookup) { end(pending.ticket, found) }
         }
     }
 
@@ -208,11 +208,11 @@ extension Node {
         if let pending = commands.lookups.first(where: { $0.ticket == ticket }) { end(ticket, .nothing(pending.problem)) }
     }
 
-    private mutating func end(_ ticket: UInt64, _ finding: NodeLookup.Finding) {
+    private mutating func end(_ ticket: UInt64, _ outcome: NodeLookup.Outcome) {
         guard commands.takeLookup(ticket) != nil else { return }
         timers.cancel(.lookup(ticket))
         refreshPeers()
-        emit(.answerLookup(ticket: ticket, finding))
+        emit(.answerLookup(ticket: ticket, outcome))
     }
 }
 

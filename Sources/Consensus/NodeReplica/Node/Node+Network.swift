@@ -11,7 +11,7 @@ extension Node {
     }
 
     mutating func happened(_ event: NetworkEvent) {
-        endLookups { $0.finding(in: event) }
+        endLookups { $0.outcome(in: event) }
         switch event {
         case .greeted(let connection, let greeting): greeted(connection, greeting)
         case .closed(let connection): closed(connection)
@@ -47,7 +47,7 @@ extension Node {
         if refusal != nil, neighbours.refused(greeting) { refreshPeers() }
         guard let address = greeting.dialled?.address else { return }
         let members: Membership? = published.status.membership
-        endLookups { $0.address == address ? $0.finding(greeting.hello, refusal: refusal, members: members) : nil }
+        endLookups { $0.address == address ? $0.outcome(greeting.hello, refusal: refusal, members: members) : nil }
     }
 
     private mutating func accept(_ connection: ConnectionID, _ greeting: Greeting) {

@@ -18,13 +18,13 @@ public struct NodeLookup: Equatable, Sendable {
     }
 
     /// The lookup's result: the node, which is waiting or is already a member, or a one-line reason why no suitable node was found.
-    public enum Finding: Equatable, Sendable {
+    public enum Outcome: Equatable, Sendable {
         case node(Membership.Member)
         case nothing(String)
     }
 
     /// The lookup's result if the event is a rejection by the node at its address. Otherwise nil.
-    func finding(in event: NetworkEvent) -> Finding? {
+    func outcome(in event: NetworkEvent) -> Outcome? {
         switch event {
         case .refusedByPeer(let peer, let rejection) where peer.address == address:
             // If the node belongs to another cluster, do not show the text of its rejection. That text assumes that one of the two clusters
@@ -39,7 +39,7 @@ public struct NodeLookup: Equatable, Sendable {
     ///
     /// - Parameter refusal: why this node refuses the connection, if it does. A refusal for a different incarnation does not fail the
     ///   lookup, because the node may be about to replace a member of the same name.
-    func finding(_ hello: Hello, refusal: Refusal?, members: Membership? = nil) -> Finding {
+    func outcome(_ hello: Hello, refusal: Refusal?, members: Membership? = nil) -> Outcome {
         if let refusal, ![.incarnation, .memberName, .clusterID].contains(refusal.cause) { return .nothing(refusal.text) }
         guard hello.memberName == name else { return .nothing("the node there calls itself \(hello.memberName)") }
         if let member = members?.member(hello.incarnation), hello.clusterID == members?.clusterID { return .node(member) }

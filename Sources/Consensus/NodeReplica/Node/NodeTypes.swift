@@ -143,7 +143,7 @@ public enum NodeEffect: Equatable, Sendable {
     /// applied at least up to the read index.
     case answerProof(ticket: UInt64, ProofOutcome)
     case answerCommand(ticket: UInt64, OperatorOutcome)
-    case answerLookup(ticket: UInt64, NodeLookup.Finding)
+    case answerLookup(ticket: UInt64, NodeLookup.Outcome)
     /// The shutdown need not wait any longer. Either this node has announced its deliberate stop, or it has nobody to tell, or it leads and
     /// cannot hand over (see `cannotHandOver`).
     case stopAnnounced

@@ -11,7 +11,7 @@ struct ImportRule {
     private let byName: [Int]
 
     /// How a listed target relates to the target set. Each `Int` is the position of the existing target in the target set.
-    enum Finding: Equatable {
+    enum Relation: Equatable {
         case new
         case known(Int, isUpdate: Bool)
         /// An imported target with this name is probed differently, and no other source lists it. The new target replaces it.
@@ -29,7 +29,7 @@ struct ImportRule {
         byName = targetSet.positionsByName
     }
 
-    func finding(for target: Target) -> Finding {
+    func relation(for target: Target) -> Relation {
         if memberNames.contains(target.name) { return .nameTaken }
         guard let found = byName.position(of: target.name, by: { targetSet.targets[$0].name }) else { return .new }
         let position = byName[found]

@@ -71,10 +71,10 @@ public struct SourceReport: Equatable, Sendable {
         var isListed = targetSet.rows.map { _ in false }
         var changed: [Target] = []
         for var target in list.targets {
-            var finding = rule.finding(for: target)
+            var finding = rule.relation(for: target)
             if finding == .nameTaken {
                 target.name += "@" + target.source
-                if !list.contains(target.name) { finding = rule.finding(for: target) }
+                if !list.contains(target.name) { finding = rule.relation(for: target) }
             }
             switch finding {
             case .nameTaken: skipped += 1

@@ -55,7 +55,7 @@ extension TargetSet {
         let rule = ImportRule(self, members: members, bit: source.bit)
         var (known, new): ([Int], [Target]) = ([], [])
         for target in list.targets {
-            switch rule.finding(for: target) {
+            switch rule.relation(for: target) {
             case .inFiles, .nameTaken: break
             case .new: new.append(target)
             case .replaces(let position):

@@ -143,21 +143,21 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
             if now >= deadline || targetSet.isBlind { blind.append(jury) }
         }
         guard blind.count < juries.count else { return TargetSetRound(isBlind: targetSet.isBlind ? nil : true) }
-        let finding = TargetVerdictRule.judge(targetSet, juries: able, timing: timing)
-        tolerance = finding.tolerance
-        if let wait = finding.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
-        var round = TargetSetRound(isBlind: targetSet.isBlind ? false : nil, verdicts: finding.verdicts)
+        let judgement = TargetVerdictRule.judge(targetSet, juries: able, timing: timing)
+        tolerance = judgement.tolerance
+        if let wait = judgement.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
+        var round = TargetSetRound(isBlind: targetSet.isBlind ? false : nil, verdicts: judgement.verdicts)
         let unprobed: [TargetID] = blind.flatMap { $0.positions.compactMap { targetSet.rows[$0].hasNoData ? nil : targetSet.rows[$0].id } }
-        (round.dataLost, round.dataRegained) = ((finding.dataLost + unprobed).sorted(), finding.dataRegained.sorted())
+        (round.dataLost, round.dataRegained) = ((judgement.dataLost + unprobed).sorted(), judgement.dataRegained.sorted())
         guard round != TargetSetRound() else { return round }
-        if !targetSet.isBlind, finding.verdicts.allSatisfy(\.isUp) {
+        if !targetSet.isBlind, judgement.verdicts.allSatisfy(\.isUp) {
             if let last = lastRecovery, now < last + timing.second {
                 lookAgain = min(lookAgain, last + timing.second)
                 return TargetSetRound()
             }
             lastRecovery = now
         }
-        round.fit = finding.fit
+        round.fit = judgement.fit
         return round
     }
 }

@@ -44,7 +44,7 @@ enum TargetVerdictRule {
     }
 
     /// The result of judging the current reports.
-    struct Finding: Equatable, Sendable {
+    struct Judgement: Equatable, Sendable {
         /// The verdicts to commit now, sorted by target.
         var verdicts: [TargetVerdict] = []
         /// The probers that vote in any jury, as a bit mask like `TargetSetRound.fit`.
@@ -77,36 +77,36 @@ enum TargetVerdictRule {
     ///
     /// - Parameter juries: only juries that have enough probers for a verdict.
     /// - Complexity: O(targets × probers)
-    static func judge(_ targetSet: TargetSet, juries: [Jury], timing: TargetSetTiming) -> Finding {
-        var finding = Finding()
+    static func judge(_ targetSet: TargetSet, juries: [Jury], timing: TargetSetTiming) -> Judgement {
+        var judgement = Judgement()
         var cohorts: [Cohort] = []
-        finding.fit = juries.reduce(0) { $0 | $1.fit }
-        for jury in juries { judge(targetSet, jury, timing, &finding, &cohorts) }
+        judgement.fit = juries.reduce(0) { $0 | $1.fit }
+        for jury in juries { judge(targetSet, jury, timing, &judgement, &cohorts) }
         for cohort in cohorts where !cohort.lost.isEmpty {
             let waitsForOthers: Bool = cohort.someoneFollows && cohort.waitTenths > 0
             if waitsForOthers {
-                finding.waitTenths = min(finding.waitTenths ?? .max, cohort.waitTenths)
+                judgement.waitTenths = min(judgement.waitTenths ?? .max, cohort.waitTenths)
             } else {
-                finding.verdicts += cohort.lost
+                judgement.verdicts += cohort.lost
             }
         }
-        finding.verdicts.sort { $0.target < $1.target }
-        return finding
+        judgement.verdicts.sort { $0.target < $1.target }
+        return judgement
     }
 
     private static func judge(
-        _ targetSet: TargetSet, _ jury: Jury, _ timing: TargetSetTiming, _ finding: inout Finding, _ cohorts: inout [Cohort]
+        _ targetSet: TargetSet, _ jury: Jury, _ timing: TargetSetTiming, _ judgement: inout Judgement, _ cohorts: inout [Cohort]
     ) {
         let (probers, needed, noResult) = (jury.probers, jury.needed, timing.blindAfter.tenths)
         var cursors = probers.map { TargetReport.Cursor(skippedTenths: $0.skippingTenths) }
-        let abstaining: UInt8 = finding.fit & jury.set.bits & ~jury.fit
+        let abstaining: UInt8 = judgement.fit & jury.set.bits & ~jury.fit
         func verdict(_ target: TargetID, _ problem: TargetProblem?, by probers: UInt8) -> TargetVerdict {
             TargetVerdict(target: target, problem: problem, probers: probers, abstaining: abstaining)
         }
         for position in jury.positions {
             let row = targetSet.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, probers, &cursors, noResult: noResult)
-            if evidence.withoutResult != 0 { finding.count(withoutResult: evidence.withoutResult, in: jury) }
+            if evidence.withoutResult != 0 { judgement.count(withoutResult: evidence.withoutResult, in: jury) }
             let isReached: Bool = evidence.reaching.nonzeroBitCount >= needed
             let isLost: Bool = evidence.lost.nonzeroBitCount >= needed
             let mayBeLostNext: Bool = (evidence.lost | evidence.failing).nonzeroBitCount >= needed
@@ -115,9 +115,9 @@ enum TargetVerdictRule {
             if row.isMissing, row.isUp != false, !isReached { continue }
             if row.hasNoData {
                 let isConfirmed: Bool = row.isUp == true ? isReached : isLost
-                if isConfirmed { finding.dataRegained.append(row.id) }
+                if isConfirmed { judgement.dataRegained.append(row.id) }
             } else if row.isUp != nil, hasTooFewResults {
-                finding.dataLost.append(row.id)
+                judgement.dataLost.append(row.id)
             }
             if isLost {
                 guard row.isUp != false else { continue }
@@ -127,7 +127,7 @@ enum TargetVerdictRule {
                 let silence: UInt32 = evidence.silence(sharedBy: needed)
                 cohorts[cohort].waitTenths = min(cohorts[cohort].waitTenths, limit - min(limit, silence))
             } else if isReached {
-                if row.isUp != true { finding.verdicts.append(verdict(row.id, nil, by: evidence.reaching)) }
+                if row.isUp != true { judgement.verdicts.append(verdict(row.id, nil, by: evidence.reaching)) }
             } else if row.isUp != false, mayBeLostNext {
                 let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
                 cohorts[cohort].someoneFollows = true

@@ -18,13 +18,13 @@ struct WarningPlanner: Equatable, Sendable {
     /// When the targets' warnings may change next. Changes are batched, because each round with a change carries all warnings.
     private var nextChange: MonotonicInstant?
     /// Each voter's `ProberTrouble` at the last check, or that it had none, and since when that has been so.
-    private var seen: NodeMap<Finding> = NodeMap()
+    private var seen: NodeMap<SeenTrouble> = NodeMap()
     /// The prober sets in which at least one prober is absent or abstains.
     private var incomplete: [Gap] = []
     /// The probers whose version is too old to store warnings. When such a prober is upgraded, the leader sends all warnings again.
     private var outdated: NodeMap<Bool> = NodeMap()
 
-    private struct Finding: Equatable, Sendable {
+    private struct SeenTrouble: Equatable, Sendable {
         let trouble: ProberTrouble?
         let since: MonotonicInstant
     }
@@ -81,12 +81,12 @@ struct WarningPlanner: Equatable, Sendable {
     private mutating func settle(_ found: ProberTrouble?, of voter: NodeID, committed: ProberTrouble?, at now: MonotonicInstant)
         -> ProberTrouble?
     {
-        let finding: Finding = seen[voter].flatMap { $0.trouble == found ? $0 : nil } ?? Finding(trouble: found, since: now)
-        seen[voter] = finding
+        let observation: SeenTrouble = seen[voter].flatMap { $0.trouble == found ? $0 : nil } ?? SeenTrouble(trouble: found, since: now)
+        seen[voter] = observation
         // Commit a change only after a wait: a node needs some seconds to start, and the probers notice the same failure some seconds
         // apart. An overload needs no wait, because a prober reports only an overload that has already lasted a while.
         let wait: Duration = found == .overloaded ? .zero : timing.second * (found == .notReady ? 20 : 8)
-        return now >= finding.since + wait ? found : committed
+        return now >= observation.since + wait ? found : committed
     }
 
     private func judge(
@@ -139,7 +139,7 @@ struct WarningPlanner: Equatable, Sendable {
 
     /// - Returns: whether a prober has been upgraded.
     private mutating func noteVersions(of reports: [TargetReport]) -> Bool {
-        let known: NodeMap<Finding> = seen
+        let known: NodeMap<SeenTrouble> = seen
         outdated.keep { node, _ in known.contains(node) }
         var isUpgraded: Bool = false
         for report in reports where report.isReady {

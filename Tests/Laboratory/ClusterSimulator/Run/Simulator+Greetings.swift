@@ -157,7 +157,7 @@ extension Simulator {
             }
             let connection = strangeConnection()
             _ = try greet(slot, greeting, on: connection)
-            let answer = lookupAnswer?.ticket == lastTicket ? lookupAnswer?.finding : nil
+            let answer = lookupAnswer?.ticket == lastTicket ? lookupAnswer?.outcome : nil
             let isRight =
                 switch answer {
                 case .node(let found)?: found == expected

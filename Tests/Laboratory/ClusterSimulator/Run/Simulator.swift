@@ -68,7 +68,7 @@ struct Simulator {
     var twinsTold = 0
     var isShowingTwins = false
     /// The latest answer to an operator who named a node by its address.
-    var lookupAnswer: (ticket: UInt64, finding: NodeLookup.Finding)?
+    var lookupAnswer: (ticket: UInt64, outcome: NodeLookup.Outcome)?
     /// Some process has run on a copy of another's store.
     var hasClones = false
     /// The changes of the configuration that an operator has asked for lately. Each may still come about until then.

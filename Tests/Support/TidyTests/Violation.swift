@@ -1,7 +1,7 @@
 import Foundation
 
 /// What a rule has to say about a place.
-struct Finding: Equatable, CustomStringConvertible {
+struct Violation: Equatable, CustomStringConvertible {
     let path: String
     /// Counted from 1; 0 for the file as a whole.
     let line: Int
@@ -17,20 +17,20 @@ struct Finding: Equatable, CustomStringConvertible {
 }
 
 /// A rule over one file: pure, so that a test can show it a text which breaks it.
-typealias Rule = (SourceFile) -> [Finding]
+typealias Rule = (SourceFile) -> [Violation]
 
 extension SourceFile {
     /// A finding for each line of the code (comments and strings apart) in which the pattern occurs.
-    func findings(of pattern: NSRegularExpression, _ message: String) -> [Finding] { findings(of: pattern, in: code, message) }
+    func violations(of pattern: NSRegularExpression, _ message: String) -> [Violation] { violations(of: pattern, in: code, message) }
 
     /// The same over the whole text.
-    func textFindings(of pattern: NSRegularExpression, _ message: String) -> [Finding] { findings(of: pattern, in: text, message) }
+    func textViolations(of pattern: NSRegularExpression, _ message: String) -> [Violation] { violations(of: pattern, in: text, message) }
 
-    private func findings(of pattern: NSRegularExpression, in text: String, _ message: String) -> [Finding] {
+    private func violations(of pattern: NSRegularExpression, in text: String, _ message: String) -> [Violation] {
         func occurs(in text: String) -> Bool { pattern.firstMatch(in: text, range: NSRange(text.startIndex..., in: text)) != nil }
         guard occurs(in: text) else { return [] }
         return text.split(separator: "\n", omittingEmptySubsequences: false).enumerated().compactMap { at, line in
-            occurs(in: String(line)) ? Finding(self, line: at + 1, message) : nil
+            occurs(in: String(line)) ? Violation(self, line: at + 1, message) : nil
         }
     }
 }

@@ -1,7 +1,7 @@
 import Redaction
 
 /// A value that a condition has read.
-struct Finding {
+struct ReadValue {
     static let maximumShown: Int = 3
     /// The longest string value that is shown, in Unicode scalars.
     private static let maximumText: Int = 40
@@ -18,9 +18,9 @@ struct Finding {
     let value: Value?
 
     /// Returns a copy whose path begins with the loop's element, such as `body.items[2]`, instead of the loop variable.
-    func replacing(_ variable: String, by element: ArraySlice<UInt8>) -> Finding {
+    func replacing(_ variable: String, by element: ArraySlice<UInt8>) -> ReadValue {
         guard path.prefix(while: \.isInName).elementsEqual(variable.utf8) else { return self }
-        return Finding(path: element + path.drop(while: \.isInName), value: value)
+        return ReadValue(path: element + path.drop(while: \.isInName), value: value)
     }
 
     /// Describes the value for the user, such as `body.status is "DOWN"`.
