@@ -54,7 +54,7 @@ extension Replica {
     }
 
     private mutating func targetsOrMembersChanged() {
-        maintenancePlanner?.viewChanged()
+        planners?.targetsOrMembersChanged()
         wishes.discardDraft()
     }
 
@@ -66,8 +66,7 @@ extension Replica {
         let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .targetSetEvent($0) } }
-        let instant = now
-        if round.targetSet != nil { verdictPlanner?.targetSetChanged(at: instant) }
+        if round.targetSet != nil { planners?.judgeAgain(at: moment.monotonic) }
         if round.targetSet?.change != nil { targetsOrMembersChanged() }
         // Set the cluster clock from the round. Skip the round that this node proposed last, because the clock already counts from that
         // proposal. That round is recognised by its log position, because another node's round may have the same cluster time.

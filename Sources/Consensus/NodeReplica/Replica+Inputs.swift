@@ -6,7 +6,7 @@ extension Replica {
         contact(sender, roundTrip: nil)
         if case .heartbeatReply(let reply) = message.body, message.term == raft.currentTerm, raft.isLeader, isMember(sender) {
             heartbeats.answered(round: reply.round, by: sender, at: now, counters: &counters)
-            note(health, of: sender)
+            if let health { note(health, of: sender) }
         }
         raft.receive(message, from: sender, now: now)
         if case .heartbeat = message.body, message.term == raft.currentTerm { told(health?.tolerance) }
@@ -24,20 +24,15 @@ extension Replica {
     /// version does not report it.
     var tolerance: FailureTolerance? {
         guard let reach = raft.quorumReach else { return toldTolerance }
-        return FailureTolerance(ofQuorum: reach.tolerance, ofTargets: verdictPlanner?.tolerance, faults: reach.faults)
+        return FailureTolerance(ofQuorum: reach.tolerance, ofTargets: planners?.tolerance, faults: reach.faults)
     }
 
-    private mutating func note(_ health: HealthAttachment?, of member: NodeID) {
-        if let sample = health?.sample { planner?.note(sample, of: member) }
-        // A member may only report its own observations, so a report that names another observer is ignored.
-        let instant = now
-        if let report = health?.report, report.observer == member {
-            planner?.note(report, at: instant)
-            for (other, seen) in report.observations where seen != .noOpinion {
-                raft.reported(by: member, hears: seen == .reaching, member: other, now: instant)
-            }
+    private mutating func note(_ health: HealthAttachment, of member: NodeID) {
+        planners?.note(health, of: member, at: moment.monotonic)
+        guard let report = health.report, report.observer == member else { return }
+        for (other, seen) in report.observations where seen != .noOpinion {
+            raft.reported(by: member, hears: seen == .reaching, member: other, now: now)
         }
-        if let report = health?.targets, report.observer == member { verdictPlanner?.received(report, at: instant) }
     }
 
     /// Whether a node is a member. Contact times and health reports are kept only for members. Anybody can connect under any number of IDs,
@@ -127,7 +122,7 @@ extension Replica {
         stamped.raft?.leadingCause = raft.electionCause?.rawValue ?? 0
         sample = stamped
         sampleSentTo = nil
-        planner?.note(stamped, of: id)
+        planners?.note(HealthAttachment(sample: stamped), of: id, at: moment.monotonic)
     }
 
     /// Rebuilds `sample` from the last measurement. Call it when the Raft state or a flag that the sample reports has changed.

@@ -126,7 +126,7 @@ extension Replica {
         snapshot.waitingToHeal = observer.waitingToHeal
         snapshot.firstRoundOfTerm = firstRoundOfTerm
         if raft.isLeader { snapshot.serveLimit = pace.serveLimit(usual: configuration.serveLimit) }
-        if let verdictPlanner, !view.targetSet.rows.isEmpty { snapshot.targetReports = verdictPlanner.reports(at: now) }
+        if let planners, !view.targetSet.rows.isEmpty { snapshot.targetReports = planners.targetReports(at: now) }
         return snapshot
     }
 }

@@ -27,10 +27,7 @@ extension Replica {
     }
 
     private mutating func startLeading() {
-        planner = RoundPlanner(configuration: configuration.rounds, settings: configuration.verdict, leadingSince: now)
-        verdictPlanner = TargetVerdictPlanner(timing: configuration.targetSet, leadingSince: now, lastView: lastView?.at)
-        sourcePlanner = SourcePlanner(leadingSince: now)
-        maintenancePlanner = MaintenancePlanner()
+        planners = LeaderPlanners(configuration, leadingSince: now, lastView: lastView?.at)
         (roundInFlight, pace) = (nil, CommitPace())
         digests.forgetOthers()
         stampAgain()
@@ -38,10 +35,7 @@ extension Replica {
     }
 
     private mutating func stopLeading() {
-        planner = nil
-        verdictPlanner = nil
-        sourcePlanner = nil
-        maintenancePlanner = nil
+        planners = nil
         roundInFlight = nil
         heartbeats.reset()
         proofs.leadershipLost()
@@ -52,7 +46,7 @@ extension Replica {
         observer.watch(members: others.map(\.id), voters: membership.voters, at: now)
         links.keep(others.map(\.id))
         lastContact.keep { peer, _ in membership.member(peer) != nil }
-        planner?.keep(membership)
+        planners?.keep(membership)
         connectPeers()
     }
 
@@ -87,21 +81,13 @@ extension Replica {
     /// Proposes a round when one is due.
     mutating func planRound() {
         let instant = now
-        guard mayPlan, planner?.isSpaced(at: instant) ?? false else { return }
-        planner?.note(observer.report(observer: id), at: instant)
+        guard mayPlan, planners?.isSpaced(at: instant) ?? false else { return }
+        planners?.note(HealthAttachment(report: observer.report(observer: id)), of: id, at: instant)
         let time = clock.time(at: instant, wall: moment.wall)
         // Handle planned maintenance before verdicts. Otherwise a view could show a target as down after its maintenance should have begun.
         let targetSet = planMaintenance(at: time).map { PlannedTargetSet(part: $0) } ?? (mayPlan ? planTargetSet(at: time) : nil)
         guard mayPlan else { return }
-        guard var round = planner?.plan(view: view, clusterTime: time, at: instant, wall: moment.wall, isPressed: targetSet != nil) else {
-            return
-        }
-        planner?.proposed(round, at: instant)
-        round.targetSet = targetSet?.part
-        // If the round carries a requested change, such as a new target list, it may already fill a whole entry. Then plan its outages
-        // without the probers' reports, to keep that part small.
-        let reports: [TargetReport] = targetSet?.encoded == nil ? verdictPlanner?.agedReports(at: instant) ?? [] : []
-        round.planOutages(after: view, holds: configuration.holds, reports: reports)
+        guard var round = planners?.planRound(view, with: targetSet, holds: configuration.holds, time: time, at: moment) else { return }
         round.unwatched = timeWithoutView()
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }

@@ -2,8 +2,7 @@ import ClusterHealth
 import RaftCore
 import WireFormat
 
-// The target set. Each voter probes the targets and reports to the leader, which puts verdicts and changes of the list into its
-// rounds.
+// The target set. Each voter probes the targets and reports to the leader, which puts verdicts and changes of the list into its rounds.
 
 /// The part of the next round that concerns targets, as the leader has planned it.
 struct PlannedTargetSet {
@@ -18,8 +17,7 @@ extension Replica {
     mutating func observed(_ report: TargetReport) {
         targetReport = report
         targetReportSentTo = nil
-        let instant = now
-        verdictPlanner?.received(report, at: instant)
+        planners?.note(HealthAttachment(targets: report), of: id, at: moment.monotonic)
     }
 
     mutating func changeTargetSet(_ command: TargetSetCommand, ticket: UInt64) {
@@ -47,7 +45,7 @@ extension Replica {
     mutating func planTargetSet(at time: ClusterTime) -> PlannedTargetSet? {
         let verdictsFirst = wishes.hadTurn
         wishes.hadTurn = false
-        if verdictsFirst, let verdicts = planVerdicts(at: time) { return PlannedTargetSet(part: verdicts) }
+        if verdictsFirst, let verdicts = planners?.planVerdicts(view, time: time, at: moment) { return PlannedTargetSet(part: verdicts) }
         while var wish = wishes.first, let draft = draft(of: wish.command, at: time) {
             switch draft {
             case .change(let part, let encoded, let ending):
@@ -64,21 +62,18 @@ extension Replica {
             wishes.removeFirst()
             guard mayPlan else { return nil }
         }
-        if !verdictsFirst, let verdicts = planVerdicts(at: time) { return PlannedTargetSet(part: verdicts) }
-        if let level = view.dueLevel { return PlannedTargetSet(part: view.targetSet.round(with: TargetSetChange(), level: level)) }
-        let stale: TargetSetChange? = sourcePlanner?.plan(view.targetSet, at: now, wallTime: moment.wall)
-        return stale.map { PlannedTargetSet(part: view.targetSet.round(with: $0, level: FeatureLevel.modules)) }
+        if !verdictsFirst, let verdicts = planners?.planVerdicts(view, time: time, at: moment) { return PlannedTargetSet(part: verdicts) }
+        return planners?.planUpkeep(view, at: moment).map { PlannedTargetSet(part: $0) }
     }
 
     /// Plans the part of the next round that begins or ends a planned maintenance of targets. A member's maintenance is proposed at once
     /// instead, as a membership change.
     mutating func planMaintenance(at time: ClusterTime) -> TargetSetRound? {
-        let (instant, view, wall): (MonotonicInstant, ClusterHealthView, WallTime) = (now, view, moment.wall)
-        switch maintenancePlanner?.plan(view, time: time, wall: wall) {
+        switch planners?.planMaintenance(view, time: time, at: moment) {
         case .targetSet(let change): return view.targetSet.round(with: change, level: FeatureLevel.plans)
         case .membership(let change):
             do {
-                _ = try raft.proposeMembership(change, now: instant)
+                _ = try raft.proposeMembership(change, now: now)
             } catch {
                 // Raft has refused the change, for example during a handover. The change is still due, so the planner returns it again
                 // later.
@@ -88,19 +83,13 @@ extension Replica {
         }
     }
 
-    private mutating func planVerdicts(at time: ClusterTime) -> TargetSetRound? {
-        let (instant, view) = (now, view)
-        return verdictPlanner?.plan(view, time: time, at: instant)
-    }
-
     /// Works out the change that the first waiting command makes. Returns nil while a job is computing the change. The leader keeps
     /// proposing rounds with verdicts meanwhile.
     private mutating func draft(of command: TargetSetCommand, at time: ClusterTime) -> TargetSetDraft? {
-        let (view, instant) = (view, now)
         if let refusal = view.levelRefusal(of: command) { return .refused(refusal) }
         if let finished = wishes.takeDraft() { return finished }
         guard !wishes.isDrafting else { return nil }
-        if case .poll(let report) = command, sourcePlanner?.admits(report, view: view, at: instant) != true { return .unchanged(nil) }
+        if case .poll(let report) = command, planners?.admits(report, view: view, at: moment) != true { return .unchanged(nil) }
         if case .windows(_, let node) = command, node ?? id != view.windowsOwner(leader: id) { return .unchanged(nil) }
         let request: TargetSetDraft.Request = TargetSetDraft.Request(
             command: command, view: view, members: raft.membership, time: time, wall: moment.wall)
@@ -113,8 +102,7 @@ extension Replica {
     /// Called when the Raft core has refused to propose a round with a `TargetSetRound`. If the entry was too large, the command that the
     /// round carried (`wish`) fails. After any other refusal, the command stays in the queue and is retried.
     mutating func targetSetNotProposed(_ refusal: ProposalRefusal, _ wish: TargetSetWishes.Wish?) {
-        let instant = now
-        verdictPlanner?.targetSetChanged(at: instant)
+        planners?.judgeAgain(at: moment.monotonic)
         guard refusal == .tooLarge, let wish else { return }
         wishes.removeFirst()
         effects.append(.answerRequest(ticket: wish.ticket, .targetSetRefused(.tooLarge)))

@@ -21,12 +21,8 @@ public struct Replica: Sendable {
     var heartbeats = HeartbeatTable()
     var counters = ReplicaCounters()
 
-    /// Collects evidence and plans rounds; present while this node leads.
-    var planner: RoundPlanner?
-    /// Collects the probers' reports and plans the targets' verdicts. Present while this node leads.
-    var verdictPlanner: TargetVerdictPlanner?
-    var sourcePlanner: SourcePlanner?
-    var maintenancePlanner: MaintenancePlanner?
+    /// Present while this node leads.
+    var planners: LeaderPlanners?
     var wishes = TargetSetWishes()
     /// The round that this node has proposed and not yet applied, with the time of the proposal. There is at most one, because each round
     /// is derived from the view that the previous one produced.
@@ -213,8 +209,8 @@ public struct Replica: Sendable {
 
     private var nextDeadline: MonotonicInstant {
         let earliest = min(raft.nextDeadline, observer.nextTick)
-        guard let planner, mayPlan else { return earliest }
-        return min(earliest, planner.nextDue)
+        guard let planners, mayPlan else { return earliest }
+        return min(earliest, planners.nextDue)
     }
 
     /// Turns the core's outputs into effects until no output is left.

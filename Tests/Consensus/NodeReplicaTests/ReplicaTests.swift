@@ -32,7 +32,7 @@ import Testing
         let leader = try #require(cluster.leader)
         var replica = try #require(cluster.nodes[leader]?.replica)
         let moment = Moment(monotonic: cluster.now, wall: WallTime(milliseconds: 1))
-        let planner = replica.planner
+        let planners = replica.planners
         let sample = HealthSample(measuredAt: moment.wall, version: "x")
         for stranger in (100...150 as ClosedRange<UInt64>).map(NodeID.init) {
             let reply = Message(term: replica.currentSnapshot.status.term, body: .heartbeatReply(HeartbeatReply(round: 1)))
@@ -44,7 +44,7 @@ import Testing
             _ = replica.handle(.linkClosed(stranger, boot: BootID(stranger.rawValue), direction: .inbound), at: moment)
         }
         #expect(replica.currentSnapshot.peers.isEmpty && replica.currentSnapshot.lastContact.isEmpty)
-        #expect(replica.planner == planner)
+        #expect(replica.planners == planners)
     }
 
     @Test func aKilledFollowerIsDownWithinOneAndAHalfSeconds() throws {
