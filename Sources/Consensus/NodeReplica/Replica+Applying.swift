@@ -34,7 +34,7 @@ extension Replica {
 
     private mutating func note(_ result: Committed.Result, of entry: LogEntry) {
         invariant(entry.index == appliedIndex.next, "entry \(entry.index) applied behind \(appliedIndex)")
-        if entry.term != appliedTerm { awaitsFirstRound = true }
+        if entry.term != appliedTerm { age.termBegan() }
         switch result {
         case .noop, .restored, .unreadable: break
         case .membership(let membership):
@@ -61,7 +61,6 @@ extension Replica {
     private mutating func note(_ round: HealthRound, _ outcome: ClusterHealthView.ApplyOutcome, of entry: LogEntry) {
         if let divergence = outcome.divergence { effects.append(.diverged("entry \(entry.index): \(divergence)")) }
         appliedHolds = round.outages?.holds
-        if exchange(&awaitsFirstRound, with: false) { firstRoundOfTerm = round.wallTime }
         // After a start, the node replays old entries. Do not report their events a second time.
         let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
@@ -71,24 +70,8 @@ extension Replica {
         // Set the cluster clock from the round. Skip the round that this node proposed last, because the clock already counts from that
         // proposal. That round is recognised by its log position, because another node's round may have the same cluster time.
         if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }
-        let isOwn = roundInFlight?.index == entry.index && entry.term == raft.currentTerm && raft.isLeader
-        if let inFlight = roundInFlight, isOwn {
-            counters.commitDuration.record(now - inFlight.at)
-            pace.committed(after: now - inFlight.at)
-            lastRound = (entry.term, inFlight.at)
-            roundDate = RoundDate(round.clusterTime, round.wallTime, arrival: inFlight.at, after: nil)
-            roundInFlight = nil
-        } else {
-            lastRound = (entry.term, now)
-            roundDate = RoundDate(round.clusterTime, round.wallTime, arrival: now, after: roundDate)
-        }
-        // A round of an earlier term may be of any age, so its arrival says little. Use such a round only if `lastView` already has a time
-        // to count from.
-        if isNews, entry.term == raft.currentTerm || lastView != nil {
-            lastView =
-                isOwn
-                ? LastView(round.clusterTime, round.wallTime, proposedAt: lastRound?.at ?? now)
-                : LastView(round.clusterTime, round.wallTime, arrival: now, after: lastView)
+        if let commit = age.applied(round, in: entry, term: raft.currentTerm, isNews: isNews, at: now) {
+            counters.commitDuration.record(commit)
         }
     }
 }

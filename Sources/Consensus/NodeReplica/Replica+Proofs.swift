@@ -100,12 +100,12 @@ extension Replica {
     /// would pass it and serve an old view.
     mutating func answerProofs() {
         for (ticket, reason) in proofs.takeFailed() { effects.append(.answerProof(ticket: ticket, .failed(reason))) }
-        guard raft.isLeader, let lastRound, lastRound.term == raft.currentTerm else { return }
+        guard raft.isLeader, age.roundTerm == raft.currentTerm else { return }
         var picture: ReplicaSnapshot?
         for (ticket, term) in proofs.takeProven(appliedThrough: appliedIndex) {
             if term != raft.currentTerm {
                 effects.append(.answerProof(ticket: ticket, .failed(.leadershipLost)))
-            } else if now - lastRound.at > pace.serveLimit(usual: configuration.serveLimit) {
+            } else if age.isTooOldToServe(at: now) {
                 effects.append(.answerProof(ticket: ticket, .failed(.stale)))
             } else {
                 let current = picture ?? snapshot()
@@ -120,12 +120,12 @@ extension Replica {
             status: raft.status, appliedIndex: appliedIndex, appliedTerm: appliedTerm, view: view, lastContact: lastContact,
             peers: links.peerLinks, caughtUp: raft.hasCaughtUp(appliedThrough: appliedIndex),
             timeoutFactorThousandths: observer.timeoutFactorThousandths, counters: counters, snapshotTakenAt: snapshotTakenAt,
-            lastRoundAt: roundDate?.at)
+            lastRoundAt: age.lastRoundAt)
         snapshot.tolerance = tolerance
         snapshot.observations = observer.contacts
         snapshot.waitingToHeal = observer.waitingToHeal
-        snapshot.firstRoundOfTerm = firstRoundOfTerm
-        if raft.isLeader { snapshot.serveLimit = pace.serveLimit(usual: configuration.serveLimit) }
+        snapshot.firstRoundOfTerm = age.firstRoundOfTerm
+        if raft.isLeader { snapshot.serveLimit = age.serveLimit }
         if let planners, !view.targetSet.rows.isEmpty { snapshot.targetReports = planners.targetReports(at: now) }
         return snapshot
     }
@@ -136,7 +136,7 @@ extension Replica {
     public var membership: Membership? { raft.membership }
 
     /// The reason to report for a leadership check that times out now.
-    public var proofFailureAtExpiry: ProofFailure { raft.isLeader && lastRound?.term != raft.currentTerm ? .noRound : .timeout }
+    public var proofFailureAtExpiry: ProofFailure { raft.isLeader && age.roundTerm != raft.currentTerm ? .noRound : .timeout }
 
     /// The replica's current state, without a leadership check.
     public var currentSnapshot: ReplicaSnapshot { snapshot() }

@@ -27,8 +27,8 @@ extension Replica {
     }
 
     private mutating func startLeading() {
-        planners = LeaderPlanners(configuration, leadingSince: now, lastView: lastView?.at)
-        (roundInFlight, pace) = (nil, CommitPace())
+        planners = LeaderPlanners(configuration, leadingSince: now, lastView: age.lastViewAt)
+        age.startedLeading()
         digests.forgetOthers()
         stampAgain()
         if let targetReport { observed(targetReport) }
@@ -36,7 +36,7 @@ extension Replica {
 
     private mutating func stopLeading() {
         planners = nil
-        roundInFlight = nil
+        age.stoppedLeading()
         heartbeats.reset()
         proofs.leadershipLost()
     }
@@ -75,7 +75,7 @@ extension Replica {
     /// Whether this leader may propose a round. No round may be in flight and the whole log must be applied, because a round is derived
     /// from the current view.
     var mayPlan: Bool {
-        raft.isLeader && roundInFlight == nil && appliedIndex == raft.lastLogIndex && appliedTerm == raft.currentTerm
+        raft.isLeader && !age.hasRoundInFlight && appliedIndex == raft.lastLogIndex && appliedTerm == raft.currentTerm
     }
 
     /// Proposes a round when one is due.
@@ -88,7 +88,7 @@ extension Replica {
         let targetSet = planMaintenance(at: time).map { PlannedTargetSet(part: $0) } ?? (mayPlan ? planTargetSet(at: time) : nil)
         guard mayPlan else { return }
         guard var round = planners?.planRound(view, with: targetSet, holds: configuration.holds, time: time, at: moment) else { return }
-        round.unwatched = timeWithoutView()
+        round.unwatched = age.timeWithoutView(after: view, at: moment)
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
         if view.uptime == nil, view.clusterTime == nil { round.uptime = UptimeHistory() }
@@ -97,7 +97,8 @@ extension Replica {
         do {
             let index = try raft.propose(command, now: instant)
             clock.proposed(round.clusterTime, at: instant)
-            (roundInFlight, ownRound) = ((index, instant), LogPosition(index: index, term: raft.currentTerm))
+            age.proposed(index, at: instant)
+            ownRound = LogPosition(index: index, term: raft.currentTerm)
             if let wish = targetSet?.wish {
                 wishes.removeFirst()
                 requests.proposed(wish.ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: wish.ending?.summary)
@@ -112,36 +113,11 @@ extension Replica {
     /// handover or as unplanned. The cluster's very first election is not counted as unplanned, however many terms it has taken.
     private func countElection(in round: inout HealthRound) {
         (round.handovers, round.unplannedElections) = (view.handovers, view.unplannedElections)
-        guard lastRound?.term != raft.currentTerm else { return }
+        guard age.roundTerm != raft.currentTerm else { return }
         if raft.electionCause == .handover {
             round.handovers += 1
         } else if view.clusterTime != nil {
             round.unplannedElections += 1
         }
     }
-
-    /// The period from the last round until now, during which the cluster had no view. Nil if that gap is no longer than a normal change of
-    /// leader takes.
-    ///
-    /// If this process has seen a few rounds, it measures the gap on its monotonic clock, and adds any time for which the machine was
-    /// suspended. Right after a start, it can only compare its own wall clock with the wall time in the last round.
-    private func timeWithoutView() -> Unwatched? {
-        guard let lastRound = view.wallTime else { return nil }
-        let known: LastView? = lastView?.isReliable == true ? lastView : nil
-        let elapsed: Duration? = known.map { now - $0.at + slept(since: $0.at) }
-        let age = elapsed.map { $0.wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
-        let usual = max(configuration.unwatchedAfter, pace.formerServeLimit(usual: configuration.serveLimit))
-        guard age > usual.wholeNanoseconds / 1_000_000 else { return nil }
-        // Do not record the same time twice: the previous leader may have recorded a part of this gap in its first round, and died right
-        // after. So start no earlier than the end of the last recorded gap. If that leader's clock was ahead of this node's, that end can
-        // lie in the future, and then nothing is recorded.
-        let began = max(moment.wall.milliseconds &- age, view.unwatched.last.map { min($0.to, lastRound).milliseconds } ?? .min)
-        guard began < moment.wall.milliseconds else { return nil }
-        return Unwatched(from: WallTime(milliseconds: began), to: moment.wall)
-    }
-
-    /// Records a suspend of the machine. Several suspends add up if there was no view between them.
-    mutating func woke(after duration: Duration) { sleep = (now, duration + (lastView.map { slept(since: $0.at) } ?? .zero)) }
-
-    private func slept(since instant: MonotonicInstant) -> Duration { sleep.flatMap { $0.endedAt > instant ? $0.length : nil } ?? .zero }
 }

@@ -25,14 +25,10 @@ extension Replica {
         history.restored()
         unpublished = []
         if let membership = view.membership { removed.applied(membership) }
-        if snapshot.position.term != appliedTerm || awaitsFirstRound { (firstRoundOfTerm, awaitsFirstRound) = (nil, false) }
+        age.restored(view, isOfNewTerm: snapshot.position.term != appliedTerm, at: now)
         appliedIndex = snapshot.position.index
         appliedTerm = snapshot.position.term
         snapshotTakenAt = moment.wall
-        roundInFlight = nil
         if let time = view.clusterTime { clock.applied(time, at: now) }
-        if let time = view.clusterTime, let wall = view.wallTime, lastView != nil {
-            lastView = LastView(time, wall, arrival: now, after: lastView)
-        }
     }
 }

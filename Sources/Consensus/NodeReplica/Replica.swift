@@ -24,27 +24,9 @@ public struct Replica: Sendable {
     /// Present while this node leads.
     var planners: LeaderPlanners?
     var wishes = TargetSetWishes()
-    /// The round that this node has proposed and not yet applied, with the time of the proposal. There is at most one, because each round
-    /// is derived from the view that the previous one produced.
-    var roundInFlight: (index: LogIndex, at: MonotonicInstant)?
     /// The log position of the last round that this node has proposed.
     var ownRound: LogPosition?
-    var pace = CommitPace()
-    /// The term and the time of the last applied round. The time is when this node proposed the round or, for another node's round, when
-    /// this node applied it.
-    var lastRound: (term: Term, at: MonotonicInstant)?
-    /// The wall time of the first round of the term to which `lastRound` belongs. See `ReplicaSnapshot.firstRoundOfTerm`.
-    var firstRoundOfTerm: WallTime?
-    /// Whether an entry of a new term has been applied, but no round of that term yet.
-    var awaitsFirstRound: Bool = false
-    /// An estimate of when the leader proposed the last applied round. It tells readers how old this node's copy of the view is.
-    var roundDate: RoundDate?
-    /// When the cluster last had a view, as far as this process knows. If this node becomes the leader, it uses this time to measure how
-    /// long the cluster was without a view.
-    var lastView: LastView?
-    /// When the machine's last suspend ended, and its length. Suspends with no view between them add up. The monotonic clock does not count
-    /// that time.
-    var sleep: (endedAt: MonotonicInstant, length: Duration)?
+    var age: ViewAge
     /// The failure tolerance that the leader's last heartbeat reported.
     var toldTolerance: FailureTolerance?
     var proofs = ProofTable()
@@ -113,6 +95,7 @@ public struct Replica: Sendable {
         raft = RaftNode(
             id: id, configuration: configuration.raft, recovered: recovered, seed: seed, now: moment.monotonic)
         observer = Observer(configuration: configuration.observer, startedAt: moment.monotonic)
+        age = ViewAge(configuration)
         history = HistoryExchange(heartbeatInterval: configuration.raft.heartbeatInterval)
         readLoggedFloors()
         floorAtStart = readCommittedFloor()
@@ -161,7 +144,7 @@ public struct Replica: Sendable {
             wishes.abandon(ticket)
         case .snapshotEncoded(let snapshot): encoded(snapshot)
         case .finished(let outcome): finished(outcome)
-        case .slept(let duration): woke(after: duration)
+        case .slept(let duration): age.woke(after: duration, at: now)
         case .leaderAbandoned: raft.abandonLeader(now: now)
         case .heldBack: raft.holdBack()
         case .greeted(let peer, let floor, let voters): raft.greeted(by: peer, floor: floor, voters: voters, now: now)
