@@ -82,6 +82,9 @@ struct LinkTable: Equatable, Sendable {
     /// everything sent to the peer before that time has either arrived or been lost with its connection.
     func deliveredThrough(_ peer: NodeID) -> MonotonicInstant? { links[peer]?.deliveredThrough }
 
+    /// Whether a frame that was sent to the peer at `sentAt` is no longer in transit. True if no ping has been measured yet.
+    func hasDelivered(to peer: NodeID, sentAt: MonotonicInstant) -> Bool { deliveredThrough(peer) ?? sentAt >= sentAt }
+
     /// The round-trip time to a peer without queueing (see `PathDelay`). Nil if the peer has responded to no ping sent at or after `since`.
     func distance(of peer: NodeID, since: MonotonicInstant) -> Duration? {
         guard let link = links[peer], let delivered = link.deliveredThrough, delivered >= since else { return nil }

@@ -56,11 +56,9 @@ extension Replica {
     private mutating func attachment(for outbound: OutboundMessage) -> HealthAttachment {
         let isVoter = raft.membership?.member(id)?.role == .voter
         let report = isVoter ? observer.report(observer: id) : nil
-        let targets = targetReport(for: outbound)
-        let known = sampleSentTo.map { $0.leader == outbound.to && $0.term == outbound.message.term } ?? false
-        guard !known, let sample else { return HealthAttachment(report: report, digest: digests.newest, targets: targets) }
-        sampleSentTo = (outbound.to, outbound.message.term)
-        if sample.stopping { effects.append(.stopAnnounced) }
+        let targets = isVoter ? reports.takeTargetReport(for: outbound, links: links, at: now) : nil
+        let sample = reports.takeSample(for: outbound)
+        if sample?.stopping == true { effects.append(.stopAnnounced) }
         return HealthAttachment(sample: sample, report: report, digest: digests.newest, targets: targets)
     }
 }

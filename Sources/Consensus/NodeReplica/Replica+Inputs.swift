@@ -69,9 +69,6 @@ extension Replica {
         raft.receiving(from: peer, now: now)
     }
 
-    /// Whether a frame that was sent to the peer at `sentAt` is no longer in transit. True if no ping has been measured yet.
-    func hasDelivered(to peer: NodeID, sentAt: MonotonicInstant) -> Bool { links.deliveredThrough(peer) ?? sentAt >= sentAt }
-
     mutating func linkOpened(_ peer: NodeID, boot: BootID, direction: LinkDirection) {
         isStale = true
         take(links.opened(peer, boot: boot, direction: direction), of: peer)
@@ -110,24 +107,15 @@ extension Replica {
         return min(max(.milliseconds(20), measured), configuration.raft.electionTimeout / 4)
     }
 
-    mutating func measured(_ newSample: HealthSample) {
-        measuredSample = newSample
-        var stamped = newSample
-        stamped.stopping = isStopping
-        if raft.hasSlowDisk { stamped.degradedReasons.append(HealthSample.slowStorage) }
-        stamped.raft = HealthSample.RaftCounters(
-            term: raft.currentTerm.rawValue, electionsStarted: raft.electionCounts.started, electionsWon: raft.electionCounts.won,
-            appliedIndex: appliedIndex.rawValue)
-        stamped.raft?.electionCauses = raft.electionCauses
-        stamped.raft?.leadingCause = raft.electionCause?.rawValue ?? 0
-        sample = stamped
-        sampleSentTo = nil
-        planners?.note(HealthAttachment(sample: stamped), of: id, at: moment.monotonic)
+    mutating func measured(_ sample: HealthSample) {
+        reports.measured(sample)
+        stampAgain()
     }
 
-    /// Rebuilds `sample` from the last measurement. Call it when the Raft state or a flag that the sample reports has changed.
+    /// Rebuilds this node's sample from the last measurement. Call it when the Raft state or a flag that the sample reports has changed.
     mutating func stampAgain() {
-        if let measuredSample { measured(measuredSample) }
+        guard let sample = reports.stamp(raft, appliedIndex: appliedIndex) else { return }
+        planners?.note(HealthAttachment(sample: sample), of: id, at: moment.monotonic)
     }
 
     mutating func bootstrap(_ membership: Membership) {
@@ -140,7 +128,7 @@ extension Replica {
 
     /// Begins a graceful shutdown. The next heartbeat reply announces that the stop is deliberate, and a leader hands over.
     mutating func stop() {
-        isStopping = true
+        reports.announceStop()
         stampAgain()
         guard raft.isLeader else { return }
         do {

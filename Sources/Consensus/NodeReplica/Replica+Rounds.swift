@@ -31,7 +31,7 @@ extension Replica {
         age.startedLeading()
         digests.forgetOthers()
         stampAgain()
-        if let targetReport { observed(targetReport) }
+        if let report = reports.targetReport { observed(report) }
     }
 
     private mutating func stopLeading() {

@@ -15,8 +15,7 @@ struct PlannedTargetSet {
 extension Replica {
     /// Takes a new report from this node's own prober.
     mutating func observed(_ report: TargetReport) {
-        targetReport = report
-        targetReportSentTo = nil
+        reports.observed(report)
         planners?.note(HealthAttachment(targets: report), of: id, at: moment.monotonic)
     }
 
@@ -25,19 +24,6 @@ extension Replica {
         guard wishes.add(TargetSetWishes.Wish(ticket: ticket, command: command)) else {
             return effects.append(.answerRequest(ticket: ticket, .targetSetRefused(.tooMany)))
         }
-    }
-
-    /// The target report to attach to a reply to the leader. Nil if the leader already has this report, or if an earlier large report is
-    /// still in transit.
-    mutating func targetReport(for message: OutboundMessage) -> TargetReport? {
-        guard let targetReport, raft.membership?.member(id)?.role == .voter else { return nil }
-        if let sent = targetReportSentTo, sent == LeaderTerm(leader: message.to, term: message.message.term) { return nil }
-        // Wait until the last large report has arrived. A prober can produce large reports faster than a slow link carries them, and the
-        // backlog would delay the heartbeat replies.
-        if let sentAt = largeReportSentAt, !hasDelivered(to: message.to, sentAt: sentAt) { return nil }
-        largeReportSentAt = targetReport.isLarge ? now : nil
-        targetReportSentTo = LeaderTerm(leader: message.to, term: message.message.term)
-        return targetReport
     }
 
     /// Plans the part of the next round that concerns targets. Returns nil if no change is ready, or if a command has just caused a
@@ -107,15 +93,4 @@ extension Replica {
         wishes.removeFirst()
         effects.append(.answerRequest(ticket: wish.ticket, .targetSetRefused(.tooLarge)))
     }
-}
-
-extension TargetReport {
-    /// Whether the report takes more than a few network packets.
-    var isLarge: Bool { exceptions.count + (opinions?.runs.count ?? 0) + skipped.count / 8 >= 256 }
-}
-
-/// A leader and its term. A follower sends its report again whenever the leader or the term changes.
-struct LeaderTerm: Equatable, Sendable {
-    let leader: NodeID
-    let term: Term
 }

@@ -62,17 +62,7 @@ public struct Replica: Sendable {
     var floorAtStart: StoreFloor?
     var appliedIndex = LogIndex.zero
     var appliedTerm = Term.zero
-    /// This machine's latest sample as measured. `sample` is the copy that is sent, with the Raft counters and flags added.
-    var measuredSample: HealthSample?
-    var sample: HealthSample?
-    /// The leader and term to which the latest sample has been sent.
-    var sampleSentTo: (leader: NodeID, term: Term)?
-    /// This node's newest report about the targets. `targetReportSentTo` is the leader to which it has been sent.
-    var targetReport: TargetReport?
-    var targetReportSentTo: LeaderTerm?
-    /// When the last target report was sent, if that report was large. The next report waits until it has been delivered.
-    var largeReportSentAt: MonotonicInstant?
-    var isStopping = false
+    var reports: OwedReports = OwedReports()
     var lastContact = NodeMap<WallTime>()
 
     var moment: Moment

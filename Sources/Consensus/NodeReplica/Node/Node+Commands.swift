@@ -173,7 +173,7 @@ extension Node {
     /// Handles the timeout of a forwarded command: extends it, or reports that the outcome is unknown.
     mutating func giveUp(_ sequence: UInt64) {
         let hasArrived: (Commands.Forwarded) -> Bool = { [replica] in
-            replica.hasDelivered(to: $0.leader, sentAt: $0.sentAt + Commands.longestEncoding)
+            replica.links.hasDelivered(to: $0.leader, sentAt: $0.sentAt + Commands.longestEncoding)
         }
         if commands.extend(sequence, hasArrived: hasArrived) {
             return timers.set(.commandForwarded(sequence), at: now + Commands.forwardedBudget)
