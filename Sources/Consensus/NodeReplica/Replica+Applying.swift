@@ -5,36 +5,36 @@ import RaftCore
 
 extension Replica {
     mutating func applyCommitted() {
-        while !isApplying, let next = unapplied.first {
+        while let next = applying.next {
             let limit: Int = configuration.inlineTargets
-            isApplying = next.size > Replica.inlineBytes || (isLong(nil) && next.changesTargets(beyond: limit))
-            if isApplying { return effects.append(.run(Job(.apply(next, to: view)))) }
+            if next.size > Replica.inlineBytes || (isLong(nil) && next.changesTargets(beyond: limit)) {
+                applying.beginJob()
+                return effects.append(.run(Job(.apply(next, to: view))))
+            }
             note(next.apply(to: &view))
         }
     }
 
     /// Adopts the view that an `apply` job has produced.
     mutating func applied(_ result: Committed.Result, _ newView: ClusterHealthView) {
-        invariant(isApplying, "a job has applied what nobody waits for")
-        (view, isApplying) = (newView, false)
+        applying.endJob()
+        view = newView
         note(result)
     }
 
     private mutating func note(_ result: Committed.Result) {
-        guard let committed = unapplied.popFirst() else { return }
-        // Release the buffer, because even an empty slice would keep the applied entries in memory.
-        if unapplied.isEmpty { unapplied = [] }
+        let formerTerm: Term = appliedTerm
+        guard let committed = applying.finish(result) else { return }
+        if appliedTerm != formerTerm { age.termBegan() }
         isStale = true
         if case .unreadable(let reason) = result { effects.append(.diverged(reason)) }
         switch committed {
         case .entry(let entry): note(result, of: entry)
-        case .snapshot(let snapshot): if case .restored(let keptHistory) = result { restored(snapshot, keptHistory: keptHistory) }
+        case .snapshot: if case .restored(let keptHistory) = result { restored(keptHistory: keptHistory) }
         }
     }
 
     private mutating func note(_ result: Committed.Result, of entry: LogEntry) {
-        invariant(entry.index == appliedIndex.next, "entry \(entry.index) applied behind \(appliedIndex)")
-        if entry.term != appliedTerm { age.termBegan() }
         switch result {
         case .noop, .restored, .unreadable: break
         case .membership(let membership):
@@ -43,11 +43,8 @@ extension Replica {
             mayDropPeers = true
         case .round(let round, let outcome): note(round, outcome, of: entry)
         }
-        appliedIndex = entry.index
-        appliedTerm = entry.term
         if let fetched = history.applied(entry, at: now), view.offer(fetched) { wantsSnapshot = true }
         digestView(at: entry.index)
-        unpublished.append(entry)
         for (ticket, outcome) in requests.takeDecided(by: LogPosition(index: entry.index, term: entry.term)) {
             effects.append(.answerRequest(ticket: ticket, outcome))
         }
@@ -62,7 +59,7 @@ extension Replica {
         if let divergence = outcome.divergence { effects.append(.diverged("entry \(entry.index): \(divergence)")) }
         appliedHolds = round.outages?.holds
         // After a start, the node replays old entries. Do not report their events a second time.
-        let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
+        let isNews = raft.hasCaughtUp(appliedThrough: entry.index.previous)
         if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .targetSetEvent($0) } }
         if round.targetSet != nil { planners?.judgeAgain(at: moment.monotonic) }

@@ -4,9 +4,8 @@ import RaftCore
 extension Replica {
     /// Asks the driver to encode a snapshot if one is due, unless another snapshot is still being encoded, or an `apply` job is running.
     mutating func requestSnapshotIfDue() {
-        guard !isEncodingSnapshot, !isApplying, wantsSnapshot || raft.isSnapshotDue, let mark = raft.snapshotMark(at: appliedIndex) else {
-            return
-        }
+        let isDue: Bool = wantsSnapshot || raft.isSnapshotDue
+        guard isDue, !isEncodingSnapshot, !applying.awaitsJob, let mark = raft.snapshotMark(at: appliedIndex) else { return }
         (isEncodingSnapshot, wantsSnapshot) = (true, false)
         effects.append(
             .encodeSnapshot(
@@ -19,15 +18,11 @@ extension Replica {
     }
 
     /// Updates the replica's state after a leader's snapshot has replaced the view.
-    mutating func restored(_ snapshot: Snapshot, keptHistory: Bool) {
-        invariant(snapshot.position.index > appliedIndex, "snapshot \(snapshot.position) restored over \(appliedIndex)")
+    mutating func restored(keptHistory: Bool) {
         if keptHistory { wantsSnapshot = true }
         history.restored()
-        unpublished = []
         if let membership = view.membership { removed.applied(membership) }
-        age.restored(view, isOfNewTerm: snapshot.position.term != appliedTerm, at: now)
-        appliedIndex = snapshot.position.index
-        appliedTerm = snapshot.position.term
+        age.restored(view, at: now)
         snapshotTakenAt = moment.wall
         if let time = view.clusterTime { clock.applied(time, at: now) }
     }

@@ -48,20 +48,13 @@ public struct Replica: Sendable {
     /// The members that were removed by the committed changes which this node has applied.
     public internal(set) var removed = RemovedMembers()
 
-    /// The committed entries and snapshots that are not applied yet. While `isApplying` is set, a job is applying the first one.
-    var unapplied: ArraySlice<Committed> = []
-    var isApplying: Bool = false
-    /// The entries applied since the state was last published, or since a leader's snapshot if that came later. They become the next
-    /// `ReplicaSnapshot.appliedEntries`.
-    var unpublished: [LogEntry] = []
+    var applying: ApplyQueue = ApplyQueue()
     /// How much each voter's store must at least contain (`StoreFloor`), according to the last round in the log. That round may not be
     /// applied yet. Empty if it was already applied when `readLoggedFloors` last ran.
     var loggedFloors: NodeMap<StoreFloor> = NodeMap()
     /// This node's own `StoreFloor`, according to the committed rounds that were in its log when the process started. `noteReplacement`
     /// uses it to detect that a leader's snapshot lacks committed entries.
     var floorAtStart: StoreFloor?
-    var appliedIndex = LogIndex.zero
-    var appliedTerm = Term.zero
     var reports: OwedReports = OwedReports()
     var lastContact = NodeMap<WallTime>()
 
@@ -91,8 +84,7 @@ public struct Replica: Sendable {
         floorAtStart = readCommittedFloor()
         guard let snapshot = recovered.snapshot else { return }
         view = try SnapshotCoding.decode(snapshot.bytes)
-        appliedIndex = snapshot.position.index
-        appliedTerm = snapshot.position.term
+        applying = ApplyQueue(after: snapshot.position)
         snapshotTakenAt = view.wallTime
         removed = RemovedMembers(recovered: recovered, applied: view.membership)
         if let time = view.clusterTime { clock.applied(time, at: moment.monotonic) }
@@ -145,6 +137,8 @@ public struct Replica: Sendable {
     }
 
     var now: MonotonicInstant { moment.monotonic }
+    var appliedIndex: LogIndex { applying.applied.index }
+    var appliedTerm: Term { applying.applied.term }
 
     private mutating func advance(to moment: Moment) {
         self.moment = Moment(monotonic: max(self.moment.monotonic, moment.monotonic), wall: moment.wall)
@@ -167,7 +161,7 @@ public struct Replica: Sendable {
         if isStale {
             isStale = false
             var state: ReplicaSnapshot = snapshot()
-            state.appliedEntries = exchange(&unpublished, with: [])
+            state.appliedEntries = applying.takeUnpublished()
             effects.append(.publish(state))
         }
         let deadline = nextDeadline
@@ -196,8 +190,7 @@ public struct Replica: Sendable {
             if let received = ready.write?.snapshot, received.log == .replace { noteReplacement(by: received.snapshot) }
             if let write = ready.write { gate.add(write) }
             if ready.write?.entries.isEmpty == false { readLoggedFloors() }
-            if let snapshot = ready.snapshot { unapplied.append(.snapshot(snapshot)) }
-            for entry in ready.committed { unapplied.append(.entry(entry)) }
+            applying.add(ready)
             applyCommitted()
             for answer in ready.proofs { proofs.answered(answer) }
             effects += ready.probes.map { .probe($0) }

@@ -40,7 +40,7 @@ struct ViewAge: Sendable {
 
     mutating func proposed(_ index: LogIndex, at now: MonotonicInstant) { roundInFlight = (index, now) }
 
-    /// Call this before the first entry of a new term is applied.
+    /// Call this when the view reaches a new term, before `applied` or `restored`.
     mutating func termBegan() { awaitsFirstRound = true }
 
     /// Dates the view by the round in `entry`, which has just been applied.
@@ -69,8 +69,8 @@ struct ViewAge: Sendable {
     }
 
     /// Dates a view that has come from the leader's snapshot.
-    mutating func restored(_ view: ClusterHealthView, isOfNewTerm: Bool, at now: MonotonicInstant) {
-        if isOfNewTerm || awaitsFirstRound { (firstRoundOfTerm, awaitsFirstRound) = (nil, false) }
+    mutating func restored(_ view: ClusterHealthView, at now: MonotonicInstant) {
+        if exchange(&awaitsFirstRound, with: false) { firstRoundOfTerm = nil }
         roundInFlight = nil
         if let time = view.clusterTime, let wall = view.wallTime, lastView != nil {
             lastView = LastView(time, wall, arrival: now, after: lastView)
