@@ -116,10 +116,10 @@ import WireFormat
     }
 
     @Test func aListThatIsRefusedAgainIsSentLessAndLessOften() throws {
-        var list = OwnList()
+        var list = OwnList(of: try loneNode().node.own, isProtected: false)
         func refusals(_ reasons: String...) -> [Duration] {
             reasons.map { reason in
-                _ = list.refused(reason)
+                _ = list.answered(.refused(reason), hasUploadTurn: false)
                 return list.pause
             }
         }
@@ -127,8 +127,9 @@ import WireFormat
         #expect(refusals("b", "b").map { $0 / .seconds(1) } == [5, 10])
         list.received(one, formerReadings: [])
         #expect(list.pause == .seconds(5))
-        let isTold = list.refused("b")
-        #expect(isTold, "the log tells the refusal of another content, too")
+        let step = list.answered(.refused("b"), hasUploadTurn: false)
+        let error = "this node's target list does not take effect: b"
+        #expect(step == .wait(.seconds(5), error: error), "the log tells the refusal of another content, too")
     }
 
     @Test func aFirstListBesideOneInForceIsSaidToHaveNoEffect() throws {

@@ -98,7 +98,7 @@ extension Node {
         case .operator(let ticket): emit(.answerCommand(ticket: ticket, outcome))
         case .transfer(let ticket): transferAnswered(ticket, outcome)
         case .member(let sender, let request):
-            passTurn(after: request.command, of: sender, outcome)
+            uploads.answered(request.command, of: sender, with: outcome, published.status, at: now)
             // An unknown outcome is not sent: the sender's own timeout reports it.
             if let reply = outcome.reply(to: request) { emit(.send(.operatorReply(reply), to: sender)) }
         case .ownList: ownListAnswered(outcome)

@@ -30,7 +30,7 @@ extension Node {
             // would make a 0.2.0 leader send everything again.
             guard let hello = neighbours[connection]?.greeting.hello, hello.featureLevel >= FeatureLevel.decisions else { return }
             hand(.receiving(from: hello.incarnation))
-            giveTurn(to: hello.incarnation, for: UploadTurn.afterProgress)
+            uploads.receiving(from: hello.incarnation, published.status, at: now)
             if let part { watchLeadersLink(part, from: hello.incarnation, on: connection) }
         case .dialFailed(let peer, let problem, let isRefused):
             commands.dialFailed(at: peer.address, problem: isRefused ? "connection refused: no process listens there" : problem)
@@ -105,7 +105,7 @@ extension Node {
     private mutating func received(_ frame: Frame, from sender: NodeID) {
         switch frame {
         case .raft(let message, let health):
-            if case .heartbeat = message.body, sender == published.status.leader { toldUploader = health?.uploader }
+            if case .heartbeat = message.body, sender == published.status.leader { uploads.heard(uploader: health?.uploader) }
             hand(.received(message, health: health, from: sender))
         case .operatorRequest(let request): received(request, from: sender)
         case .operatorReply(let reply): received(reply, from: sender)

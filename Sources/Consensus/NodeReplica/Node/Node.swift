@@ -14,8 +14,8 @@ import WireFormat
 /// - `Neighbours`: the endpoints to dial, the nodes to refuse, and the removed ones.
 /// - `Admission`: bootstrapping a cluster, joining one, and adding other nodes.
 /// - `Commands`: requests of operators, done here or forwarded to the leader.
-///
-/// It also offers this node's target list and imports to the leader, tells the prober what to probe, and chooses its own web URL.
+/// - `OwnList`, `OwnSources`: the targets from this node's files and imports, on their way to the leader.
+/// - `ProbeOrders`: what this node's prober is to probe.
 ///
 /// It reads no clock and draws no random numbers, so a simulator runs exactly the node that production runs.
 public struct Node: Sendable {
@@ -28,15 +28,11 @@ public struct Node: Sendable {
     var restart: Restart
     /// Chooses the web URL that this node advertises. Nil if the node always advertises its configured URL.
     var ownURL: OwnURL?
-    var ownList = OwnList()
-    var ownSources: [OwnSource] = []
     var leaderLink: LeaderLink?
-    var uploadTurn: UploadTurn?
-    /// The member whose turn it is to upload a long list, according to the leader's last heartbeat.
-    var toldUploader: NodeID?
-    /// The targets that the prober was last told to probe.
-    var watchOrder = WatchOrder(targetSet: TargetSet(), turn: 0, proberCount: 1)
-    var wantedProbes: ProbeWishes = ProbeWishes()
+    var ownList: OwnList
+    var ownSources: OwnSources = OwnSources()
+    var uploads: UploadTurns = UploadTurns()
+    var probeOrders: ProbeOrders = ProbeOrders()
     /// The state that was last published to readers.
     public private(set) var published: ReplicaSnapshot
 
@@ -57,9 +53,9 @@ public struct Node: Sendable {
         moment = replica.moment
         neighbours = Neighbours(hello: settings.hello, firstPeers: settings.firstPeers, maximumGuests: settings.maximumGuests)
         admission = Admission(settings)
+        ownList = OwnList(of: admission.own, isProtected: settings.protectsList)
         restart = Restart(replica)
         if settings.prefersStoredHost { ownURL = OwnURL(configured: settings.own.webURL, status: published.status, at: now) }
-        ownList.isProtected = settings.protectsList
         _ = neighbours.tell(replica.knownFloors)
         _ = neighbours.tell(waitsToHeal: replica.waitsToHeal)
         _ = neighbours.introduce(
@@ -235,7 +231,7 @@ public struct Node: Sendable {
             emit(.write(batch))
             tellFloors()
         case .send(let message, var health, let peer):
-            if case .heartbeat = message.body { health?.uploader = uploader }
+            if case .heartbeat = message.body { health?.uploader = uploads.uploader(at: now) }
             emit(.send(.raft(message, health), to: peer))
         case .setDeadline(let deadline): replicaDeadline = deadline
         case .answerProof(let ticket, let outcome):
@@ -278,11 +274,7 @@ public struct Node: Sendable {
         if admission.joining?.learn(applied: new.view.membership) == true { introduce() }
         let isStricter = neighbours.demand(new.view.targetSet.requiredLevel)
         if isNews || isStricter, replica.membership != nil { refreshPeers() }
-        if !timers.isSet(.tellOwnList) || isAwaitedUpgradeDone { tellOwnList() }
-        reportPolls()
-        explainOwnList()
-        watchTargets()
-        requestProbes()
+        followTargetSet()
         followTransfers()
         followStoredHost()
     }

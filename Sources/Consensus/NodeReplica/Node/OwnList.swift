@@ -1,0 +1,186 @@
+import ClusterHealth
+import RaftCore
+import WireFormat
+
+/// The target list in this node's own files, and the state of offering it to the leader.
+///
+/// The cluster remembers which list each node last reported, and a node's files take effect when they differ from that list. So an
+/// unchanged old copy on another machine cannot undo a newer list. A follower offers the content's digest, and uploads the content only
+/// when the leader asks for it. A leader that is too old for offers gets the content at once.
+struct OwnList: Equatable, Sendable {
+    private let owner: Membership.Member
+    /// The list that the files contain, or nil if the node has no target files.
+    private(set) var content: TargetList?
+    private var formerReadings: [ListDigest] = []
+    /// The value of `--watch.protect`. If it is set, this node does not send its list while the list is stale (`TargetSet.isStale`). The
+    /// check is made here and not on the leader, so that it works under a leader of any version, and the cluster never records the stale
+    /// list.
+    private let isProtected: Bool
+    /// Whether the node has logged why it does not send the current list (see `held` and `TargetSet.supersedes`).
+    private var isHoldLogged: Bool = false
+    /// Whether a command about this list is in flight.
+    private var isBeingSent: Bool = false
+    /// The digest of the list that was sent last. `confirmed` is the last digest that a leader reported as already known.
+    private var sent: ListDigest?
+    private(set) var confirmed: ListDigest?
+    /// The reason for the last refusal, which has been logged.
+    private var refusal: String?
+    /// Set when the leader has accepted the list, until `takeWarning` has checked whether it became the active one.
+    private var isNews: Bool = false
+    /// Whether some member's version was too old for the list when it was last sent.
+    private var awaitsUpgrade: Bool = false
+    /// Set once the leader has asked for the full list, unless that list is short. The upload then waits for `leadersFilesDelay`, because
+    /// it is unnecessary if the leader reads the same list from its own files meanwhile.
+    private var awaitsLeadersFiles: Bool = false
+    /// The time until the list is offered again.
+    private(set) var pause: Duration = OwnList.shortestPause
+
+    /// What the node has to do for its list.
+    enum Step: Equatable, Sendable {
+        case send(TargetSetCommand)
+        case warn(String)
+        /// Call `offer` again at once.
+        case offer(isNeeded: Bool)
+        /// Call `offer` again after this time. `error` is a line for the log.
+        case wait(Duration, error: String? = nil)
+    }
+
+    /// The time that the leader has to respond.
+    static let budget: Duration = .seconds(10)
+    /// The bounds of `pause`. It doubles while the leader refuses the list for the same reason, because a list is expensive to send.
+    private static let shortestPause: Duration = .seconds(5)
+    private static let longestPause: Duration = .seconds(60)
+    /// How long an upload waits for the leader to read its own files. Files usually change on all nodes together, and a node reads a change
+    /// within two seconds.
+    private static let leadersFilesDelay: Duration = .seconds(3)
+    /// A list of up to this size is uploaded at once, without `leadersFilesDelay`.
+    private static let shortListBytes: Int = 16 << 10
+
+    init(of owner: Membership.Member, isProtected: Bool) {
+        self.owner = owner
+        self.isProtected = isProtected
+    }
+
+    // MARK: Events
+
+    /// Takes the new content of the files, and resets the state of the offer.
+    mutating func received(_ list: TargetList, formerReadings: [ListDigest]) {
+        (content, self.formerReadings) = (list, formerReadings)
+        isHoldLogged = false
+        confirmed = nil
+        awaitsLeadersFiles = false
+        refusal = nil
+        pause = OwnList.shortestPause
+    }
+
+    /// Decides whether to tell the leader about the list. Nothing is sent if the cluster knows its content already, or if the list is held
+    /// or superseded.
+    ///
+    /// - Parameters:
+    ///   - agreed: an index that a majority of the voters has applied. If this node has applied less, its active list may be outdated, as
+    ///     when a follower has just returned from a partition.
+    ///   - isNeeded: whether the leader has asked for the whole list.
+    mutating func offer(in state: ReplicaSnapshot, agreed: LogIndex?, isNeeded: Bool) -> Step? {
+        guard let content, !isBeingSent, let leader = state.leaderForLists(of: owner.id), !isKnown(in: state) else { return nil }
+        let dependsOnActiveList: Bool = isProtected || !formerReadings.isEmpty
+        if dependsOnActiveList, let agreed, agreed > state.appliedIndex { return nil }
+        if let reason = reasonToHold(in: state) { return exchange(&isHoldLogged, with: true) ? nil : .warn(reason) }
+        isHoldLogged = false
+        (isBeingSent, sent) = (true, content.digest)
+        awaitsUpgrade = state.view.member(below: content.requiredLevel) != nil
+        // If a member's version is too old for the list, use `.file` with the whole list instead of `.offer` with its digest. This node can
+        // then see that the list needs a newer version, and refuses the command without sending it.
+        let offers: Bool = !isNeeded && !awaitsUpgrade && leader != owner.id && state.view.member(leader, hasLevel: FeatureLevel.decisions)
+        return .send(offers ? .offer(content.digest, of: owner.id) : .file(content, of: owner.id, name: owner.name))
+    }
+
+    /// Takes the leader's response to the command that `offer` returned.
+    mutating func answered(_ outcome: OperatorOutcome, hasUploadTurn: Bool) -> Step {
+        isBeingSent = false
+        if outcome.code == .listNeeded { return needed(hasUploadTurn: hasUploadTurn) }
+        awaitsLeadersFiles = false
+        if case .refused(let reason, _) = outcome { return refused(reason) }
+        (refusal, pause) = (nil, OwnList.shortestPause)
+        if case .done = outcome { isNews = true }
+        if outcome == .done(nil) { confirmed = sent }
+        // Wait before the next offer. This node may not have applied the leader's change yet, and would otherwise offer the same list
+        // again.
+        return .wait(pause)
+    }
+
+    /// Returns a warning, once, if the leader has recorded the list without activating it. A node's files replace the active list only when
+    /// they change, and a node's first report does not count as a change.
+    mutating func takeWarning(in state: ReplicaSnapshot) -> String? {
+        guard isNews, let content, isKnown(in: state) else { return nil }
+        isNews = false
+        guard state.view.targetSet.list?.digest.differs(from: content.digest) ?? true else { return nil }
+        return "this node's target list does not take effect, because another one is active; "
+            + "a change of the files replaces it, and so does 'quorum-exporter watch apply'"
+    }
+
+    // MARK: Questions
+
+    /// Why the cluster refuses the list, or nil if it does not.
+    func currentRefusal(in state: ReplicaSnapshot) -> String? {
+        // Ignore a refusal that no longer applies. For example, it may have arrived after the files were reverted to a list that the
+        // cluster already knows.
+        isKnown(in: state) || reasonToHold(in: state) != nil ? nil : refusal
+    }
+
+    /// The list while `--watch.protect` holds it back.
+    func held(in state: ReplicaSnapshot) -> TargetList? {
+        guard isProtected, state.caughtUp, let content, !isSuperseded(in: state) else { return nil }
+        return state.view.targetSet.isStale(content.digest, of: owner.id) ? content : nil
+    }
+
+    /// Whether the list was waiting for members with old versions, and the last of them has now been upgraded or removed.
+    func isAwaitedUpgradeDone(in state: ReplicaSnapshot) -> Bool {
+        guard awaitsUpgrade, let content else { return false }
+        return state.view.member(below: content.requiredLevel) == nil
+    }
+
+    /// Whether telling the leader of the list would change nothing.
+    private func isKnown(in state: ReplicaSnapshot) -> Bool {
+        guard let digest = content?.digest else { return true }
+        guard let known = state.view.targetSet.files[owner.id], known.checksum == digest.checksum else { return false }
+        // If this node's view was loaded from a 0.2.0 snapshot, `known` has no SHA-256, although the leader's view may have one. In that
+        // case, the list counts as known once the leader has confirmed its digest.
+        if known == digest || (known.sha256 == nil && confirmed == digest) { return true }
+        return !(state.status.leader.map { state.view.member($0, hasLevel: FeatureLevel.decisions) } ?? false)
+    }
+
+    private func reasonToHold(in state: ReplicaSnapshot) -> String? {
+        if isSuperseded(in: state) {
+            return "this node's target files now select other modules, but are unchanged, so the newer list stays active"
+        }
+        guard held(in: state) != nil else { return nil }
+        return "this node's target list is held, because it is no edit of the active list; 'quorum-exporter watch export --output FILE' "
+            + "replaces the file, and 'quorum-exporter watch apply FILE' replaces the active list"
+    }
+
+    private func isSuperseded(in state: ReplicaSnapshot) -> Bool {
+        content.map { state.view.targetSet.supersedes($0.digest, formerReadings: formerReadings, of: owner.id) } ?? false
+    }
+
+    private mutating func needed(hasUploadTurn: Bool) -> Step {
+        guard let content, content.digest == sent else { return .offer(isNeeded: false) }
+        let isShort: Bool = content.size <= OwnList.shortListBytes
+        let hasWaited: Bool = awaitsLeadersFiles && hasUploadTurn
+        if isShort || hasWaited { return .offer(isNeeded: true) }
+        awaitsLeadersFiles = true
+        return .wait(OwnList.leadersFilesDelay)
+    }
+
+    /// Records a refusal. A new reason is logged, and a repeated one lengthens the pause.
+    private mutating func refused(_ reason: String) -> Step {
+        let isRepeated: Bool = reason == refusal
+        pause = isRepeated ? min(pause * 2, OwnList.longestPause) : OwnList.shortestPause
+        refusal = reason
+        return .wait(pause, error: isRepeated ? nil : "this node's target list does not take effect: \(reason)")
+    }
+}
+
+extension ReplicaSnapshot {
+    /// The leader to which this node may send its lists. Nil until the node is a member, and has a current target set to compare them with.
+    func leaderForLists(of node: NodeID) -> NodeID? { caughtUp && view.membership?.member(node) != nil ? status.leader : nil }
+}
