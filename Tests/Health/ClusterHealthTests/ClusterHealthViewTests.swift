@@ -1,4 +1,5 @@
 import ClusterHealth
+import HealthFixtures
 import RaftCore
 import Testing
 

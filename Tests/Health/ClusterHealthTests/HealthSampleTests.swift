@@ -1,4 +1,5 @@
 import ClusterHealth
+import HealthFixtures
 import Testing
 
 @Suite struct HealthSampleTests {

@@ -1,16 +1,16 @@
-import ClusterHealth
-import RaftCore
+package import ClusterHealth
+package import RaftCore
 
 /// Short ways to write cases of the verdict.
-enum Fixture {
-    static let a = NodeID(1)
-    static let b = NodeID(2)
-    static let c = NodeID(3)
-    static let d = NodeID(4)
-    static let e = NodeID(5)
+package enum Fixture {
+    package static let a = NodeID(1)
+    package static let b = NodeID(2)
+    package static let c = NodeID(3)
+    package static let d = NodeID(4)
+    package static let e = NodeID(5)
 
     /// Voters with identifiers 1…voters, then learners.
-    static func membership(voters: Int, learners: Int = 0) -> Membership {
+    package static func membership(voters: Int, learners: Int = 0) -> Membership {
         let members = (0..<(voters + learners)).map { position in
             Membership.Member(
                 id: NodeID(UInt64(position + 1)), name: "m\(position + 1)", role: position < voters ? .voter : .learner,
@@ -19,47 +19,49 @@ enum Fixture {
         return Membership(clusterID: ClusterID(high: 1, low: 2), members: members)
     }
 
-    static func view(voters: Int, learners: Int = 0) -> ClusterHealthView {
+    package static func view(voters: Int, learners: Int = 0) -> ClusterHealthView {
         var view = ClusterHealthView()
         view.apply(membership(voters: voters, learners: learners))
         return view
     }
 
-    static func sample(at milliseconds: Int64 = 0, stopping: Bool = false, degraded: [String] = []) -> HealthSample {
+    package static func sample(at milliseconds: Int64 = 0, stopping: Bool = false, degraded: [String] = []) -> HealthSample {
         HealthSample(measuredAt: WallTime(milliseconds: milliseconds), version: "1.0.0", stopping: stopping, degradedReasons: degraded)
     }
 
     /// A round that says nothing.
-    static let emptyRound = HealthRound(
+    package static let emptyRound = HealthRound(
         clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: VerdictRule.version,
         settings: VerdictSettings())
 
-    static func report(_ observer: NodeID, _ observations: [(NodeID, Observation)]) -> ObserverReport {
+    package static func report(_ observer: NodeID, _ observations: [(NodeID, Observation)]) -> ObserverReport {
         var report = ObserverReport(observer: observer)
         for (member, observation) in observations { report.observations[member] = observation }
         return report
     }
 
-    static func reports(_ reports: [ObserverReport]) -> NodeMap<ObserverReport> {
+    package static func reports(_ reports: [ObserverReport]) -> NodeMap<ObserverReport> {
         var map = NodeMap<ObserverReport>()
         for report in reports { map[report.observer] = report }
         return map
     }
 
     /// Every observer given says the same of every member of the view but itself.
-    static func everyone(_ observers: [NodeID], in view: ClusterHealthView, says observation: Observation) -> NodeMap<ObserverReport> {
+    package static func everyone(_ observers: [NodeID], in view: ClusterHealthView, says observation: Observation) -> NodeMap<
+        ObserverReport
+    > {
         reports(observers.map { observer in report(observer, view.rows.nodes.filter { $0 != observer }.map { ($0, observation) }) })
     }
 
     /// Everybody's sample.
-    static func samples(_ view: ClusterHealthView) -> NodeMap<HealthSample> {
+    package static func samples(_ view: ClusterHealthView) -> NodeMap<HealthSample> {
         var samples = NodeMap<HealthSample>()
         for member in view.rows.nodes { samples[member] = sample() }
         return samples
     }
 
     /// A round as a leader would build it from this view.
-    static func round(
+    package static func round(
         _ view: ClusterHealthView, at milliseconds: UInt64, reports: NodeMap<ObserverReport>, samples: NodeMap<HealthSample> = NodeMap(),
         settings: VerdictSettings = VerdictSettings()
     ) -> HealthRound {
@@ -71,7 +73,7 @@ enum Fixture {
     }
 
     /// A view in which everybody has reported and is up, at cluster time 1000.
-    static func allUp(voters: Int, learners: Int = 0) -> ClusterHealthView {
+    package static func allUp(voters: Int, learners: Int = 0) -> ClusterHealthView {
         var view = view(voters: voters, learners: learners)
         let everyone = everyone(view.membership?.voters ?? [], in: view, says: .reaching)
         _ = view.apply(round(view, at: 1_000, reports: everyone, samples: samples(view)))
@@ -81,7 +83,7 @@ enum Fixture {
 
 extension Membership {
     /// With a member in this maintenance, or in none.
-    func putting(_ id: NodeID, aside maintenance: Maintenance?) -> Membership {
+    package func putting(_ id: NodeID, aside maintenance: Maintenance?) -> Membership {
         Membership(
             clusterID: clusterID,
             members: members.map { member in
@@ -95,23 +97,23 @@ extension Membership {
 extension ClusterHealthView {
     /// Builds a round from this view and applies it.
     @discardableResult
-    mutating func step(
+    package mutating func step(
         at milliseconds: UInt64, _ reports: NodeMap<ObserverReport>, samples: NodeMap<HealthSample> = NodeMap(),
         settings: VerdictSettings = VerdictSettings()
     ) -> ApplyOutcome {
         apply(Fixture.round(self, at: milliseconds, reports: reports, samples: samples, settings: settings))
     }
 
-    func state(_ member: NodeID) -> MemberState? { rows[member]?.state }
+    package func state(_ member: NodeID) -> MemberState? { rows[member]?.state }
 }
 
 /// A small generator for histories: xorshift with a seed.
-struct Dice {
+package struct Dice {
     private var state: UInt64
 
-    init(seed: UInt64) { state = seed &* 0x9E37_79B9_7F4A_7C15 | 1 }
+    package init(seed: UInt64) { state = seed &* 0x9E37_79B9_7F4A_7C15 | 1 }
 
-    mutating func roll(_ sides: Int) -> Int {
+    package mutating func roll(_ sides: Int) -> Int {
         state ^= state << 13
         state ^= state >> 7
         state ^= state << 17
