@@ -18,7 +18,7 @@ public struct DNSMessage: Sendable {
 
     private static let shortestRecord = 11
 
-    /// - Returns: nil if the message is malformed. The data of a record is checked only by `text(of:)`.
+    /// Parses a message, or returns nil if it is malformed. The data of a record is checked only by `text(of:)`.
     public init?(_ bytes: [UInt8]) {
         var found = [quorum_dns_record](repeating: quorum_dns_record(), count: bytes.count / DNSMessage.shortestRecord)
         let count = unsafe quorum_dns_records(bytes, Int32(clamping: bytes.count), &found, Int32(clamping: found.count))
@@ -61,7 +61,7 @@ public struct DNSMessage: Sendable {
         }
         let start = "\(name)\t\(record.ttlSeconds)\t"
         guard let fields = record.type.fields else {
-            // Source: RFC 3597, §5.
+            // Use the generic form for unknown record types. Source: RFC 3597, §5.
             return start + "CLASS\(record.recordClass.number)\tTYPE\(record.type.number)\t\\# \(record.data.count) \(record.data.hex)"
         }
         var reader = FieldReader(message: bytes, rest: record.data)

@@ -5,7 +5,7 @@ public struct DNSQuery: Sendable {
     public let type: RecordType
     private let afterID: [UInt8]
 
-    /// - Returns: nil if the name is not valid.
+    /// Encodes a query. Returns nil if the name is not valid.
     public init?(name: String, type: RecordType, recordClass: RecordClass, wantsRecursion: Bool) {
         var labels = [UInt8](repeating: 0, count: Int(QUORUM_DNS_NAME))
         let count = unsafe Int(quorum_dns_encode_name(name, &labels))

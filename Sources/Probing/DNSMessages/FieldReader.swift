@@ -63,6 +63,8 @@ struct FieldReader {
 
     private mutating func counted(lengthSize: Int = 1) -> ArraySlice<UInt8>? { number(lengthSize).flatMap { take($0) } }
 
+    /// Reads items until the data ends, and joins their texts. Returns nil if an item is malformed.
+    ///
     /// - Parameter item: reads one item. It must consume at least one byte.
     private mutating func list(_ separator: String, _ item: (inout FieldReader) -> String?) -> String? {
         var items: [String] = []
@@ -83,7 +85,7 @@ struct FieldReader {
         return text.isEmpty ? "." : text
     }
 
-    /// Source: RFC 4034, §3.2.
+    /// Formats a Unix time as `YYYYMMDDHHmmSS` in UTC. Source: RFC 4034, §3.2.
     private static func time(_ seconds: Int) -> String {
         var seconds = seconds
         var date = unsafe tm()
@@ -92,7 +94,7 @@ struct FieldReader {
         return parts.map { Int($0).padded(to: 2) }.joined()
     }
 
-    /// Source: RFC 4034, §4.1.2.
+    /// Reads a bitmap of record types, as in an NSEC record, and returns the types' names. Source: RFC 4034, §4.1.2.
     private mutating func types() -> String? {
         var previous = -1
         return list(" ") { reader in
@@ -105,7 +107,7 @@ struct FieldReader {
         }
     }
 
-    /// Source: RFC 9460, §2.2 and §7.
+    /// Reads one parameter of an SVCB or HTTPS record, as `key="value"`. Source: RFC 9460, §2.2 and §7.
     private mutating func parameter() -> String? {
         guard let key = parameterName(), let data = counted(lengthSize: 2) else { return nil }
         var value = FieldReader(message: message, rest: data)
@@ -126,7 +128,7 @@ struct FieldReader {
         number(2).map { $0 < FieldReader.parameterNames.count ? FieldReader.parameterNames[$0] : "key\($0)" }
     }
 
-    /// Source: RFC 1876, §2 and §3.
+    /// Reads the coordinates, size and precision of a LOC record. Source: RFC 1876, §2 and §3.
     private mutating func location() -> String? {
         guard let sizes = take(4)?.dropFirst(), let latitude = number(4), let longitude = number(4), let altitude = number(4) else {
             return nil

@@ -1,4 +1,4 @@
-/// Source: RFC 6895, §3.2.
+/// The class of a DNS record, such as `IN`. Source: RFC 6895, §3.2.
 public struct RecordClass: Equatable, Sendable, CustomStringConvertible {
     let number: UInt16
 

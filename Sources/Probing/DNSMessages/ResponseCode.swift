@@ -1,4 +1,4 @@
-/// Source: RFC 6895, §2.3.
+/// The status of a DNS response (RCODE), such as NXDOMAIN. Source: RFC 6895, §2.3.
 public struct ResponseCode: Equatable, Sendable, CustomStringConvertible {
     private let number: UInt16
 

@@ -25,14 +25,15 @@ extension ArraySlice<UInt8> {
         }.joined()
     }
 
-    /// The slice must have the size of the family's addresses.
+    /// Formats the bytes as an IP address. The slice must have 4 bytes for `AF_INET`, and 16 for `AF_INET6`.
     func address(family: Int32) -> String {
         var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
         unsafe inet_ntop(family, Array(self), &text, socklen_t(text.count))
         return String(decoding: text.prefix { $0 != 0 }.map { UInt8($0) }, as: UTF8.self)
     }
 
-    /// The result is printable ASCII. Source: RFC 1035, §5.1.
+    /// Returns the bytes as printable ASCII. Characters in `special` get a backslash, and unprintable bytes become `\DDD`.
+    /// Source: RFC 1035, §5.1.
     func escaping(_ special: String) -> String {
         var text: [UInt8] = []
         for byte in self {

@@ -3,10 +3,11 @@ import EventLoops
 /// Decides which addresses of one name are used, and when it is looked up again. Times are nanoseconds.
 ///
 /// Addresses last for the shortest TTL in the response, CNAME records included, but at least 1 s. A lookup that finds no address is
-/// repeated after 1 s, and that pause doubles.
+/// repeated after 1 s, and that backoff doubles.
 ///
-/// While probes fail, each costs a name with addresses one lookup with the queries that the healthy name needed. Only a new record takes a
-/// whole search. That runs once a minute, before the verdict, before the page, and otherwise as the `SearchBudget` allows.
+/// Each failed probe of a name with addresses causes a new lookup, because the host may have moved. That lookup only repeats the queries
+/// that found the addresses. Finding a new record takes a *full search*, which tries all search domains and both address families. A full
+/// search runs once a minute, before the target's verdict, before its page, and otherwise as the `SearchBudget` allows.
 struct CachedName {
     var usedAt: Int64 = 0
     /// The name with the search domain under which it was last found.
@@ -16,7 +17,7 @@ struct CachedName {
     var wildcardChecks: [LocalNameQueries.Question: LocalNameQueries.WildcardCheck] = [:]
     /// When the latest lookup was requested, which also identifies it.
     private(set) var askedAt = CachedName.never
-    /// What the C library has said last, unless DNS or the hosts file has had the name since.
+    /// The result of the latest lookup through the C library; nil if there was none, or DNS or the hosts file has resolved the name since.
     private(set) var systemResult: SystemResult?
     /// When the latest lookup of all search domains and both families was requested.
     private var searchedAt: Int64 = CachedName.never
@@ -29,7 +30,7 @@ struct CachedName {
     private var isDoubted: Bool = false
     /// Whether the latest probe has demanded a lookup, because its target is about to page.
     private var isRechecked: Bool = false
-    /// What the `SearchBudget` has charged for the latest lookup.
+    /// The number of queries that the `SearchBudget` was charged for the latest lookup.
     private var chargedQueries: Int = 0
     /// Whether the latest lookup has found the name in another search domain, or in a family that had no address.
     private var hasNewRecord: Bool = false
@@ -38,9 +39,9 @@ struct CachedName {
 
     enum SystemResult { case found, missing }
 
-    /// Each family has its own, because queries for one may fail while the other works.
+    /// The cached state of one address family. IPv4 and IPv6 are kept apart, because queries for one may fail while the other works.
     private struct Records {
-        /// The last good ones. The first `routable` of them have a route.
+        /// The addresses from the last successful query. This machine has a route to the first `routable` of them.
         var addresses: [NetworkAddress] = []
         var error: String?
         var askedAt = CachedName.never
@@ -57,22 +58,25 @@ struct CachedName {
     private static let maximumAddresses = 16
     private static let longestTTLSeconds: UInt32 = 3_600
     private static let longestBackoffSeconds: Int64 = 30
-    /// These two limit the lookups of a name that many failing targets share.
+    /// Failed probes cannot expire addresses sooner than `shortestLife` after a lookup, or force a search of all domains sooner than
+    /// `betweenSearches` after the last one. This limits the lookups of a name that many failing targets share.
     private static let shortestLife = 50 * MonotonicClock.millisecond
     private static let betweenSearches: Int64 = 2 * MonotonicClock.second
 
-    /// For how long an earlier search domain or the other family is taken to have nothing still. With a TTL of 0, asking for them at each
-    /// probe would at least double the queries, and name servers such as Pi-hole limit those.
+    /// How long lookups skip the search domains and the address family in which the last search found nothing. If a name has a TTL of 0,
+    /// repeating those queries for each probe would at least double the DNS traffic, and name servers such as Pi-hole have a rate limit.
     private static let absenceLife: Int64 = 60 * MonotonicClock.second
-    /// For how long a vanished record is expected back, and a failure has priority. Most holds have ended by then.
+    /// How long a record's disappearance or the start of a failure counts as recent. During this time, lookups still ask for the record,
+    /// and the failing name has priority in the `SearchBudget`. Most targets that stay down have paged by then.
     private static let recentTime: Int64 = 300 * MonotonicClock.second
 
-    /// Those with addresses.
+    /// The address families in which the name has addresses.
     var families: [AddressChoice.Family] { AddressChoice.Family.allCases.filter { !self[$0].addresses.isEmpty } }
 
     var isInFlight: Bool { isAwaited(v4) || isAwaited(v6) }
 
-    /// Call it when a probe needs the addresses. A name that has vanished lately skips its pause while the budget has room for a search.
+    /// Records that a probe needs the addresses. After a failed probe, records that disappeared recently are looked up again without
+    /// waiting for their backoff, if the budget allows a search.
     /// - Returns: whether the caller must start a lookup.
     mutating func use(_ choice: AddressChoice, budget: SearchBudget, at now: Int64) -> Bool {
         usedAt = now
@@ -82,20 +86,22 @@ struct CachedName {
         return askIfDue(choice, at: now)
     }
 
+    /// Marks a lookup as requested if the records that `choice` needs have expired, and no lookup of them is in flight.
+    ///
     /// - Returns: whether the caller must start a lookup.
     mutating func askIfDue(_ choice: AddressChoice, at now: Int64) -> Bool {
         let wanted = choice.families.map { self[$0] }
         let hasRoute = wanted.contains { $0.routable > 0 }
-        // That one family has no records holds as long as the other's addresses do.
+        // A family that has no records causes no lookup of its own while the other family has a routable address.
         let isDue = wanted.contains { !isAwaited($0) && now >= $0.expiresAt && (!hasRoute || !$0.addresses.isEmpty || $0.error != nil) }
         guard isDue, now > askedAt else { return false }
         askedAt = now
         return true
     }
 
-    /// Chooses the queries that take the place of a whole search. Call this when a lookup goes to the name servers.
-    /// - Parameter candidates: the names of a whole search, in order.
-    /// - Returns: nil if a whole search is due.
+    /// Chooses a few queries that replace a search of all domains. Call this when a lookup goes to the name servers.
+    /// - Parameter candidates: the name under each search domain, in the order of the search.
+    /// - Returns: nil if all candidates must be searched in that order.
     mutating func shortcut(among candidates: [String], budget: inout SearchBudget) -> NameLookup.Shortcut? {
         defer { isDoubted = false }
         (chargedQueries, hasNewRecord) = (0, false)
@@ -115,14 +121,16 @@ struct CachedName {
         return NameLookup.Shortcut(names: names, families: AddressChoice.Family.allCases, isFinal: true)
     }
 
-    /// A search that has found a new record is free. Other names have probably moved too, so their searches must not wait for it.
+    /// Returns the cost of the latest search to the budget if the search found a new record. When one name has moved, others have probably
+    /// moved too, and their searches should not have to wait.
     mutating func refundSuccessfulSearch(to budget: inout SearchBudget) {
         guard hasNewRecord, chargedQueries > 0 else { return }
         budget.refund(queries: chargedQueries, at: askedAt)
         chargedQueries = 0
     }
 
-    /// The queries that have found the name's addresses. After a failed probe, those for its vanished records are added.
+    /// Returns the queries that found the name's addresses last time; nil if all domains must be searched. After a failed probe, the result
+    /// also has the queries for records that disappeared recently.
     private func knownQueries(among candidates: [String]) -> NameLookup.Shortcut? {
         guard searchedAt != CachedName.never, askedAt - searchedAt < CachedName.absenceLife else { return nil }
         if let systemResult {
@@ -143,29 +151,30 @@ struct CachedName {
         return NameLookup.Shortcut(names: names, families: asked, isFinal: families.isEmpty)
     }
 
-    /// Call it after a failed probe. The first failure after a minute without one causes a whole search, before the verdict.
+    /// Records a failed probe and expires the addresses, because the host may have moved. If no probe has failed in the last minute, the
+    /// next lookup searches all domains, so that a moved host is found before it is declared down.
     /// - Returns: whether the caller must start a lookup.
     mutating func doubt(at now: Int64) -> Bool {
         if failedAt == CachedName.never || now - failedAt >= CachedName.absenceLife {
             failingSince = now
-            // A name without addresses has just been searched for, however long that took.
+            // A name without addresses needs no new search: the failed probe has just made one, even if that search was slow.
             if !families.isEmpty, !wasJustSearched(at: now) { searchedAt = CachedName.never }
         }
         (failedAt, isDoubted, isRechecked) = (now, true, false)
         expireAddresses()
-        // A probe that has looked the name up itself leaves the next lookup to the next probe, however long it took to fail.
+        // Start a lookup now only if the failed probe used an old result. If its result was fresh, the next probe starts the lookup.
         return usedAt - askedAt >= MonotonicClock.second && askIfDue(.any, at: now)
     }
 
-    /// Gives the next probe a lookup, whatever the pause and the budget say. Call it before a probe that can still prevent a page.
-    /// - Parameter searches: whether that is a whole search. Otherwise it only asks for the records that the name has or had lately.
+    /// Makes the next probe look the name up, regardless of backoff and budget. Call this before a probe that can still prevent a page.
+    /// - Parameter searches: whether to search all domains. Otherwise the lookup only asks for records that the name has or recently had.
     mutating func recheck(searches: Bool, at now: Int64) {
         guard !wasJustSearched(at: now) else { return }
         isRechecked = true
         if searches { expire() } else if now - askedAt >= MonotonicClock.second { expireVanishedRecords() }
     }
 
-    /// Expires the addresses. Soon after a lookup, the next one is left to the next probe.
+    /// Expires the addresses and requests a lookup. If the last lookup is less than a second old, the next probe requests it instead.
     /// - Returns: whether the caller must start a lookup.
     mutating func refresh(at now: Int64) -> Bool {
         expireAddresses()
@@ -180,16 +189,18 @@ struct CachedName {
 
     mutating func expire() { (v4.expiresAt, v6.expiresAt, searchedAt) = (CachedName.never, CachedName.never, CachedName.never) }
 
-    /// A slow call of the C library can return after a later lookup has ended, and is outdated then.
+    /// Stores the C library's result, unless the call was so slow that a later lookup has already ended.
     mutating func note(_ result: SystemResult?, askedAt: Int64) {
         if askedAt >= max(v4.askedAt, v6.askedAt) { systemResult = result }
     }
 
-    /// - Parameter routable: those of the reply's addresses that have a route.
+    /// Stores the reply for one address family, and sets when it expires.
+    /// - Parameter routable: the addresses in the reply to which this machine has a route.
     mutating func record(_ reply: Reply, for family: AddressChoice.Family, routable: Set<NetworkAddress>, askedAt: Int64, at now: Int64) {
         var records = self[family]
         guard askedAt >= records.askedAt else { return }
-        // A rate limit may refuse a lookup before a page. The name stays missing then, because a target without a result does not page.
+        // The name server's rate limit may refuse the extra lookup before a page. Ignore that error if the name was already missing.
+        // Otherwise the probe would have no result, and the target would not page.
         let staysMissing: Bool = isRechecked && families.isEmpty && records.hasResponse && records.error == nil
         (records.askedAt, records.error) = (askedAt, staysMissing ? nil : reply.error)
         if reply.error == nil { records.hasResponse = true }
@@ -204,18 +215,19 @@ struct CachedName {
             if !hadAddresses { hasNewRecord = true }
             seconds = Int64(max(1, min(ttl, CachedName.longestTTLSeconds)))
         } else {
-            // The address of a deleted name may belong to another machine now.
+            // Drop the addresses of a deleted record, because they may belong to another machine now.
             if reply.error == nil, hadAddresses { (records.addresses, records.routable, records.vanishedAt) = ([], 0, now) }
             seconds = min(1 << records.missesInARow, CachedName.longestBackoffSeconds)
             if seconds < CachedName.longestBackoffSeconds { records.missesInARow += 1 }
         }
         records.expiresAt = now + seconds * MonotonicClock.second
         self[family] = records
-        // A shortcut that loses the last address is followed by a whole search.
+        // When the last address disappears, `NameLookup` has gone on to search all domains. So this lookup counts as a search.
         if hadAddresses, families.isEmpty { searchedAt = askedAt }
     }
 
-    /// - Parameter grace: for how long a lookup in flight is preferred to what is known.
+    /// Returns the addresses that a probe should use now, or why there are none.
+    /// - Parameter grace: how long after the start of a lookup probes wait for it, instead of using the cached result.
     /// - Returns: nil if the probe has to wait.
     func resolution(_ choice: AddressChoice, grace: Int64, at now: Int64) -> Resolution? {
         // The addresses of one family are in order already, so most probes need no new array.
@@ -225,7 +237,8 @@ struct CachedName {
         let routable = wanted.flatMap { $0.addresses.prefix(Int($0.routable)) }
         if now < askedAt + grace {
             let hasPreferred = choice != .any && !isAwaited(wanted[0]) && wanted[0].routable > 0
-            // Queries that failed last time would delay every probe.
+            // Wait for the queries in flight. But if a routable address is known, skip a family whose last query failed, because waiting
+            // for that family would delay every probe.
             if !hasPreferred, wanted.contains(where: { isAwaited($0) && ($0.error == nil || routable.isEmpty) }) { return nil }
         }
         if routable.isEmpty {
@@ -240,7 +253,8 @@ struct CachedName {
         for family in families { self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife) }
     }
 
-    /// The C library takes seconds to deny a name, so the names that it is asked about keep their pause.
+    /// Ends the backoff of records that disappeared recently, so that the next probe asks for them. Names that are looked up through the C
+    /// library keep their backoff, because the library takes seconds to report a missing name.
     private mutating func expireVanishedRecords() {
         for family in vanishedFamilies where systemResult == nil { self[family].expiresAt = CachedName.never }
     }

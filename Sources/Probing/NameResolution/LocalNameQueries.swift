@@ -29,7 +29,7 @@ final class LocalNameQueries: NameQueries {
     private static let recheckSeconds: UInt32 = 60
     private static let silence: Reply = .failed(NameServers.noResponse)
 
-    /// - Returns: nil for a name outside `.local`.
+    /// Prepares the queries for `host`. Returns nil for a name outside `.local`.
     init?(for host: String, files: ResolverFiles, servers: any NameQueries, resolver: Resolver) {
         guard LocalNameQueries.isLocal(host) else { return nil }
         self.host = host
@@ -41,11 +41,14 @@ final class LocalNameQueries: NameQueries {
 
     static func isLocal(_ name: String) -> Bool { [".local", ".local."].contains(where: name.lowercased().hasSuffix) }
 
+    /// Sends one query, and corrects the reply if it comes from a wildcard or is the timeout of an mDNS host that is off.
+    ///
     /// - Parameter name: the host, alone or with a search domain.
     func query(_ name: String, _ family: AddressChoice.Family, known: NameServers.Known, completion: @escaping (Reply) -> Void) {
         servers.query(name, family, known: known) { [self] reply in
             guard name == host else { return discardWildcard(in: reply, to: Question(name: name, family: family), completion) }
-            // Longer names, such as Kubernetes', belong to a name server, which can be dead while others respond.
+            // Only a name of the form `host.local` is taken for mDNS. Longer names, such as Kubernetes', belong to a name server, so their
+            // timeout may mean that this one server is dead.
             let mayBeMulticast: Bool = configuration.asksResolved && host.split(separator: ".").count == 2
             guard mayBeMulticast, reply == LocalNameQueries.silence else { return completion(reply) }
             // The timeout shows that mDNS is in use, because systemd-resolved would otherwise refuse at once.
@@ -71,7 +74,8 @@ final class LocalNameQueries: NameQueries {
         }
         if let former, former.addresses == addresses, MonotonicClock.now < former.expiresAt { return finish(former) }
         servers.askControl(below: "local" + question.name.dropFirst(host.count), question.family) { control in
-            // A failure alone proves no wildcard: a router without its uplink fails for all names but its own.
+            // If the query for the random name fails, keep the earlier conclusion. The failure is no sign of a wildcard, because a router
+            // without its uplink fails for all names but its own.
             let isWildcard: Bool =
                 switch control {
                 case .found(let others, _): !addresses.isDisjoint(with: others)
@@ -84,7 +88,8 @@ final class LocalNameQueries: NameQueries {
         }
     }
 
-    /// The host is off if systemd-resolved and its upstream server respond about another name.
+    /// Finds out why the query for the host timed out. If systemd-resolved and its upstream server respond about another name while the
+    /// host still times out, the host is off, and the reply is `noName`.
     private func explainSilence(_ completion: @escaping (Reply) -> Void) {
         let domain: String? = configuration.domains.first { $0 != "." && !LocalNameQueries.isLocal("." + $0) }
         servers.askControl(below: domain ?? "test", .v4) { [self] control in

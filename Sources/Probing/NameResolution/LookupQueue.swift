@@ -134,17 +134,19 @@ final class LookupQueue {
         conclude(host, askedAt: askedAt, replies, foundAs: name)
     }
 
+    /// Falls back to the C library for a name that DNS has not resolved, if the `SystemScope` covers the name.
+    ///
     /// - Parameter dns: the name servers' replies, none of which has an address.
     /// - Returns: whether the C library is asked.
     private func askSystem(for host: String, askedAt: Int64, after dns: NameLookup.Replies) -> Bool {
         guard resolver.settings.systemScope.covers(host, services: files.services) else { return false }
         let name: CachedName = cached(host)
         let hasDNSFailed: Bool = dns.values.contains { $0.error != nil }
-        // While the name server is dead, mDNS would deny a name that only DNS has. Its last good addresses must stay.
+        // If the name came from DNS and the name server now fails, keep the last good addresses. mDNS would report the name as missing.
         if hasDNSFailed, name.systemResult == nil, !name.families.isEmpty { return false }
         let wasMissing: Bool = name.systemResult == .missing
-        // The node's own servers keep their addresses when multicast is lost or Avahi has stopped, as members do. A
-        // target must go down instead.
+        // Servers that the node itself uses, such as an Alertmanager, keep their addresses when multicast is lost or Avahi has stopped.
+        // Cluster members do the same. A target loses its addresses, because it must go down.
         let keepsAddresses: Bool = resolver.settings.systemScope == .allNames && name.systemResult == .found
         func settle(_ result: CachedName.SystemResult, _ replies: NameLookup.Replies) {
             resolver.cache.withLock { $0.settledWithoutDNS(host, askedAt: askedAt, systemResult: result) }
@@ -153,7 +155,7 @@ final class LookupQueue {
         // The C library falls back to DNS when Avahi has stopped. A final dot keeps it from finding the search domain's wildcard again.
         let spelling: String = name.wildcardChecks.values.contains(where: \.isWildcard) ? host + "." : host
         system.start(spelling, wasMissing: wasMissing) { [self] in
-            // A host that is off stays down, however long the queue of such names is.
+            // The call is overdue, perhaps only because it is queued. A name that was missing stays missing, so that its target stays down.
             if wasMissing { return settle(.missing, LookupQueue.both(.noName)) }
             conclude(host, askedAt: askedAt, hasDNSFailed ? dns : LookupQueue.systemFailure, foundAs: nil)
         } completion: { [self] found in

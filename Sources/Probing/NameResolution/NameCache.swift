@@ -13,6 +13,8 @@ struct NameCache {
     static let maximumNames = 48_000
     private static let recentUse = 300 * MonotonicClock.second
 
+    /// Reads a host's entry for a probe, and creates the entry if the host is new.
+    ///
     /// - Returns: whether the caller must start a lookup, and the result unless the probe has to wait.
     mutating func use(_ host: String, _ choice: AddressChoice, grace: Int64, at now: Int64) -> (isDue: Bool, known: Resolution?) {
         guard names.count < NameCache.maximumNames || names[host] != nil || evict(at: now) else {
@@ -26,12 +28,13 @@ struct NameCache {
     }
 
     /// Chooses the queries that replace a search through all domains. Call this when a lookup goes to the name servers.
-    /// - Returns: nil if a whole search is due.
+    /// - Returns: nil if all domains must be searched.
     mutating func shortcut(for host: String, among candidates: [String]) -> NameLookup.Shortcut? {
         names[host]?.shortcut(among: candidates, budget: &searches)
     }
 
-    /// - Parameter routable: those of the replies' addresses that have a route.
+    /// Stores the replies of a lookup in the host's entry.
+    /// - Parameter routable: the addresses in the replies to which this machine has a route.
     mutating func record(_ replies: NameLookup.Replies, of host: String, routable: Set<NetworkAddress>, askedAt: Int64, at now: Int64) {
         for (family, reply) in replies { names[host]?.record(reply, for: family, routable: routable, askedAt: askedAt, at: now) }
         names[host]?.refundSuccessfulSearch(to: &searches)
@@ -43,7 +46,7 @@ struct NameCache {
     }
 
     /// Counts a lookup that went to the name servers.
-    /// - Returns: a name that the caller must look up.
+    /// - Returns: after a failure, a name that resolved earlier. The caller must look it up, to show whether the whole resolver is broken.
     mutating func count(_ host: String, foundAs qualifiedName: String?, hasFailed: Bool, at now: Int64) -> String? {
         counted.lookups += 1
         if let qualifiedName {
@@ -62,6 +65,8 @@ struct NameCache {
         return nil
     }
 
+    /// Records that the hosts file or the C library has decided a lookup, so that the host no longer counts as a DNS failure.
+    ///
     /// - Parameter systemResult: nil for a name in the hosts file.
     mutating func settledWithoutDNS(_ host: String, askedAt: Int64, systemResult: CachedName.SystemResult?) {
         failing.remove(host)

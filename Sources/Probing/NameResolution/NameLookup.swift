@@ -4,12 +4,12 @@ import EventLoops
 final class NameLookup {
     typealias Replies = [AddressChoice.Family: Reply]
 
-    /// The few queries that take the place of a whole search.
+    /// A few queries that are likely to find the name, and so save a search through all domains.
     struct Shortcut: Equatable {
         /// The names to query, in the order of the search.
         let names: [String]
         let families: [AddressChoice.Family]
-        /// Whether the lookup ends if none of the names has an address. Otherwise the whole search follows.
+        /// Whether the lookup ends if none of `names` has an address. Otherwise it goes on to try all search domains.
         let isFinal: Bool
     }
 
@@ -24,7 +24,7 @@ final class NameLookup {
     private let queries: any NameQueries
     private let ended: (Replies, _ foundAs: String?) -> Void
     private let late: (Replies) -> Void
-    /// Counts the names that were queried, so that a late reply is not taken for one about the next.
+    /// The number of names queried so far. Each query remembers it, so that a late reply is not attributed to the next name.
     private var round: Int = 0
     private var replies: Replies = [:]
     private var firstFailure: Reply?
@@ -34,6 +34,8 @@ final class NameLookup {
     /// Source: RFC 4074, §4.1 and §4.2.
     private static let graceAfterNoName = 500 * MonotonicClock.millisecond
 
+    /// Prepares a lookup of `host`, which `start` begins.
+    ///
     /// - Parameters:
     ///   - ended: runs once, as soon as one family has addresses or the search is over.
     ///   - late: gets the other family's reply if `ended` did not.
@@ -54,7 +56,7 @@ final class NameLookup {
         self.late = late
     }
 
-    /// Neither callback runs before this returns.
+    /// Begins the lookup. Neither `ended` nor `late` runs before this returns.
     func start() {
         if steps.isEmpty { queries.schedule(after: 0, askNext) } else { askNext() }
     }
@@ -84,7 +86,8 @@ final class NameLookup {
         }
         if v4 != .noName, let failure = [v4, v6].first(where: { $0.error != nil }) {
             if wasFound, name == expected { return ended(replies, nil) }
-            // systemd-resolved refuses a single label instead of asking DNS, so the search domains before it decide.
+            // systemd-resolved refuses a name without a dot instead of asking DNS. Ignore that error, so that the replies for the search
+            // domains tried earlier decide the result.
             let isLeftToSearch: Bool = asksResolved && round > 1 && !name.contains(".")
             if !isLeftToSearch { firstFailure = firstFailure ?? failure }
         } else if name == expected {

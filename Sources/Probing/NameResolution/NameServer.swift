@@ -5,7 +5,7 @@ import EventLoops
 /// Version 1.34 cuts the timeout to 250 ms for a server that has been fast, and discards responses to earlier attempts. No option turns
 /// that off. So slow queries are repeated on a new channel, which has no such history.
 final class NameServer {
-    /// When the first query after the server's last response was sent.
+    /// Since when the server has left all queries without a response; nil if no query was sent after its last response.
     private(set) var waitingSince: Int64?
     private let address: String
     private let usesTCP: Bool
@@ -39,7 +39,7 @@ final class NameServer {
         channel = ServerChannel(to: address, usesTCP: usesTCP, timeoutMilliseconds: 1_000, tries: 3, on: loop)
     }
 
-    /// - Parameter completion: runs once, in a later turn of the loop.
+    /// Asks this server for a name's addresses in one family. `completion` runs once, in a later iteration of the event loop.
     func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
         let query = Query(name: name, family: family, completion: completion)
         waitingSince = waitingSince ?? loop.now

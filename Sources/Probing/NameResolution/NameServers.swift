@@ -18,7 +18,8 @@ struct NameServers: NameQueries {
     /// Source: resolv.conf(5).
     private static let serverTimeout: Int64 = 5 * MonotonicClock.second
 
-    /// Whether a name has resolved before, and in which family. Probes keep using its old addresses, so waiting costs little.
+    /// Whether the queried name has resolved before, and in which family. A query for a known name can wait longer for a slow server,
+    /// because probes use the old addresses meanwhile.
     enum Known { case nothing, otherFamily, thisFamily }
 
     private final class Query {
@@ -87,7 +88,7 @@ struct NameServers: NameQueries {
         query.timers.append(loop.schedule(at: end) { decide(query) })
     }
 
-    /// Until when a later server's reply waits for this server.
+    /// Returns how long to wait for the server at `index`, as a deadline, when a server later in the list has already sent `reply`.
     private func endOfWait(for index: Int, in query: Query, holding reply: Reply) -> Int64 {
         let sentAt: Int64 = query.attempts[index].sentAt
         switch (query.known, reply.isFound) {
@@ -97,7 +98,8 @@ struct NameServers: NameQueries {
         // for one broken zone.
         case (.thisFamily, false): return sentAt + NameServers.serverTimeout
         case (.otherFamily, false) where reply == .noName: return sentAt + NameServers.serverTimeout
-        // A dead server must not delay each search domain, a family without addresses, or a host that has moved.
+        // Count the timeout from when the server stopped responding. Otherwise a dead server would delay every query for a search domain,
+        // for a family without addresses, or for a host that has moved.
         case (.nothing, false), (.otherFamily, _), (.thisFamily, true):
             return min(sentAt, servers[index].waitingSince ?? sentAt) + NameServers.serverTimeout
         }

@@ -8,8 +8,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     /// The address in network byte order. An IPv4 address is in the first four bytes.
     public let bytes: (UInt64, UInt64)
 
-    /// - Parameter text: a numeric address.
-    /// - Returns: nil if the text is a name.
+    /// Parses a numeric IPv4 or IPv6 address. Returns nil for other text, such as a host name.
     public init?(numeric text: String) {
         var hints = unsafe addrinfo()
         unsafe hints.ai_flags = AI_NUMERICHOST
@@ -20,7 +19,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         unsafe self.init(found?.pointee.ai_addr)
     }
 
-    /// - Returns: nil unless the socket address is IPv4 or IPv6.
+    /// Reads the address from a `sockaddr`. Returns nil unless it is IPv4 or IPv6.
     init?(_ place: UnsafeMutablePointer<sockaddr>?) {
         guard let place = unsafe place else { return nil }
         var bytes: (UInt64, UInt64) = (0, 0)
@@ -37,7 +36,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         self.bytes = bytes
     }
 
-    /// - Returns: nil unless there are 4 or 16 octets.
+    /// Creates an address from its bytes in network order. Returns nil unless there are 4 or 16.
     public init?(octets: some Collection<UInt8>) {
         guard octets.count == 4 || octets.count == 16 else { return nil }
         var bytes: (UInt64, UInt64) = (0, 0)

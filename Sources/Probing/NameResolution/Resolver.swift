@@ -24,6 +24,8 @@ public final class Resolver: Sendable {
 
     public var health: ResolverHealth { cache.withLock { $0.health(at: MonotonicClock.now) } }
 
+    /// Returns the cached result for a host, or nil if the probe must wait for `later`. Starts a lookup if one is due.
+    ///
     /// - Parameters:
     ///   - host: a name, not a numeric address.
     ///   - timeout: the probe's timeout. The probe waits a quarter of it, at most 1 s, for a lookup before it uses
@@ -52,7 +54,7 @@ public final class Resolver: Sendable {
         runningThread()?.execute { $0.add(host, askedAt: now) }
     }
 
-    /// Call it before a probe that can still prevent a page, so that the probe does not rely on an old absence of the host.
+    /// Makes the next probe look the host up again instead of trusting a cached "not found". Call this when the target is about to page.
     /// - Parameter searches: whether the probe searches all domains and both families.
     public func recheck(_ host: String, searches: Bool) {
         cache.withLock { $0.names[host]?.recheck(searches: searches, at: MonotonicClock.now) }
@@ -88,6 +90,8 @@ public struct ResolverSettings: Sendable {
     let directory: String
     let systemScope: SystemScope
 
+    /// Creates settings, which by default use the system's files.
+    ///
     /// - Parameters:
     ///   - server: `address:port`, to use instead of `resolv.conf`.
     ///   - directory: has `resolv.conf`, `hosts` and `nsswitch.conf`.
@@ -106,6 +110,8 @@ public enum SystemScope: Sendable {
     /// resolve wherever a member's name would.
     case allNames
 
+    /// Whether the C library should be asked about this host.
+    ///
     /// - Parameter services: the services on the `hosts` line of `nsswitch.conf`.
     func covers(_ host: String, services: [String]) -> Bool {
         switch self {

@@ -9,6 +9,8 @@ struct ResolverConfiguration: Equatable {
     private static let maximumServers = 6
     private static let maximumDomains = 32
 
+    /// Parses the text of `resolv.conf`.
+    ///
     /// - Parameter hostname: this machine's name. Its domain is the search domain unless the text names others.
     init(_ text: [UInt8] = [], hostname: String = "") {
         domains = hostname.split(separator: ".", maxSplits: 1).dropFirst().map(String.init)
@@ -39,7 +41,7 @@ struct ResolverConfiguration: Equatable {
         return names.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     }
 
-    /// In brackets, the last group of an IPv6 address cannot be taken for a port.
+    /// Writes an IPv6 address as `[address]:53`, so that its last group cannot be taken for a port. Other text is returned unchanged.
     private static func bracketed(_ server: String) -> String {
         let address = server.prefix { $0 != "%" }
         return NetworkAddress(numeric: String(address))?.isIPv6 == true ? "[\(address)]:53\(server[address.endIndex...])" : server

@@ -20,7 +20,7 @@ struct ResolverFiles {
     /// Whether `nsswitch.conf` puts DNS before the hosts file.
     var prefersDNS: Bool { services.first { $0 == "dns" || $0 == "files" } == "dns" }
 
-    /// Keeps the last good content if a file cannot be read now.
+    /// Reads the files again if any has changed. If reading fails, the last good content is kept.
     /// - Returns: whether a file has changed.
     mutating func reload() -> Bool {
         let paths = ["resolv.conf", "hosts", "nsswitch.conf"].map { settings.directory + "/" + $0 }

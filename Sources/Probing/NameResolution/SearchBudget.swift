@@ -1,18 +1,19 @@
 import EventLoops
 
-/// Limits the whole searches that failed probes cause, for all names together. Times are nanoseconds.
+/// A rate limit, shared by all names, on the lookups through all search domains that failed probes cause. Times are nanoseconds.
 ///
-/// An outage would otherwise multiply the queries, and a name server with a rate limit would then refuse the lookup of the pager too.
-/// The searches before a verdict and before a page never wait for room, but they are charged too.
+/// Without the limit, an outage would multiply the DNS queries. A name server with its own rate limit would then also refuse to resolve the
+/// paging service. The searches just before a verdict or a page are always allowed, but they count against the limit too.
 struct SearchBudget {
-    /// When the searches so far will have been paid for.
+    /// When the budget is free again. Each query moves this time forward by `timePerQuery`.
     private var paidAt: Int64 = 0
 
-    /// So the searches send at most 120 queries a minute.
+    /// The cost of one query, which limits the searches to 120 queries a minute.
     private static let timePerQuery: Int64 = 500 * MonotonicClock.millisecond
-    /// Only recent failures can borrow, so names that have long been dead do not use up their searches.
+    /// A name that began to fail recently may search this long before the budget is free again. Names that have long been dead must wait,
+    /// so they cannot crowd out the recent failures.
     private static let longestLoan: Int64 = 8 * MonotonicClock.second
-    /// However many names have failed together, there is room again after this time.
+    /// The longest time for which the budget stays exhausted, however many names have failed together.
     private static let longestDebt: Int64 = 30 * MonotonicClock.second
 
     func hasRoom(isRecentFailure: Bool, at now: Int64) -> Bool { paidAt <= now + (isRecentFailure ? SearchBudget.longestLoan : 0) }
@@ -21,7 +22,7 @@ struct SearchBudget {
         paidAt = min(max(paidAt, now) + Int64(queries) * SearchBudget.timePerQuery, now + SearchBudget.longestDebt)
     }
 
-    /// Afterwards, there is room for at least one recent failure.
+    /// Gives back the cost of a search. Afterwards, the budget allows at least one search for a name that began to fail recently.
     mutating func refund(queries: Int, at now: Int64) {
         paidAt = min(paidAt - Int64(queries) * SearchBudget.timePerQuery, now + SearchBudget.longestLoan)
     }

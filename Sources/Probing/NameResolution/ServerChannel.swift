@@ -33,7 +33,10 @@ import EventLoops
 
     var isIdle: Bool { inFlight.values.allSatisfy { $0 == 0 } }
 
-    /// - Parameter completion: runs once, in a later turn of the loop, so that nothing re-enters c-ares. Nil means no response.
+    /// Sends an A or AAAA query.
+    ///
+    /// - Parameter completion: gets the reply, or nil if there was no response. It runs once, in a later iteration of the event loop, so
+    ///   that nothing re-enters c-ares.
     func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply?) -> Void) {
         guard let channel = unsafe channel, inFlight[family, default: 0] < ServerChannel.maximumInFlight else {
             return loop.later { completion(nil) }

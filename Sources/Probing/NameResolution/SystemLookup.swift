@@ -2,7 +2,7 @@ import Glibc
 
 /// What the C library finds for a name, with every service of `nsswitch.conf`, such as mDNS.
 public struct SystemLookup: Sendable {
-    /// Empty if the lookup has failed.
+    /// The addresses that were found; empty if the lookup has failed.
     public private(set) var addresses: [NetworkAddress] = []
     /// Whether a service has said that the name has no address, as opposed to failing.
     let isMissing: Bool
@@ -13,7 +13,7 @@ public struct SystemLookup: Sendable {
     /// EAI_NODATA, which glibc returns and shows only to GNU programs.
     private static let noData: Int32 = -5
 
-    /// Blocks for as long as the services take, which has no limit.
+    /// Looks the host up with `getaddrinfo`. The call blocks, and has no timeout.
     public init(_ host: String) {
         var hints = unsafe addrinfo()
         unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)

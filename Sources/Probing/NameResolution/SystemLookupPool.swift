@@ -33,7 +33,7 @@ final class SystemLookupPool {
         self.loop = loop
     }
 
-    /// If an earlier call for the name has not returned, its result goes to this caller instead.
+    /// Queues a lookup through the C library. If one is already pending for the name, this caller takes over its result instead.
     ///
     /// - Parameters:
     ///   - overdue: runs if the call is slow. The call goes on, because nothing can interrupt it.
@@ -56,7 +56,7 @@ final class SystemLookupPool {
     private func startNext(wasMissing: Bool) {
         guard self[wasMissing].running < SystemLookupPool.maximumThreads, let host = self[wasMissing].queued.popFirst() else { return }
         self[wasMissing].running += 1
-        // Dispatch gives a serial queue a thread beyond the count of CPUs.
+        // Use a new serial queue for each call, because Dispatch gives such a queue a thread even if it already has one for each CPU.
         DispatchQueue(label: "system lookup").async { [resolver] in
             let result: SystemLookup = SystemLookup(host)
             resolver.runningThread()?.execute { $0.system.returned(host, wasMissing: wasMissing, result) }

@@ -1,6 +1,7 @@
 import EventLoops
 
-/// Tells by a control query whether the server behind a forwarding name server works. Confined to the resolver's thread.
+/// Checks whether the upstream server of a forwarding name server works, by sending a *control query* for a random name. Confined to the
+/// resolver's thread.
 ///
 /// A caller gets the result of a query that was sent after its call, because an earlier one may be older than the server's failure.
 /// Callers that wait together share one query.

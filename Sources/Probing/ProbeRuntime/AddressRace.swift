@@ -23,8 +23,8 @@ final class AddressRace {
         /// The position of the address among those of the host.
         let rank: Int
 
-        /// The address to use at `host`. A site may redirect each request to another name. The run then takes that name's address of the
-        /// same rank, and adds no runs.
+        /// Returns the address to use for `host`, normally `hop.address`. But a site may redirect each request to a different name. The run
+        /// then takes the address at position `rank` among the new name's addresses, and the race gets no further runs.
         func address(of host: String?, among addresses: [NetworkAddress]) -> NetworkAddress {
             hop.host == host || addresses.contains(hop.address) ? hop.address : addresses[rank % addresses.count]
         }
@@ -83,8 +83,8 @@ final class AddressRace {
         completion(chosen)
     }
 
-    /// The race reports the result with the highest rank. No result beats a failure, because that address might have responded. Among
-    /// failures, a response says most, and a missing route least.
+    /// Ranks a run's result; the race reports the highest. A run without a result ranks above a failure, because its address might have
+    /// responded. Among failures, a response is the most informative, and a missing route the least.
     private static func rank(_ result: ProbeResult) -> Int {
         switch result.outcome {
         case .success: 4

@@ -10,7 +10,7 @@ final class BackgroundWork: Sendable {
     /// The greatest cost in each queue.
     private static let costs = [1 << 22, 1 << 25, 1 << 28, Int.max]
 
-    /// A serial queue has a thread only while it has work.
+    /// One serial queue for each entry of `costs`. A queue has a thread only while it has work.
     private let queues = costs.map { _ in DispatchQueue(label: "probe work") }
     private let pending: Mutex<[Int]>
 
@@ -18,6 +18,8 @@ final class BackgroundWork: Sendable {
 
     init() { pending = Mutex(queues.map { _ in 0 }) }
 
+    /// Adds work to the queue for its cost.
+    ///
     /// - Returns: false if the queue is full. The work does not run then.
     func submit(cost: Int, _ work: @escaping @Sendable () -> Void) -> Bool {
         let chosen: Int? = pending.withLock { pending in

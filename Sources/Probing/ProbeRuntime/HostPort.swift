@@ -7,7 +7,7 @@ public struct HostPort: Equatable, Sendable {
     /// A name, or an IP address without brackets.
     public let host: String
     public let port: UInt16?
-    /// Nil when the host is a name.
+    /// The parsed IP address; nil when the host is a name.
     public let numeric: NetworkAddress?
 
     public init(host: String, port: UInt16?) {
@@ -16,7 +16,9 @@ public struct HostPort: Equatable, Sendable {
         numeric = NetworkAddress(numeric: host)?.unmapped
     }
 
-    /// - Parameter allowed: the forms that the caller takes, for the error.
+    /// Parses `host` or `host:port`, and rejects a URL.
+    ///
+    /// - Parameter allowed: the forms that the caller accepts, as text for the error message.
     public init(_ text: String, allowed: String) throws(AddressError) {
         let address: Address = try Address(text)
         guard !address.isURL else { throw AddressError("is a URL", allowed: allowed) }

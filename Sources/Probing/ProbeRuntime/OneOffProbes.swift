@@ -23,7 +23,7 @@ public final class OneOffProbes: Sendable {
     private static let probesPerThread = 32
     private static let maximumThreads = IOLoop.cpuCount
 
-    /// Threads start with the first probe, and run until `stop`.
+    /// Creates the runner. Its threads start with the first probe, and run until `stop`.
     ///
     /// - Parameter maximumInFlight: further probes end at once as `ProbeObstacle.overloaded`.
     public init(_ settings: ProbeSettings = ProbeSettings(), maximumInFlight: Int = 1_000) {
@@ -31,7 +31,7 @@ public final class OneOffProbes: Sendable {
         self.maximumInFlight = maximumInFlight
     }
 
-    /// When the task is cancelled, the probe ends as `ProbeObstacle.stopped`.
+    /// Runs one probe and returns its result. If the task is cancelled, the probe ends as `ProbeObstacle.stopped`.
     public func run(_ request: ProbeRequest) async -> ProbeResult {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
@@ -49,6 +49,8 @@ public final class OneOffProbes: Sendable {
         }
     }
 
+    /// Starts one probe, without waiting for its result.
+    ///
     /// - Parameter completion: runs exactly once, on any thread. It must not block.
     public func run(_ request: ProbeRequest, completion: @escaping @Sendable (ProbeResult) -> Void) {
         let now = MonotonicClock.now

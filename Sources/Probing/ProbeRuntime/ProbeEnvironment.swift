@@ -14,7 +14,7 @@ public struct ProbeSettings: Sendable {
     public var allowsCompression: Bool = true
     /// Whether results have the beginning of an HTTP error response.
     public var keepsErrorResponses: Bool = false
-    /// Copies of the settings share these two.
+    /// `resets` and `traffic` are references, so all copies of the settings share them.
     public let resets: ResetSwitch = ResetSwitch()
     public let traffic: TrafficMeter = TrafficMeter()
 
@@ -34,13 +34,16 @@ public final class ProbeEnvironment: Sendable {
     let allowsCompression: Bool
     let keepsErrorResponses: Bool
     let resets: ResetSwitch
-    /// Whether a name for `0.0.0.0` or `::` fails. The node's own servers, such as an Alertmanager, may really be on this machine.
+    /// Whether a probe fails if its name resolves to `0.0.0.0` or `::`, which is how DNS filters block a name. False for the servers that
+    /// the node itself uses, such as an Alertmanager, because they may really be on this machine.
     let failsBlockedNames: Bool
     let traffic: TrafficMeter
     let tlsClients: TLSClients
     let background = BackgroundWork()
     let sockets: SocketBudget
 
+    /// Creates an environment with its own resolver, TLS clients and socket budget.
+    ///
     /// - Parameter maximumSockets: the most sockets open at once. A probe that needs a further one has no result.
     public init(_ settings: ProbeSettings, maximumSockets: Int) {
         resolver = Resolver(ResolverSettings(server: settings.nameServer, systemScope: settings.systemScope))

@@ -9,6 +9,8 @@ public import ProbeOptions
 ///         }
 ///     }
 public protocol ProbeKind: Sendable {
+    /// Reads and validates a module's options.
+    ///
     /// - Parameter options: the module's section for this kind, such as `tcp`.
     init(_ options: OptionSection) throws(OptionError)
 
@@ -18,7 +20,7 @@ public protocol ProbeKind: Sendable {
     /// Begins one probe, on the run's thread. It must not block.
     func start(_ run: ProbeRun)
 
-    /// Whether a probe takes a few system calls whatever the target does, so that waking another thread for it would cost as much.
+    /// Whether a probe always takes only a few system calls. Handing such a probe to another thread would cost as much as running it.
     var isLight: Bool { get }
 
     /// Whether each probe opens a TCP connection.

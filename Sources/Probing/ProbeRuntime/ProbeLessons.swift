@@ -1,13 +1,14 @@
-/// What the probes of one target pass on to its next probes. No lesson outlasts failing probes, because the lesson may be their cause.
+/// What a target's probes have learned for its next probes, such as which address works. When probes keep failing, a learned choice is
+/// given up, because it may be the cause of the failures.
 public struct ProbeLessons: Sendable {
     public var compression: CompressionChoice = CompressionChoice()
     /// Set once the target's body has not fitted into the memory for checks: the body's size, and since when it has not been checked.
     public var largeBody: (bytes: Int, since: ContinuousClock.Instant)?
     /// The route that won the last `AddressRace`. The next probe tries it first.
     var lastWinners: [Hop] = []
-    /// Nil while the target has no fallback.
+    /// The state of the target's alternative addresses, and of gzip if probes avoid it; nil while the target has no such alternative.
     var survey: FallbackSurvey?
-    /// What `SocketCloser` has learned about the server; nil until a trial has ended.
+    /// Whether the server's connections can safely end with a reset; nil until `SocketCloser` has tested that.
     var closing: SocketCloser.Lesson?
     /// The names that the latest failed probe has looked up.
     var doubtedNames: [String] = []
@@ -15,9 +16,10 @@ public struct ProbeLessons: Sendable {
 
 /// Decides whether a target is asked for a compressed response.
 ///
-/// Compression can hold back a stream with its headers, and a server's compressor can fail in any way. So each failed request for
-/// compression is followed by plain ones. But a large page on a slow link arrives in time only with compression. So failing probes take
-/// the two ways in turn, and the way that succeeds stays. Only a `Visit` returns a healthy target to compression.
+/// Compression can delay a streamed response, including its headers, and a server's compressor can be broken. So a failed request with
+/// compression is followed by one without. But a large page on a slow link arrives in time only with compression. So failing probes
+/// alternate between the two, and keep the choice that succeeds. A healthy target returns to compression only after a `Visit` has tested
+/// it.
 public struct CompressionChoice: Sendable {
     /// Whether the next probe asks for compression.
     public private(set) var isAllowed: Bool = true

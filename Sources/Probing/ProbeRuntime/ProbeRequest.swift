@@ -15,16 +15,18 @@ public final class ProbeRequest: Sendable {
     let excludesLookup: Bool
     let secrets: [Secret]
     let start: @Sendable (ProbeRun) -> Void
-    /// See `ProbeRun.prepared`.
+    /// The value that `ProbeRun.prepared` caches for all probes of this target, such as its parsed address.
     let prepared = Mutex<AnyObject?>(nil)
     let lessons: Mutex<ProbeLessons> = Mutex(ProbeLessons())
 
-    /// Whether compression may have failed a probe, so that the next one would ask for none.
+    /// Whether the next probe will ask for an uncompressed response, because compression may have caused a failure.
     public var avoidsCompression: Bool { lessons.withLock { !$0.compression.isAllowed } }
 
     /// The names that the latest failed probe has looked up, including those of redirects and proxies.
     public var doubtedNames: [String] { lessons.withLock { $0.doubtedNames } }
 
+    /// Creates a request whose probes each begin with a call of `start`.
+    ///
     /// - Parameters:
     ///   - connectTimeout: the timeout of the first connection, if that has less time than the whole probe.
     ///   - connectAdvice: how to raise `connectTimeout`, for the detail of a probe that exceeds it.

@@ -118,7 +118,8 @@ extension ProbeRun {
         }
     }
 
-    /// The address that a visit wants, or else the one that won last time.
+    /// Chooses the address that this run dials: the one that its `Visit` tests, else the one that worked last time, else the first. Also
+    /// arranges for further runs in case that address fails or is slow.
     private func choose(among addresses: [NetworkAddress], of host: String?) -> NetworkAddress {
         let wanted: [Hop] = (visit?.way.hop.map { [$0] } ?? []) + withLessons { $0.lastWinners }
         let own: Hop = wanted.first { $0.host == host && addresses.contains($0.address) } ?? Hop(host: host, address: addresses[0])

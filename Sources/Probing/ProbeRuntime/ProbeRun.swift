@@ -25,7 +25,7 @@ public final class ProbeRun {
     public var retry: ((TargetProblem) -> Bool)?
     /// Secrets obtained during the run, such as a token. They are masked like the module's secrets.
     public var learnedSecrets: [Secret] = []
-    /// See `ProbeScene`.
+    /// The beginning of an HTTP error response, for the result's `ProbeScene`.
     public var errorResponse: ErrorResponse?
     private var redirectHost: String?
     /// The address that the current request has dialled; nil for a proxy.
@@ -45,14 +45,15 @@ public final class ProbeRun {
     let request: ProbeRequest
     let worker: ProbeWorker
     var completion: ((ProbeResult) -> Void)?
-    /// The `Visit` that this run carries out, until the run finishes. Nil for the ordinary probe that backs up a visit.
+    /// Set while this run tests an address or a compression that ordinary probes avoid. Nil for an ordinary run, including the one that a
+    /// `Visit` starts as its backup.
     var visit: Visit?
-    /// The run's race, from when the run meets a host with several addresses until it finishes.
+    /// The race between a host's addresses in which this run takes part; nil until the run meets such a host, and after it finishes.
     var race: AddressRace?
     var sockets: [ProbeSocket] = []
     var lookup = Lookup()
     private var certificates: ShownCertificates?
-    /// The timeouts count from here.
+    /// The instant from which the timeouts are measured, in nanoseconds.
     var clockStart: Int64
     var connections: Int = 0
     var waitsForShared: Bool = false
@@ -92,13 +93,13 @@ public final class ProbeRun {
     /// If not empty, this name replaces the host in the `Host` header and in the TLS handshake.
     public var hostname: String { request.hostname }
     public var userAgent: String { worker.environment.userAgent }
-    /// `ProbeSettings.followsRedirects`.
+    /// Whether the built-in HTTP probe follows redirects, unless a target's labels say otherwise.
     public var followsRedirects: Bool { worker.environment.followsRedirects }
-    /// `ProbeSettings.allowsCompression`.
+    /// Whether the built-in HTTP probe may ask for gzip.
     public var allowsCompression: Bool { worker.environment.allowsCompression }
     /// Whether this run is a scheduled probe of a listed target, so that another probe follows.
     public var isScheduled: Bool { request.isScheduled }
-    /// `ProbeSettings.keepsErrorResponses`.
+    /// Whether results include the beginning of an HTTP error response.
     public var keepsErrorResponses: Bool { worker.environment.keepsErrorResponses }
     public var isVisit: Bool { visit != nil }
     /// The time left until the timeout.
@@ -106,7 +107,8 @@ public final class ProbeRun {
     public var connectTimeout: Duration { .nanoseconds(request.connectTimeout) }
     var loop: IOLoop { worker.loop }
     var hasConnected: Bool { connections > 0 }
-    /// Only the regular probes of healthy targets are frequent enough to fill a firewall's table.
+    /// Whether the run may close its connections with a TCP reset, which frees their entries in a firewall's connection table sooner. Only
+    /// successful scheduled probes may, because only they are frequent enough to fill that table.
     var mayReset: Bool { outcome == .success && isScheduled && worker.environment.resets.isOn }
 
     /// Caches a value for all probes of a target, such as its parsed address. Each target can cache only one value.
@@ -169,7 +171,7 @@ public final class ProbeRun {
         }
     }
 
-    /// A function for another thread, which runs `body` on this one unless the run has finished.
+    /// Returns a callback that any thread may call. The callback runs `body` on the run's thread, unless the run has finished.
     func continuation<Value: Sendable>(_ body: @escaping (Value) -> Void) -> @Sendable (Value) -> Void {
         continuations.append { if let value = $0 as? Value { body(value) } }
         return { [id, mailbox = worker.mailbox, index = continuations.count - 1] value in
@@ -189,9 +191,13 @@ public final class ProbeRun {
 
     // MARK: Finishing
 
+    /// Finishes the run as a success.
+    ///
     /// - Parameter note: a caveat for the result's detail, such as that a redirect was not followed.
     public func succeed(note: String = "") { finish(.success, note) }
 
+    /// Finishes the run as a failure of the target, unless `retry` begins another attempt.
+    ///
     /// - Parameter detail: the cause in a few words. It is shortened and loses control characters and credentials.
     public func fail(_ problem: TargetProblem, _ detail: String) {
         if let retry = retry.take(), remaining > .zero {
@@ -220,7 +226,8 @@ public final class ProbeRun {
         (sockets, continuations, onTimeout, retry) = ([], [], nil, nil)
         worker.remove(self)
         if case .failure = outcome { for name in lookup.names { worker.environment.resolver.doubt(name) } }
-        // A dead target would otherwise be first in the queue for memory each time, and hold its share until the timeout.
+        // Forget that the target has a large body. Otherwise each probe of a dead target would be first in the queue for body memory, and
+        // would hold that memory until the timeout.
         if case .failure = outcome, !hasMeasuredBody, !isVisit { withLessons { $0.largeBody = nil } }
         if case .failure = outcome, !isVisit { withLessons { ($0.closing, $0.doubtedNames) = (nil, lookup.names) } }
         var result = ProbeResult(
@@ -267,7 +274,7 @@ public final class ProbeRun {
     }
 
     private var timeout: Int64 { hasConnected || lookup.isWaiting ? request.timeout : request.connectTimeout }
-    /// The target is not charged with the thread's delays. When they exceed this, the probe has no result.
+    /// The most by which this thread's own delays can extend the deadline. A probe that times out after longer delays has no result.
     private var toleratedLag: Int64 { timeout / 2 }
     private var deadline: Int64 { clockStart + timeout + min(lag, toleratedLag) }
 

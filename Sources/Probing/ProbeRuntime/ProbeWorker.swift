@@ -8,7 +8,7 @@ public final class ProbeWorker {
     let loop: IOLoop
     let environment: ProbeEnvironment
     let closer: SocketCloser
-    /// The thread's owner sets the mailbox before the first probe.
+    /// How other threads reach this worker. The thread's owner sets it before the first probe, and `shutDown` clears it.
     public var mailbox: Mailbox?
     private(set) var runs: [UInt64: ProbeRun] = [:]
     private var lastRun: UInt64 = 0
@@ -31,6 +31,8 @@ public final class ProbeWorker {
         return thread
     }
 
+    /// Starts a probe on this worker's thread.
+    ///
     /// - Parameters:
     ///   - submittedAt: when another thread submitted the request. A request that has waited too long is shed, so that
     ///     the thread catches up.

@@ -4,17 +4,18 @@ import RaftCore
 /// Decides when a target's expiring certificate is gone. Servers behind one address may show it and its successor in turn, so one probe
 /// without it proves little.
 struct CertificateMemory: Sendable {
-    /// The latest certificates that were expiring, until they are gone.
+    /// The expiring certificates that the target showed most recently; nil once they count as replaced.
     private var expiring: ShownCertificates?
     /// The earliest expiry of the latest certificates that were not expiring.
     private var healthyExpiry: Int64?
     /// The time of the last probe that saw an expiring certificate, or else of the first probe. `probesWithout` counts the probes since.
     private var since: MonotonicInstant?
     private var probesWithout: Int = 0
-    /// Whether the expiring certificate was seen after one that lasts longer. That means that servers alternate, as no
-    /// plain renewal does so.
+    /// Whether several servers show different certificates in turn. This is assumed when an expiring certificate appears after a
+    /// longer-lived one, which a normal renewal never causes.
     private var takesTurns: Bool = false
-    /// False while a new prober has seen too few certificates to contradict the others.
+    /// Whether this prober has seen enough to vote for clearing the warning. A prober that has just started may not yet have met the server
+    /// whose expiring certificate the other probers report.
     private(set) var isSure: Bool = false
 
     private static let afterRenewal: (probes: Int, time: Duration) = (10, .seconds(60))

@@ -9,13 +9,14 @@ struct ProbeRhythm: Sendable {
     let interval: Int64
     let timeout: Int64
     let confirmation: Int64
-    /// The time within which a target without a result is probed. Shorter than a long interval.
+    /// The period within which a target is probed if it has no result, as after a start. It can be much shorter than `interval`.
     private let catchUp: Int64
     /// The offsets of this prober's probe in `interval` and in `catchUp`, by the wall clock.
     private let slot: Int64
     private let catchUpSlot: Int64
 
-    /// Catching up adds at most 200 probes a second, because a long interval may have been chosen to save CPU.
+    /// The time allowed per target when targets with a long interval are probed ahead of schedule. It limits these extra probes to 200 a
+    /// second, because the user may have chosen the long interval to save CPU.
     private static let catchUpSpacing: Int64 = 5_000_000
 
     /// Returns one rhythm for each target, in the order of `timings`.
@@ -50,7 +51,7 @@ struct ProbeRhythm: Sendable {
         }
     }
 
-    /// Whether more than one confirmation fits between two regular probes.
+    /// Whether the interval counts as long: more than twice the delay before a probe that confirms a result.
     var isLong: Bool { interval / 2 > confirmation }
 
     /// One interval after `instant`, plus a margin, because the first of two probes may reach the target late.

@@ -2,10 +2,11 @@ import ClusterHealth
 import RaftCore
 
 extension Prober {
-    /// What a probe shortly before a page asks the name servers. Only one of those probes makes the costly whole search.
+    /// The DNS lookup that a probe makes when its target is about to page. `knownRecords` asks only for records that the name has or
+    /// recently had. `wholeSearch` tries all search domains and both address families, which is costly, so only one probe does it.
     public enum FreshLookup: Sendable { case knownRecords, wholeSearch }
 
-    /// What the schedule holds of one target.
+    /// The scheduling state of one target.
     struct Probed: Sendable {
         var rhythm: ProbeRhythm
         var history = TargetHistory()
@@ -16,7 +17,7 @@ extension Prober {
         var began: MonotonicInstant
         /// When the target last responded, or when its first probe began if it has not responded yet.
         var silentSince: MonotonicInstant
-        /// When the last disturbance (see `Prober`) that affected this target ended.
+        /// When the last disturbance that affected this target ended, such as a pause of the process. `Prober` lists the disturbances.
         var anewSince: MonotonicInstant
         /// Whether the target has not been probed since `anewSince`, so that `history` is void.
         var isOwed: Bool
@@ -35,11 +36,11 @@ extension Prober {
         var recheckAt: MonotonicInstant?
         /// Whether the next probe, or the one in flight, is sent only because of `recheckAt`.
         var isRecheck: Bool = false
-        /// When the view last announced the target's page; `.never` before that.
+        /// When the view last announced that the target is about to page; `.never` if it has not.
         var announcedAt: MonotonicInstant = .never
-        /// Whether the whole search for that page is still to come.
+        /// Whether the announced page still needs its one lookup through all search domains (`FreshLookup.wholeSearch`).
         var owesSearch: Bool = false
-        /// Whether its machine answered the last probe in any way; nil before the first result.
+        /// Whether the target's machine responded to the last probe, even with an error; nil before the first result.
         var isSeen: Bool?
         var failedSlowly = false
         /// Whether a pause of this process has been blamed for a probe since the target's last timely success. If another probe takes too
@@ -53,14 +54,16 @@ extension Prober {
         /// When the target's last maintenance ended.
         var releasedAt: MonotonicInstant?
 
-        /// A probe that begins so long after the announcement is surely confirmed before the page.
+        /// A probe that begins within this time after `announcedAt` leaves enough time to confirm its result before the target pages.
         private static let lastChanceNanoseconds: Int64 = 7_500_000_000
-        /// A probe that begins later than this after the announcement cannot prevent the page.
+        /// A probe that begins more than this time after `announcedAt` is too late to prevent the page.
         private static let windowNanoseconds: Int64 = 11_000_000_000
 
-        /// Whether it was failing in a maintenance that has ended, and no probe has begun since.
+        /// Whether the target was failing during a maintenance that has ended, and no probe has begun since.
         var hasStaleFailure: Bool { history.stage != .reached && releasedAt.map { began < $0 } == true }
 
+        /// Records the start of a probe.
+        ///
         /// - Returns: the lookup that this probe needs, if the target is about to page.
         mutating func begin(at now: MonotonicInstant) -> FreshLookup? {
             began = now
@@ -70,7 +73,10 @@ extension Prober {
             return history.hasFailedLast && announcedAt != .never ? takeLookup(at: now) : nil
         }
 
-        /// The whole search goes to the last probe that is surely in time. So the probes' slots spread the searches of many targets.
+        /// Chooses the DNS lookup for a probe that begins after the target's page was announced; nil if the probe needs no extra lookup.
+        ///
+        /// The costly search through all domains is left to the last probe that is sure to be in time to prevent the page. Targets are
+        /// probed at different times, so this spreads out the searches when many targets fail together.
         private mutating func takeLookup(at now: MonotonicInstant) -> FreshLookup? {
             let elapsed: Int64 = now.nanoseconds - announcedAt.nanoseconds
             guard elapsed < Self.windowNanoseconds || owesSearch else { return nil }
@@ -79,7 +85,7 @@ extension Prober {
             return .wholeSearch
         }
 
-        /// Prepares for the target's page. At a long interval, that takes an extra probe.
+        /// Plans fresh DNS lookups for a target that is about to page. A target with a long interval also gets an extra probe.
         ///
         /// - Parameter count: how many targets need such an extra probe.
         mutating func planRecheck(among count: Int, wallOffset: Int64, at now: MonotonicInstant) {
@@ -120,7 +126,8 @@ extension Prober {
             return min(recheck, awaited)
         }
 
-        /// A target whose failures are excused again and again has no data, and must not stay up.
+        /// Records a failure that does not count, because the prober itself was disturbed. If that happens repeatedly, the target is marked
+        /// as having no result. Otherwise a dead target could stay up.
         mutating func excuseFailure(at now: MonotonicInstant) {
             if wasExcused { noResultSince = noResultSince ?? now }
             wasExcused = true

@@ -53,7 +53,8 @@ extension Prober {
         }
     }
 
-    /// All that one probe can change in the report, apart from times. The problem is nil while the report has no results.
+    /// The parts of the report that a probe of this target can change, apart from times. Callers compare the value before and after a probe
+    /// to detect a change. The stage and the problem are nil while the report has no results.
     func statement(at position: Int) -> (isFit: Bool, TargetException.Stage?, TargetProblem?) {
         isReady ? (isFit, stage(at: position), targets[position].history.problem) : (false, nil, nil)
     }

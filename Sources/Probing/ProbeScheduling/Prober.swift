@@ -25,7 +25,7 @@ public struct Prober: Sendable {
     public private(set) var revision: UInt64 = 0
     /// Probes that began late by more than an eighth of the interval.
     public private(set) var lateProbes: UInt64 = 0
-    /// How often overdue probes were dropped, because the prober had no time or no room for them.
+    /// How often overdue probes were dropped, because the prober fell behind or had too many probes in flight.
     public private(set) var overruns: UInt64 = 0
     /// The targets of the latest `takeDue` whose names must be looked up afresh, because they are about to page.
     public private(set) var freshLookups: [(target: TargetID, lookup: FreshLookup)] = []
@@ -50,16 +50,16 @@ public struct Prober: Sendable {
     private var owed = 0
     /// When the prober stops waiting for the targets that `owed` counts; nil once it has stopped.
     private var readyBy: MonotonicInstant?
-    /// One entry for the targets that all voters probe, then one for each part of the `ProberShare`.
+    /// How many targets respond, per prober set: first for the targets that all voters probe, then for each part of the `ProberShare`.
     private var sights: [Sight] = []
-    /// The indices of the `sights` with the most probers. Only these show whether this machine's network works.
+    /// The indices in `sights` of the largest prober sets. Only their targets show whether this machine's network works.
     private var widest: [Int] = []
-    /// Whether the last disturbance was only a time in which almost no target was reached. The report then still has results.
+    /// Whether the prober is probing targets again because it was cut off from them. Its report still has results meanwhile.
     private var isRecovering = false
     private(set) var lastShortage: MonotonicInstant?
     private(set) var overload: OverloadWatch
 
-    /// Allows a probe of every target at once, because one that times out is nearly always in flight if its timeout exceeds its interval.
+    /// The default limit lets all targets be probed at once. A dead target whose timeout exceeds its interval is nearly always in flight.
     public static let standardMaximumAtOnce = TargetList.maximumTargets
     /// The most probes that begin together. The host handles events before it begins more.
     public static let maximumPerTurn = 256
@@ -252,7 +252,7 @@ public struct Prober: Sendable {
     ) {
         if isShortage || isOverload { overload.noteSign(at: now) }
         guard let position = endProbe(of: target) else { return }
-        // After a recheck, the failure stands. Otherwise the target would have no data, and its page would wait.
+        // If an extra probe before a page has no result, keep the earlier failure. A target without data would have its page delayed.
         guard !targets[position].isRecheck || targets[position].isOwed else { return schedule(position, at: now) }
         if isShortage { lastShortage = now }
         qualities[position].recordWithoutResult(isRegular: !targets[position].confirms)
@@ -312,7 +312,7 @@ public struct Prober: Sendable {
         return now.nanoseconds - first.nanoseconds > interval / 2
     }
 
-    /// - Parameter sight: the index of the `Sight` whose targets must be probed anew; nil for all targets.
+    /// Marks results as outdated, so that the targets must be probed again. `sight` limits this to one prober set; nil means all targets.
     private mutating func beginAnew(in sight: Int? = nil, at now: MonotonicInstant) {
         if isReady { revision += 1 }
         isRecovering = false
@@ -328,7 +328,7 @@ public struct Prober: Sendable {
         }
     }
 
-    /// - Parameter sets: the position in `sights` of each target.
+    /// Recounts the responding targets of each prober set. `sets` gives each target's index in `sights`.
     private mutating func countSights(_ sets: [Int], _ share: ProberShare, at now: MonotonicInstant) {
         sights = [Sight(of: nil, after: sights)] + share.parts.map { Sight(of: $0.set, after: sights) }
         for (position, sight) in sets.enumerated() {
@@ -340,7 +340,7 @@ public struct Prober: Sendable {
         for sight in sights.indices { updateSight(sight, at: now) }
     }
 
-    /// A prober that reached almost no targets has wrongly called them lost. When it reaches them again, it discards those results.
+    /// Discards the results of a prober set when this prober is no longer cut off from its targets, because it wrongly called them lost.
     private mutating func updateSight(_ sight: Int, at now: MonotonicInstant) {
         guard sights[sight].update() else { return }
         let wasReady = isReady
@@ -362,7 +362,8 @@ public struct Prober: Sendable {
         } else if lacksResult || target.hasStaleFailure, target.rhythm.isLong {
             due = target.rhythm.soon(after: confirmation, wallOffset: wallOffset)
         } else {
-            // A target that refused an early probe and took a later one skips a slot. Otherwise each probe in its slot would be early.
+            // If a probe was postponed because of a possible rate limit and then succeeded, skip a slot. The next slot is less than an
+            // interval away, so the rate limit would refuse that probe again.
             let skips = target.isPutOff && target.succeeded == target.began
             due = target.rhythm.next(
                 after: target.regular.moved(byNanoseconds: skips ? target.rhythm.interval : 0), now: now, wallOffset: wallOffset)
@@ -372,7 +373,7 @@ public struct Prober: Sendable {
         queue.add(position, at: hastened(max(due, earliest, confirmation), of: position, at: now))
     }
 
-    /// - Returns: `due`, or an earlier time if the view has requested a probe.
+    /// Returns when to probe the target: at `due`, or earlier if the view has requested a probe.
     private mutating func hastened(_ due: MonotonicInstant, of position: Int, at now: MonotonicInstant) -> MonotonicInstant {
         guard targets[position].rhythm.isLong, targets[position].history.isSettled else { return due }
         guard requests.isOpen(for: ids[position]) else { return targets[position].hasten(due, awaited: .never, at: now) }

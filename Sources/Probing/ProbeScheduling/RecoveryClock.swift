@@ -1,15 +1,18 @@
 import RaftCore
 
-/// Measures the time by which the prober's own caution would lengthen the outage of an unsteady target.
+/// Measures when a flapping target really recovered, so that the extra confirmations do not lengthen its recorded outage.
 ///
-/// A steady target is lost after two failures in a row, and back after two successes. An unsteady target needs more of both. So its outage
-/// ends at the second success of an unbroken run, plus the time by which the extra failures delayed the outage's start.
+/// A steady target is lost after two failures in a row, and back after two successes. A flapping target needs more of both. Its recovery is
+/// therefore dated back to the second success in a row. The extra failures have also delayed the outage's start, so the same delay is added
+/// to the outage's end.
 struct RecoveryClock: Sendable {
     private var hasSucceededLast: Bool?
     /// When the current run of successes or failures had its second probe.
     private var repeatedAt: MonotonicInstant?
     private var delayNanoseconds: Int64 = 0
 
+    /// Records the outcome of a probe.
+    ///
     /// - Parameter wasLost: whether the target was lost before this probe.
     mutating func record(isSuccess: Bool, wasLost: Bool, at now: MonotonicInstant) {
         (repeatedAt, hasSucceededLast) = (isSuccess == hasSucceededLast ? repeatedAt ?? now : nil, isSuccess)

@@ -22,7 +22,8 @@ struct RequestedProbes: Sendable {
         items.compactMap { item in item.answered.map { WantedProbe(target: item.request.target, askedAt: $0) } }
     }
 
-    /// Replaces the requests. A target that is asked for again keeps its answer, because another page may wait for the earlier request.
+    /// Replaces the requests. A target that is requested again keeps its earlier answer, because another target's page may still be waiting
+    /// for that answer.
     mutating func replace(with requests: [WantedProbe]) {
         items = requests.map { request in
             var item: Item = index(of: request.target).map { items[$0] } ?? Item(request: request)

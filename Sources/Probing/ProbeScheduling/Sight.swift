@@ -16,7 +16,7 @@ struct Sight: Sendable {
     /// With fewer targets than this, a prober stays ready even if it reaches none of them.
     private static let fewTargets: Int = 10
 
-    /// Creates a count that has no targets yet.
+    /// Creates the counters for a prober set, with no targets yet.
     ///
     /// - Parameter former: the sights of the previous list. The one for the same set passes on `isBlind` and `isolatedUntil`.
     init(of set: ProberSet?, after former: [Sight]) {
@@ -27,9 +27,12 @@ struct Sight: Sendable {
 
     var isIsolated: Bool { ProberReach.isIsolated(reached: seen, missed: withResult - seen) }
 
-    /// Ranks the sets by their number of probers, because the targets of a larger set are less likely to be on a private network.
+    /// The number of probers in the set: `.max` if all voters probe, and 0 if the set has no targets. Sets are ranked by this number,
+    /// because the targets of a larger set are less likely to be on a private network.
     var width: Int { count == 0 ? 0 : set?.voters.count ?? .max }
 
+    /// Counts one more target in this set.
+    ///
     /// - Parameter isSeen: whether the added target responded to its last probe; nil if it has no result.
     mutating func add(isSeen: Bool?) {
         count += 1
@@ -41,6 +44,8 @@ struct Sight: Sendable {
         seen += (isSeen ? 1 : 0) - (former == true ? 1 : 0)
     }
 
+    /// Recomputes `isBlind`, which means that fewer than a tenth of the probed targets respond.
+    ///
     /// - Returns: whether `isBlind` has just turned false, so that the prober no longer counts as cut off from these targets.
     mutating func update() -> Bool {
         let wasBlind: Bool = isBlind

@@ -2,31 +2,36 @@ import ClusterHealth
 
 /// Turns the outcomes of one target's probes into a lasting state, as one prober sees it.
 ///
-/// - A target is lost after two failures in a row, and back after two successes in a row.
-/// - A target that is lost again soon after it came back is unsteady. Each return makes the next change harder, up to 8 failures and 16
-///   successes in a row. So a target with packet loss settles in one state, which depends on the loss rate.
-/// - A target is always lost after two refused connections in a row, because packet loss causes no refusals.
-/// - Earlier returns are forgotten after 64 successes in a row. They are also forgotten in maintenance, where one
-///   success brings a target back.
-/// - After a lost target's success, the next probe comes early, and a rate limit may refuse it. So that probe's failure only ends the early
-///   probes, and one success still counts. Status 429 or 503 and a refused connection are not packet loss, so after these each success
-///   counts as 8. Any other failure may be chance, so the early probes get a second try.
-/// - If the first success is an extra probe that the view has requested, 6 in a row are needed. A target that keeps crashing could pass two
-///   by luck, and would then count as up for a whole interval. The page waits for this run as it does for an unsteady target's.
+/// A target is lost after two failures in a row, and back after two successes in a row. There are three exceptions.
+///
+/// **Flapping.** Each recovery makes the next change harder, up to 8 failures and 16 successes in a row. So a target with packet loss
+/// settles in one state, which depends on the loss rate. Two refused connections in a row still make a target lost, because packet loss
+/// causes no refusals. Earlier recoveries are forgotten after 64 successes in a row. They are also forgotten in maintenance, where one
+/// success brings a target back.
+///
+/// **Rate limits.** When a lost target succeeds, the next probe is sent early to confirm the recovery. A rate limit may reject that early
+/// probe. So its failure does not cancel the recovery: at least one success still counts, and the probes return to the normal interval.
+/// Status 429 or 503 or a refused connection cannot be packet loss, so each later success then counts as 8. Any other failure may have been
+/// chance, so early probes are tried once more.
+///
+/// **Extra probes.** If the first success comes from an extra probe that the view has requested, 6 successes in a row are needed. A target
+/// that keeps crashing could pass two probes by luck, and would then count as up for a whole interval. The target's page waits for these
+/// probes, as it does for a flapping target.
 struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
     /// The problem of the last probe that failed.
     private(set) var problem = TargetProblem.silent
     private(set) var hasFailedLast = false
-    /// Equal outcomes at the end, at most 255.
+    /// The length of the current run of successes or of failures, at most 255.
     private var run: UInt8 = 0
-    /// How often the target came back and was not steady afterwards.
+    /// How often the target has recovered after being lost. The higher the count, the more probes a change of state needs.
     private var returns: UInt8 = 0
-    /// How much each success adds to `run` after an early probe has failed. Nil again once the target is back or fails again.
+    /// How much each success adds to `run` while a rate limit is suspected. It is set when a lost target succeeds and then fails the early
+    /// probe that should confirm the recovery. It is reset when the target is back or fails again, or early probes resume.
     private var limitedWeight: UInt8?
-    /// Whether the early probes have had their second try since the last regular failure.
+    /// Whether the prober has already made its second attempt to confirm a recovery with early probes. A regular failure resets this.
     private var hasRetried: Bool = false
-    /// Whether the current run of successes began with an extra probe.
+    /// Whether the current run of successes began with a probe that the view requested outside the regular schedule.
     private var mayBeLuck: Bool = false
 
     enum Stage: UInt8, Sendable {
@@ -38,12 +43,12 @@ struct TargetHistory: Equatable, Sendable {
     /// After this many successes in a row, `returns` is reset.
     static let forgetfulRun: UInt8 = 64
 
-    /// Failures in a row that lose the target.
+    /// How many failures in a row make the target lost.
     private var failuresNeeded: UInt8 { returns < 2 ? 2 : returns == 2 ? 4 : 8 }
-    /// Answers in a row that bring it back.
+    /// How many successes in a row bring a lost target back.
     private var answersNeeded: UInt8 { returns == 0 ? (mayBeLuck ? 6 : 2) : returns == 1 ? 8 : 16 }
 
-    /// Whether the last outcome speaks against the stage, so that the next probe should not wait for long.
+    /// Whether the target may be changing between reached and lost, so that the next probe should come early to confirm the change.
     var isUndecided: Bool {
         switch stage {
         case .unprobed, .reached: false
@@ -52,7 +57,7 @@ struct TargetHistory: Equatable, Sendable {
         }
     }
 
-    /// Whether the last outcome agrees with the stage. If it does not, no extra probe may come before the scheduled one.
+    /// Whether the target is reached, or is lost and has failed its last probe. Only then may an extra probe precede the scheduled one.
     var isSettled: Bool { stage == .reached || stage == .lost && hasFailedLast }
 
     /// Whether the next probe must come a whole interval after the last success, so that no rate limit can be the cause of its failure.

@@ -11,7 +11,8 @@ struct TargetQuality: Sendable {
     private var settled: WarningOpinion = WarningOpinion()
     /// A bit for each of the last regular probes, the newest lowest: whether the target failed it.
     private var failures: UInt64 = 0
-    /// Like `failures`, but including excused failures. These are no evidence, but they must not split one outage into two runs.
+    /// The same bits as `failures`, plus the excused failures, such as those in maintenance. An excused failure does not count against the
+    /// target. But if it looked like a success, one outage would be counted as two runs of failures.
     private var misses: UInt64 = 0
     /// How many of the latest bits of `failures` may count towards clearing the warning. An excused failure resets the count.
     private var counted: Int = 0
@@ -22,10 +23,12 @@ struct TargetQuality: Sendable {
     private static let window: UInt64 = 1 << UInt64(RecentProbes.maximumCount) - 1
     /// The separate runs of failures that `unreliable` needs. A restart of the target causes only one or two.
     private static let fewestRuns: Int = 3
-    /// `slow` clears with at most this many slow probes, but is raised only when more than half are slow, and so the median is. The gap
-    /// keeps a target near the limit from flapping.
+    /// The `slow` warning clears when at most this many recent probes are slow. It is raised only when more than half are slow. The gap
+    /// between the two limits keeps the warning from flapping.
     private static let mostSlowWhenClear: Int = 3
 
+    /// Updates the opinion on the warnings with the result of one probe.
+    ///
     /// - Parameters:
     ///   - isExcused: maintenance or the prober's own network may be the cause of a failure.
     ///   - isLost: whether `TargetHistory` considers the target lost after this probe.
@@ -55,7 +58,9 @@ struct TargetQuality: Sendable {
         judgeFailures()
     }
 
-    /// - Parameter stage: as in the report; nil for a target that is reached.
+    /// Returns which of the target's warnings this prober would raise, and which it would clear.
+    ///
+    /// - Parameter stage: the target's stage in the report; nil for a target that is reached.
     func opinion(stage: TargetException.Stage?, at now: MonotonicInstant) -> WarningOpinion {
         var opinion: WarningOpinion = settled
         var isPartial: Bool = false

@@ -68,6 +68,8 @@ public final class ProbeLoop: Sendable {
         var connectionsPerSecond: Double = 0
     }
 
+    /// Creates a loop that probes nothing until `start` and `watch` are called.
+    ///
     /// - Parameters:
     ///   - report: gets the newest report on the thread of the probes: when it has changed, at most ten times a second, and at least once a
     ///     second. It must not block, and must not call `stop`.

@@ -55,13 +55,17 @@ public struct ProbeMeasurements: Sendable {
     /// - Complexity: O(log n)
     public func result(of target: TargetID) -> ProbeResult? { ids.position(of: target).flatMap { entries[$0].latest?.result } }
 
+    /// The target's recent probes; empty for a target that is not on the list.
+    ///
     /// - Complexity: O(log n)
     public func recent(of target: TargetID) -> RecentProbes { ids.position(of: target).map { entries[$0].recent } ?? RecentProbes() }
 
+    /// The target's latest failed probe; nil if none has failed.
+    ///
     /// - Complexity: O(log n)
     public func lastFailure(of target: TargetID) -> Failure? { ids.position(of: target).flatMap { entries[$0].lastFailure } }
 
-    /// Nil for a target without a fallback.
+    /// The state of the target's alternative addresses and of gzip; nil for a target without such a fallback.
     /// - Complexity: O(log n)
     public func survey(of target: TargetID) -> FallbackSurvey? { ids.position(of: target).flatMap { entries[$0].conclusive?.survey } }
 
@@ -95,7 +99,7 @@ public struct ProbeMeasurements: Sendable {
         forEachEntry(of: rows) { row, entry in if let expiry = entries[entry].certificate?.shown.earliest.expiry { body(row, expiry) } }
     }
 
-    /// Both tables ascend by ID, so one walk finds the positions of each target in both.
+    /// Calls `body` with each target's index in `rows` and its index in `entries`. Both ascend by ID, so one pass is enough.
     private func forEachEntry(of rows: [TargetRow], _ body: (Int, Int) -> Void) {
         var entry: Int = 0
         for row in rows.indices {
@@ -115,7 +119,9 @@ public struct ProbeMeasurements: Sendable {
         ids = wanted
     }
 
-    /// - Returns: whether the probe has a result with another cause than the result before. A target begins as healthy.
+    /// Stores a target's latest probe.
+    ///
+    /// - Returns: whether the target has begun to fail, fails for a different cause, or has recovered. A new target counts as healthy.
     @discardableResult
     mutating func record(_ latest: Latest, recent: RecentProbes, of target: TargetID) -> Bool {
         guard let position = ids.position(of: target) else { return false }
@@ -133,7 +139,7 @@ public struct ProbeMeasurements: Sendable {
         return hasChanged
     }
 
-    /// Takes certificates that the latest probe has not seen, although the target still shows them.
+    /// Adds certificates that the latest probe has not seen, but that other servers of the target still show.
     mutating func add(_ others: ShownCertificates, to target: TargetID) {
         guard let position = ids.position(of: target), let known = entries[position].certificate else { return }
         entries[position].certificate = (known.shown.joined(with: others), known.shownAt)
@@ -141,6 +147,6 @@ public struct ProbeMeasurements: Sendable {
 }
 
 extension TargetTiming {
-    /// A result is stale once the next probe is overdue by an interval.
+    /// How long a result stays fresh: until the next probe's result is overdue by an interval.
     public var freshness: Duration { interval + interval + timeout }
 }

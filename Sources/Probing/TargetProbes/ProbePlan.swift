@@ -15,7 +15,8 @@ struct ProbePlan {
             timing = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: defaults)
             isLight = module.kind.isLight
             usesTCP = module.kind.usesTCP
-            // No flag is named after this timeout, so people raise --watch.timeout in vain. An imported target cannot have the label.
+            // When a connection times out, the detail names the label that raises the limit. No flag is named after the connect timeout, so
+            // people would raise --watch.timeout in vain. An imported target gets no such advice, because it cannot have the label.
             let lacksLabel: Bool = target.builtInModule != nil && target.timeoutMilliseconds == 0 && target.source.isEmpty
             request = ProbeRequest(
                 address: target.address, hostname: target.hostname, timeout: timing.timeout, connectTimeout: timing.connectTimeout,
@@ -38,7 +39,7 @@ extension OneOffProbes {
         let request: ProbeRequest = ProbePlan(target, modules: &checked, defaults: defaults, isScheduled: false).request
         let result: ProbeResult = await run(request)
         guard let problem = result.problem, request.avoidsCompression else { return result }
-        // The nodes would judge the target by a second probe without compression.
+        // Probe again without compression, because the nodes' scheduled probes would do so before judging the target.
         let second: ProbeResult = await run(request)
         // If both probes fail, the second could hide a TLS error or an error response. So it counts only if the first
         // points to compression.

@@ -28,7 +28,7 @@ final class ProbeScheduler {
     private var startSpacing = ProbeScheduler.shortSpacing
 
     private static let shortSpacing = 10 * MonotonicClock.millisecond
-    /// The spacing if no interval is below the default. Fewer wake-ups save CPU, and the delay does not matter then.
+    /// The `startSpacing` if no target's interval is below the default. Fewer wake-ups save CPU, and the delay does not matter then.
     private static let longSpacing = 25 * MonotonicClock.millisecond
     private static let reportSpacing = 100 * MonotonicClock.millisecond
     private static let reportInterval = MonotonicClock.second
@@ -129,7 +129,7 @@ final class ProbeScheduler {
         prober.endedWithoutResult(target, isShortage: isShortage, isOverload: obstacle == .overloaded, at: now)
     }
 
-    /// - Returns: the number of probes started.
+    /// Starts the probes that are due, and returns their number.
     private func startDue() -> Int {
         lastStart = loop.now
         let due = prober.takeDue(at: now, wall: wall).compactMap { id in ids.position(of: id).map { (target: id, plan: plans[$0]) } }

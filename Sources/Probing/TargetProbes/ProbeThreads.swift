@@ -43,6 +43,8 @@ final class ProbeThreads {
         }
     }
 
+    /// Creates the worker for the scheduler's own loop. Other threads start when they get work.
+    ///
     /// - Parameter wake: makes the scheduler tick, from any thread.
     init(_ loop: IOLoop, _ environment: ProbeEnvironment, wake: @escaping @Sendable () -> Void) {
         local = ProbeWorker(loop, environment)
@@ -77,6 +79,8 @@ final class ProbeThreads {
     /// Takes the waiting results. New results do not wake the scheduler until it calls `sleep`.
     func takeEnded() -> [Ended] { outbox.state.withLock { exchange(&$0, with: ([], .min)).ended } }
 
+    /// Records when the scheduler will tick next, so that a new result wakes it only if that tick is far off.
+    ///
     /// - Returns: when the scheduler must tick: at `wanted`, or by `soon` if results have arrived meanwhile.
     func sleep(until wanted: Int64, soon: Int64) -> Int64 {
         outbox.state.withLock { state in

@@ -2,23 +2,28 @@ public import ClusterHealth
 import NameResolution
 public import RaftCore
 
-/// What one prober knows of each *way* to reach a target: an address, or a request for gzip. The survey chooses the next `Visit`, which
-/// probes a way that the ordinary probes avoid, and says whether the target needs a fallback.
+/// Finds out whether a target is up only thanks to a fallback, because one of its addresses or its gzip compression is broken.
+///
+/// Ordinary probes keep to what works, so they would not notice. The survey tracks each `Way` to reach the target: an address, or a request
+/// for gzip. At most about once a minute, it chooses an unused `Way` for a probe to try first. Such a probe is a `Visit`.
 public struct FallbackSurvey: Sendable {
-    /// The ways, in the order of their next visits. A host that has recently had only one address has no entry.
+    /// One entry for each address, and one for gzip if probes avoid it, in the order in which they will be tested. A host that has recently
+    /// had only one address has no entry.
     public private(set) var entries: [Entry] = []
-    /// The ways that have begun to fail while the target was up, or have recovered, for the event record.
+    /// The changes for the event record: an address or gzip has begun to fail while the target was up, or has recovered.
     public internal(set) var changes: [(way: Way, result: ProbeResult)] = []
     /// The name of the target's own host, and what the other targets show about IPv6. Each lookup sets them.
     var context: (name: String, ipv6: IPv6Watch)?
     private let began: MonotonicInstant
     private var nextVisit: MonotonicInstant
-    /// Whether the last probe was an ordinary success, which alone may be followed by a visit. So visits delay no confirmation, and a
-    /// target with a long interval still gets probes that count for `slow` and `unreliable`.
+    /// Whether the next probe may test an unused address or gzip. That is allowed only after an ordinary probe has succeeded. So a test
+    /// never delays the confirmation of a failure, and a target with a long interval still gets the ordinary probes that count for the
+    /// warnings `slow` and `unreliable`.
     private var mayVisit: Bool = false
-    /// Whether a way has raised the warning on this prober. From then on, addresses that it has never seen working are not suspected.
+    /// Whether an entry has raised the fallback warning on this prober. The warning's cause is then known, so addresses that this prober
+    /// has never seen working no longer keep the warning from clearing.
     private var hasSeenCause: Bool = false
-    /// The way that the last visit has not found in DNS. The next probe looks for it again.
+    /// The address that the last `Visit` could not test, because the DNS response lacked it. The next probe tries it again.
     private var missed: Way?
     private var missesInARow: Int = 0
 
@@ -33,13 +38,13 @@ public struct FallbackSurvey: Sendable {
 
     public struct Entry: Sendable {
         public let way: Way
-        /// When the last probe of this way ended; nil before the first.
+        /// When the last probe of this address, or with gzip, ended; nil before the first.
         public fileprivate(set) var ended: MonotonicInstant?
         public fileprivate(set) var problem: TargetProblem?
         public fileprivate(set) var certificates: ShownCertificates?
-        /// Whether the way fails because this prober has no IPv6, or has lost it.
+        /// Whether the address fails because this prober has no IPv6, or has lost it.
         public fileprivate(set) var isOutOfReach: Bool = false
-        /// Whether this way may be the cause of a warning from before this prober's start.
+        /// Whether this entry may be the cause of a warning that was raised before this prober started.
         fileprivate let isInherited: Bool
         /// When DNS last gave the address.
         fileprivate var givenAt: MonotonicInstant
@@ -47,25 +52,27 @@ public struct FallbackSurvey: Sendable {
         fileprivate var isPresent: Bool = true
         fileprivate var workedAt: MonotonicInstant?
         fileprivate var failingSince: MonotonicInstant?
-        /// Whether the way's last result is a failure that the target's users would see too.
+        /// Whether the entry's last result is a failure that the target's users would see too.
         fileprivate var isSuspect: Bool = false
         fileprivate var failedVisits: UInt8 = 0
         fileprivate var isInRecord: Bool = false
 
-        /// Whether this way raises the fallback warning.
+        /// Whether this address, or gzip, has failed often enough to raise the fallback warning.
         public var isFailing: Bool { failedVisits >= FallbackSurvey.visitsToWarn }
     }
 
-    /// The time between visits. It is a little under a minute, so that the probe which is due after a minute is never too early.
+    /// The time between two tests of unused addresses or gzip. It is a little under a minute, so that a probe which is due after exactly a
+    /// minute is never too early to make the test.
     private static let spacing: Duration = .seconds(57)
-    /// The failed visits that raise the warning. They span two minutes, which is longer than a server's restart.
+    /// How many failed tests of one entry raise the fallback warning. They span two minutes, which is longer than a server's restart.
     private static let visitsToWarn: UInt8 = 3
     private static let memory: Duration = .seconds(86_400)
     private static let absence: Duration = .seconds(3_600)
     /// How long an address is remembered after DNS last gave it, because DNS may give only a part of a pool at a time. The time is a little
     /// under a quarter of an hour, so that a warning ends within that.
     private static let addressMemory: Duration = .seconds(885)
-    /// How many absent addresses are remembered, besides suspect ones. This bounds a pool that changes with each DNS response.
+    /// How many addresses are remembered after DNS stops giving them, not counting those marked `isSuspect`. The limit matters for a pool
+    /// whose addresses change with each DNS response.
     private static let maximumAbsent: Int = 64
     private static let maximumMisses: Int = 3
 
@@ -76,10 +83,10 @@ public struct FallbackSurvey: Sendable {
         entries.reduce(nil) { all, entry in all?.joined(with: entry.certificates) ?? entry.certificates }
     }
 
-    /// False while a way that this prober has not tried yet may be the cause of a warning.
+    /// Whether this prober has tried every entry that could have caused a warning before the prober started.
     public var isComplete: Bool { !entries.contains { $0.isInherited && $0.ended == nil } }
 
-    /// Whether a way keeps failing, so that the target depends on a fallback; nil when this prober cannot tell yet.
+    /// Whether an address or gzip keeps failing, so that the target depends on a fallback; nil when this prober cannot tell yet.
     public var needsFallback: Bool? {
         if entries.contains(where: \.isFailing) { return true }
         return isComplete && !entries.contains { $0.isSuspect || mayHaveWorked($0) } ? false : nil
@@ -103,14 +110,17 @@ public struct FallbackSurvey: Sendable {
         entries += fresh.map { Entry(way: .address(Hop(host: host, address: $0)), isInherited: isInherited, givenAt: now) }
     }
 
-    /// The way with which the next probe begins, if a visit is due. A suspect goes first, so that many addresses do not delay its warning.
+    /// Returns the unused address, or gzip, that the next probe should test; nil if no test is due. An entry that has begun to fail goes
+    /// first, so that its warning does not wait until all other addresses have been tested.
+    ///
+    /// - Parameter winners: the addresses that the ordinary probes use, which need no test.
     mutating func takeVisit(besides winners: [Hop], at now: MonotonicInstant) -> Way? {
         guard mayVisit else { return nil }
         if let way = missed.take() { return way }
         guard now >= nextVisit else { return nil }
         let others: [Int] = entries.indices.filter { position in
-            // Recently seen addresses count too. DNS responses may alternate in step with the probes, and so hide an
-            // address from each visit.
+            // Include addresses that DNS gave recently but not last time. If DNS responses alternate in step with the probes, the same
+            // address could otherwise be absent whenever a test is due.
             let isExpected: Bool = entries[position].isPresent || now - entries[position].givenAt < Self.spacing
             return isExpected && entries[position].way.hop.map(winners.contains) != true
         }
@@ -121,7 +131,9 @@ public struct FallbackSurvey: Sendable {
         return entry.way
     }
 
-    /// - Parameter verdict: the result of the whole probe that began with this visit.
+    /// Records the result of testing an unused address or gzip. If DNS did not give the address, the next few probes try again.
+    ///
+    /// - Parameter verdict: the result of the whole probe, which may have fallen back to an ordinary run.
     mutating func record(visit result: ProbeResult, of way: Way, verdict: ProbeResult) {
         let looksAgain: Bool = result.isSuccess && !way.isTaken(by: result) && missesInARow < Self.maximumMisses
         (missed, missesInARow) = looksAgain ? (way, missesInARow + 1) : (nil, 0)
@@ -129,6 +141,8 @@ public struct FallbackSurvey: Sendable {
         record(result, of: way, isUp: verdict.isSuccess, isVisit: true)
     }
 
+    /// Updates the entry of an address, or of gzip, with the result of a run that used it.
+    ///
     /// - Parameter isUp: whether the probe as a whole has succeeded.
     mutating func record(_ result: ProbeResult, of way: Way, isUp: Bool, isVisit: Bool = false) {
         guard result.obstacle == nil, let position = entries.firstIndex(where: { $0.way == way }) else { return }
@@ -158,8 +172,8 @@ public struct FallbackSurvey: Sendable {
         mayVisit = verdict.isSuccess && !verdict.isVisit
         if verdict.problem?.kind == .nameNotFound, verdict.address == nil { keep([], of: nil, at: verdict.ended) }
         if verdict.isSuccess { for hop in verdict.route { record(verdict, of: .address(hop), isUp: true) } }
-        // A failed probe may have stopped before the later hosts. So its route counts only if the entries pile up, as with a site that
-        // redirects to ever new names.
+        // Mark the hosts that this probe did not pass as absent. A failed probe may just have stopped early, so its route is used only if
+        // the entries pile up, as with a site that redirects to a new name each time.
         if verdict.isSuccess || entries.count > Self.maximumAbsent { leaveHosts(outside: verdict.route) }
         forget(at: verdict.ended)
         guard verdict.isSuccess, avoidsGzip != entries.contains(where: { $0.way == .gzip }) else { return }
@@ -168,7 +182,7 @@ public struct FallbackSurvey: Sendable {
         entries.removeAll { $0.way == .gzip }
     }
 
-    /// Stops visiting the hosts to which the probes are no longer redirected.
+    /// Marks the addresses of a host as absent if the probes are no longer redirected to it, so that they are no longer tested.
     private mutating func leaveHosts(outside route: [Hop]) {
         for position in entries.indices {
             guard let host = entries[position].way.hop?.host else { continue }
@@ -202,9 +216,10 @@ public struct FallbackSurvey: Sendable {
     private static func counts(_ result: ProbeResult, against entry: Entry) -> Bool {
         guard let problem = result.problem, !result.isBlemish, !entry.isOutOfReach else { return false }
         if [.status, .certificate, .malformed].contains(problem.kind) { return true }
-        // Compression holds back streams, so its timeouts say nothing.
+        // A timeout does not count against gzip, because working compression also delays a streamed response.
         if entry.way == .gzip { return problem.kind == .closed }
-        // A standby never responds, and a port forwarder in front of one closes the connection.
+        // Other failures count only if the address has worked within the last day. Otherwise it may be a standby server, which never
+        // responds, or whose port forwarder closes the connection.
         return entry.workedAt.map { result.ended - $0 < memory } ?? false
     }
 

@@ -2,7 +2,8 @@ import NameResolution
 public import RaftCore
 import Synchronization
 
-/// Decides whether this prober or a target has lost IPv6. The route usually stays, so only the other targets can show which it is.
+/// Decides whose fault it is when an IPv6 address stops responding: the target's, or this prober's. A machine that loses IPv6 usually keeps
+/// its route, so the only evidence is whether other targets still respond over IPv6.
 public final class IPv6Watch: Sendable {
     /// The evidence from all addresses, and from public ones alone. Private networks work without the uplink, so they say nothing about
     /// public addresses.
@@ -14,7 +15,7 @@ public final class IPv6Watch: Sendable {
         case undecided
     }
 
-    /// An IPv6 address on the way to a target.
+    /// The IPv6 address of a target, or of a host to which the target redirects.
     struct Site: Equatable {
         /// The target's own host, also after a redirect.
         let name: String

@@ -8,8 +8,8 @@ final class Visit {
     private let worker: ProbeWorker
     private var completion: ((ProbeResult) -> Void)?
     private var rescue: ProbeRun?
-    /// The visit's own result. The survey gets it together with `verdict`, because a failure says nothing about one way
-    /// while the whole target fails.
+    /// The result of the run that tested the unused address or gzip. The survey gets it together with `verdict`, because a failure says
+    /// nothing about one address if the whole target is down.
     private var own: ProbeResult?
     private var verdict: ProbeResult?
 
@@ -47,7 +47,7 @@ final class Visit {
         let running: ProbeRun? = rescue.take()
         running?.giveUp(.stopped)
         var verdict: ProbeResult = result
-        // A visit that has not found its address in DNS was an ordinary probe.
+        // If DNS did not give the address to test, and the run succeeded with another one, the run counts as an ordinary probe.
         verdict.isVisit = own.map { !$0.isSuccess || way.isTaken(by: $0) } ?? true
         self.verdict = verdict
         record()

@@ -1,6 +1,6 @@
 public import NameResolution
 
-/// A host that a built-in probe passes, with the address that the probe takes there.
+/// One host in a built-in probe's chain of redirects, with the address that the probe uses for that host.
 public struct Hop: Equatable, Sendable {
     /// The name to which a redirect has led, in lower case; nil for the target's own host.
     public let host: String?
@@ -11,10 +11,11 @@ extension ProbeResult {
     /// The hosts that the probe has passed, each listed once. The probe ended at the last one.
     var route: [Hop] { redirectedRoute.isEmpty ? address.map { [Hop(host: nil, address: $0)] } ?? [] : redirectedRoute }
 
-    /// The hops that this result says something about.
+    /// Returns the hops that get the credit or the blame for this result.
     ///
-    /// A success speaks for all its hops. A failure counts against the last hop where the probe's successful run has taken another address.
-    /// So an address that redirects to a broken server is not blamed for it, unless the other addresses redirect elsewhere.
+    /// A success counts for all its hops. If the whole probe has failed, the last hop is blamed. If another run has succeeded, the blame
+    /// goes to the last host for which the two runs used different addresses. So an address that redirects to a broken server is blamed
+    /// only if the other addresses redirect elsewhere.
     ///
     /// - Parameter verdict: the result of the whole probe. `self` is the result of one of its runs.
     func judgedHops(beside verdict: ProbeResult) -> [Hop] {

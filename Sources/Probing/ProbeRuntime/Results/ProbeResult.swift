@@ -7,9 +7,9 @@ import Redaction
 /// How one probe ended, and what it measured.
 public struct ProbeResult: Sendable {
     public var outcome: Outcome
-    /// Whether the probe has begun with a `Visit`.
+    /// Whether the probe first tried an address or a compression that the target's other probes avoid (see `Visit`).
     public internal(set) var isVisit: Bool = false
-    /// See `ProbeRun.isBlemish`.
+    /// Whether the failure is one that browsers overlook, such as a damaged end of a compressed body.
     var isBlemish: Bool = false
     /// Why the probe did not succeed, or a note on a success: one line of bounded length, without secrets. It may quote the target.
     public var detail: String
@@ -20,7 +20,7 @@ public struct ProbeResult: Sendable {
     public var lookupDuration: Duration?
     /// The address that the first lookup chose.
     public var address: NetworkAddress?
-    /// Empty unless a built-in probe has looked up a second host. See `route`.
+    /// The hosts and addresses that a built-in probe went through. Empty unless the probe has looked up a second host. See `route`.
     var redirectedRoute: [Hop] = []
     /// The facts of the latest completed handshake.
     public var tls: TLSFacts?

@@ -21,10 +21,11 @@ public struct VisibleText: Sendable {
     private static let longestWord: Int = 12
     private static let hidden: Set<String> = ["script", "style", "svg", "template"]
     private static let inline: Set<String> = ["a", "b", "code", "em", "font", "i", "small", "span", "strong", "tt", "u", "wbr"]
-    /// These tags start no new line, so that masking sees a value together with the name in the cell beside it.
+    /// The tags of table cells and definitions. They start no new line, because a secret is masked only if it is on the same line as its
+    /// name, which may be in the neighbouring cell.
     private static let cells: Set<String> = ["td", "/td", "th", "/th", "/dt", "dd"]
 
-    /// - Parameter limit: the most bytes of text to keep.
+    /// Creates a parser that keeps at most `limit` bytes of text.
     public init(limit: Int) { self.limit = limit }
 
     public mutating func append(_ markup: ArraySlice<UInt8>) {
@@ -85,7 +86,9 @@ public struct VisibleText: Sendable {
         if let last = bytes.last, last != UInt8(ascii: "\n") { bytes.append(UInt8(ascii: separator)) }
     }
 
-    /// - Returns: whether the text ended in an HTML entity, still without its semicolon, which has now been replaced.
+    /// Replaces an HTML entity at the end of the text, such as `&amp`, with its character. Call this when a semicolon arrives.
+    ///
+    /// - Returns: whether the text ended in an entity.
     private mutating func replaceEntity() -> Bool {
         guard let start = bytes.suffix(Self.longestWord).lastIndex(of: UInt8(ascii: "&")) else { return false }
         guard let scalar = WesternText.entity(String(decoding: bytes[(start + 1)...], as: UTF8.self)) else { return false }

@@ -30,6 +30,8 @@ public enum WesternText {
         return String(text)
     }
 
+    /// Returns the character of a named or numeric HTML entity; nil if the entity is unknown.
+    ///
     /// - Parameter name: what stands between the ampersand and the semicolon.
     static func entity(_ name: String) -> Unicode.Scalar? {
         let lower: String = name.lowercased()

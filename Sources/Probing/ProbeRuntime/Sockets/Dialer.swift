@@ -24,8 +24,8 @@ final class Dialer {
     private var failure: (error: SocketError, address: NetworkAddress?)?
 
     static let headStart = 250 * MonotonicClock.millisecond
-    /// The kernel repeats a lost SYN after a second, which leaves a distant target too little of the default 1.25 s. So a built-in
-    /// probe with a short timeout opens a second connection after this time, and the first that is decided counts.
+    /// The delay after which a built-in probe with a short timeout opens a second connection. The first attempt to succeed or fail counts.
+    /// The kernel repeats a lost SYN only after a second, which would leave a distant target too little of the default 1.25 s.
     private static let secondAttemptDelay: Int64 = 600 * MonotonicClock.millisecond
     private static let shortTimeout: Int64 = 2_000 * MonotonicClock.millisecond
 
@@ -48,7 +48,7 @@ final class Dialer {
         }
     }
 
-    /// - Returns: why the attempt could not begin.
+    /// Begins to connect to an address. Returns the error if the attempt could not begin, and nil otherwise.
     private func dial(_ address: NetworkAddress) -> SocketError? {
         var opened: ProbeSocket?
         do throws(SocketError) {

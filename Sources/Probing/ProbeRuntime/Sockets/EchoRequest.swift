@@ -24,7 +24,10 @@ struct EchoRequest {
         store(~sum, at: 2)
     }
 
-    /// - Parameter isRaw: a raw socket shows the IPv4 header. On a datagram socket, the kernel chooses and checks the identifier.
+    /// Whether `packet` is the echo reply to this request.
+    ///
+    /// - Parameter isRaw: whether the packet comes from a raw socket, which includes the IPv4 header. On a datagram socket, the kernel
+    ///   chooses and checks the identifier.
     func isAnswered(by packet: ArraySlice<UInt8>, isRaw: Bool) -> Bool {
         let reply = packet.dropFirst(isRaw && !isIPv6 ? Int((packet.first ?? 0) & 15) * 4 : 0)
         let start = isRaw ? 4 : 6

@@ -26,7 +26,7 @@ public final class ProbeConnection {
     private var ending: Ending?
     /// An error that is reported once all that came before it was read.
     private var deferredError: Int32
-    /// The socket is edge-triggered, so this remembers what it has reported.
+    /// The events that the socket is ready for. They are stored, because an edge-triggered socket reports each only once.
     private var ready: IOLoop.Events = []
     private var isPaused = false
     private var isHandling = false
@@ -216,7 +216,7 @@ public final class ProbeConnection {
         }
         guard !outgoing.isEmpty, ready.contains(.write) else { return }
         writes += 1
-        // Nagle's algorithm never delays a first write, and most probes have no second.
+        // Turn off Nagle's algorithm only at the second write. It never delays the first, and most probes write only once.
         if writes == 2 { socket.setOption(IPPROTO_TCP, TCP_NODELAY, to: 1) }
         let (count, code) = unsafe outgoing.withUnsafeBytes {
             (unsafe Glibc.send(socket.descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), errno)

@@ -6,7 +6,7 @@ public import NameResolution
 public struct EchoOptions: Sendable {
     public var source: NetworkAddress?
     public var payloadSize = 28
-    /// Nil for the system's default.
+    /// The packet's TTL or IPv6 hop limit; nil for the system's default.
     public var hopLimit: UInt8?
     /// Sets the Don't Fragment bit, which only IPv4 has.
     public var dontFragment = false

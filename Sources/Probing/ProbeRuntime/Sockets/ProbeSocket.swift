@@ -6,7 +6,7 @@ import NameResolution
 /// A non-blocking socket to one address, which closes when its run finishes.
 final class ProbeSocket {
     let run: ProbeRun
-    /// Nil for a Unix socket.
+    /// The remote address; nil for a Unix socket.
     let address: NetworkAddress?
     /// The file descriptor, or -1 once the socket is closed.
     private(set) var descriptor: Int32
@@ -39,7 +39,7 @@ final class ProbeSocket {
         return unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : errno
     }
 
-    /// - Returns: whether the kernel accepted the option.
+    /// Sets a socket option, and returns whether the kernel accepted it.
     @discardableResult func setOption(_ level: Int, _ name: Int32, to value: Int32) -> Bool {
         var value = value
         return unsafe setsockopt(descriptor, Int32(level), name, &value, socklen_t(MemoryLayout<Int32>.size)) == 0

@@ -21,11 +21,12 @@ final class SocketCloser {
         /// Resets after a short wait for a server that has responded and may be about to close. Without the wait, two FINs could cross,
         /// which is an orderly close.
         case resetAfterServer
-        /// An orderly close that also finds out whether the server is quiet, and tells the request's later probes.
+        /// An orderly close that also tests whether the server closes without sending anything. If so, the request's later probes may
+        /// reset.
         case trial(ProbeRequest)
     }
 
-    /// What a trial has shown about a server.
+    /// How a server reacted when a probe closed an unused connection (see `Manner.trial`).
     struct Lesson {
         /// Whether the server closed its side in time after the probe did, without sending a greeting.
         let isQuiet: Bool
@@ -80,7 +81,8 @@ final class SocketCloser {
         }
     }
 
-    /// The server sees the same packets as after `close`: a FIN, and a reset in response to any greeting, which stays unread.
+    /// Closes the sending side, and records whether the server then closes without sending anything. The server sees the same packets as
+    /// after a normal `close`: a FIN, and a reset if it sends a greeting, because the greeting stays unread.
     private func beginTrial(_ descriptor: Int32, for request: ProbeRequest) {
         func end() {
             var byte: UInt8 = 0
@@ -99,7 +101,8 @@ final class SocketCloser {
         }
     }
 
-    /// Asks the kernel, because the loop may not have seen the FIN yet. The state is the first byte of `tcp_info`.
+    /// Whether the server has closed its side. This asks the kernel, because the event loop may not have seen the FIN yet. The TCP state is
+    /// the first byte of `tcp_info`.
     private func hasServerClosed(_ descriptor: Int32) -> Bool {
         var state: UInt8 = 0
         var size: socklen_t = 1

@@ -8,6 +8,8 @@ enum SocketError: Error, Equatable {
     case prober(ProbeObstacle)
     case target(TargetProblem, String)
 
+    /// Classifies a system error as the prober's trouble or the target's failure.
+    ///
     /// - Parameters:
     ///   - code: a value of `errno`.
     ///   - isIPv6: whether the target's address is IPv6. Pass it only for the error of a call that has sent nothing.
@@ -15,7 +17,8 @@ enum SocketError: Error, Equatable {
         let words = systemReason(code)
         let reason = words.prefix(1).lowercased() + words.dropFirst()
         switch code {
-        // IPv6 has no route, is turned off, or is not in the kernel. That is no shortage, because this machine can judge all other targets.
+        // IPv6 has no route, is turned off, or is not in the kernel. This counts as an unreachable target rather than as a shortage at the
+        // prober, because this machine can still judge all other targets.
         case ENETUNREACH where isIPv6, EADDRNOTAVAIL where isIPv6, EAFNOSUPPORT where isIPv6:
             self = .target(TargetProblem(.unreachable), "this node has no IPv6 route to it (\(reason))")
         case EMFILE, ENFILE, ENOBUFS, ENOMEM, ENOSPC, EADDRNOTAVAIL, EADDRINUSE, ENETDOWN, EAGAIN: self = .prober(.shortage(words))

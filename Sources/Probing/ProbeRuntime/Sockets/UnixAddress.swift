@@ -8,7 +8,7 @@ public struct UnixAddress: Sendable {
 
     private let path: String
 
-    /// - Returns: nil unless the path has 1 to `maximumBytes` bytes.
+    /// Creates the address of a socket file. Returns nil unless the path has 1 to `maximumBytes` bytes.
     public init?(path: String) {
         guard (1...Self.maximumBytes).contains(path.utf8.count) else { return nil }
         self.path = path

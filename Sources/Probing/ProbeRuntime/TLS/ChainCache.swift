@@ -50,6 +50,8 @@ final class ChainCache: Sendable {
         }
     }
 
+    /// Remembers that a chain was accepted for a host.
+    ///
     /// - Returns: the copy that all targets with this chain share.
     func add(_ chain: CertificateChain, _ digest: Digest, for subject: Subject, at now: Int64) -> CertificateChain {
         state.withLock { state in

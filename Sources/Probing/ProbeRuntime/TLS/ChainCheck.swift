@@ -27,7 +27,9 @@ struct ChainCheck: Sendable {
     private var verifiedTerm: quorum_term?
     private var pending: (sent: SentChain, trust: TrustStore)?
 
-    /// - Parameter trust: nil accepts every chain.
+    /// Checks the host name, and verifies one certificate path.
+    ///
+    /// - Parameter trust: the trusted CAs. With nil, every chain is accepted.
     init(_ sent: SentChain, trust: TrustStore?, subject: ChainCache.Subject, isAddress: Bool, now: Int64) {
         let parsed: OpaquePointer = unsafe sent.parsed
         defer { withExtendedLifetime(sent) {} }

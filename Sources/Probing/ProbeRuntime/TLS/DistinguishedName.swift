@@ -7,6 +7,8 @@ enum DistinguishedName {
     ]
     private static let printable = Set("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789 '()+,-./:=?".utf8)
 
+    /// Formats a name, such as `CN=shop.test,O=Shop`.
+    ///
     /// - Parameter attributes: in the certificate's order, with values in UTF-8.
     static func text(_ attributes: [(oid: String, bytes: [UInt8])]) -> String {
         let named = known.map { kind in

@@ -6,7 +6,7 @@ import TLS
 /// One `tls_config`, ready for handshakes.
 final class TLSClient: Sendable {
     let context: TLSContext
-    /// Nil when certificates are not verified.
+    /// The trusted CAs; nil when certificates are not verified.
     let trust: TrustStore?
     let chains: ChainCache
     let hasCertificate: Bool
@@ -36,7 +36,8 @@ final class TLSClient: Sendable {
 final class TLSClients: Sendable {
     private let systemFile: String?
     private let unverifiedChains = ChainCache()
-    /// The cached clients. A dictionary would read a whole CA bundle for each hash, while comparing a string with itself reads nothing.
+    /// The cached clients. This is an array, because a dictionary would hash the whole CA bundle in the options for each lookup. Comparing
+    /// the options is cheap, because their strings share storage.
     private let entries = Mutex<[Entry]>([])
     /// The system's CAs. The lock is held while a client is made, which may wait for the disk.
     private let system = Mutex<TrustStore?>(nil)

@@ -37,7 +37,7 @@ final class TLSLayer {
         .alert(.noApplicationProtocol): "no application protocol (ALPN) in common with the server",
     ]
 
-    /// - Returns: nil when the name cannot be sent.
+    /// Creates a session for one connection. Returns nil if `serverName` cannot be sent in a handshake.
     init?(_ client: TLSClient, serverName: String, alpn: [String], acceptsCommonName: Bool) {
         // Certificates have names without the final dot, and addresses without brackets or a zone.
         let name = serverName.utf8.last == UInt8(ascii: ".") ? String(serverName.dropLast()) : serverName
@@ -90,7 +90,8 @@ final class TLSLayer {
             + (chain == nil ? "; it may not speak TLS on this port, or have no version or cipher in common" : "")
     }
 
-    /// In TLS 1.3 the server judges the client's certificate after the client has completed its handshake.
+    /// Whether a missing or refused client certificate may explain a failure. That stays possible until data arrives, because a TLS 1.3
+    /// server checks the certificate after the client has completed its handshake.
     private var mayLackCertificate: Bool { session.wasAskedForCertificate && !hasReceivedData }
 
     private func fail(_ error: TLSError) {
