@@ -28,13 +28,13 @@ public struct TargetChecks: Sendable {
 
     private static let tooLong: String = " is too long"
 
-    /// Takes the place of a check that is too long to be replicated. Any text is a valid `quorum_body`, so the stand-in is a bad
-    /// `quorum_status`, which probers of all versions refuse.
+    /// Returns the label that replaces a check whose value is too long to be replicated. Probers must refuse this label, but any text is a
+    /// valid `quorum_body`. So the replacement is always an invalid `quorum_status`, which probers of all versions refuse.
     public static func standIn(for check: Target.Check) -> Target.Label {
         Target.Label(name: Target.Check.status.rawValue, value: check.rawValue + tooLong)
     }
 
-    /// - Returns: what is wrong with the value.
+    /// Parses a label's value and stores it as the given check. Returns what is wrong with the value, or nil if it is valid.
     private mutating func take(_ value: String, for check: Target.Check) -> String? {
         let flag: Bool? = Bool(value.lowercased())
         switch check {

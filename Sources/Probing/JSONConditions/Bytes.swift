@@ -31,7 +31,7 @@ extension ArraySlice<UInt8> {
     /// The number of Unicode scalars. The bytes must be valid UTF-8.
     var scalarCount: Int { count { $0 & 0xC0 != 0x80 } }
 
-    /// The number in the first bytes; nil unless they are all digits.
+    /// Parses the first `digits` bytes as a number. Returns nil if there are too few bytes, or if one is not a digit in `radix`.
     func number(digits: Int, radix: Int) -> UInt32? {
         guard count >= digits, prefix(digits).allSatisfy(\.isInName) else { return nil }
         return UInt32(prefix(digits).text, radix: radix)

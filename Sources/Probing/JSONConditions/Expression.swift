@@ -1,6 +1,6 @@
 import RegularExpressions
 
-/// A part of a condition. Thousands of targets may have a dozen each, so it is kept small.
+/// A node of a condition's syntax tree. This class is kept small, because thousands of targets may have a dozen nodes each.
 final class Expression: Sendable {
     enum Form: Sendable {
         indirect case literal(Value)

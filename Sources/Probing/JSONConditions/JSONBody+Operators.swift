@@ -1,7 +1,7 @@
 // What CEL's operators mean for values that may lie in the body.
 
 extension JSONBody {
-    /// Values of different types are unequal.
+    /// Implements CEL's `==`. Values of different types are unequal.
     mutating func isEqual(_ left: Value, _ right: Value, depth: Int = 0) throws(Fault) -> Bool {
         guard depth < JSONCondition.maximumNesting else { throw .exhausted }
         try spend(Evaluation.stepsPerPart)

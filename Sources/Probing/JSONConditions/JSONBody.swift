@@ -5,7 +5,7 @@ enum Value: Sendable {
     case null
     case bool(Bool)
     case number(Double)
-    /// Valid UTF-8. `String` would equate composed and decomposed letters, and CEL does not.
+    /// A string as valid UTF-8 bytes. It is not a `String`, because Swift equates composed and decomposed letters, and CEL does not.
     case text(ArraySlice<UInt8>)
     case list(Elements)
     /// An object in the body, given by the offset of its first key, or of its closing bracket if no key is left.
@@ -23,7 +23,7 @@ enum Elements: Sendable {
 enum Fault: Error {
     /// An error of CEL, which `||` and `&&` may ignore.
     case failed
-    /// A limit is reached, so nothing is known.
+    /// The evaluation has reached a limit on its steps, nesting or keys, so the condition's result is unknown.
     case exhausted
 }
 
@@ -35,10 +35,12 @@ struct JSONBody {
     private let bytes: [UInt8]
     var stepsLeft: Int
 
+    /// Creates a reader that may do at most `steps` steps of work.
+    ///
     /// - Parameter bytes: a body that `JSONValidator` has accepted.
     init(_ bytes: [UInt8], steps: Int) { (self.bytes, stepsLeft) = (bytes, steps) }
 
-    /// A step is about the time for reading one byte.
+    /// Deducts work from `stepsLeft`, and throws if too few steps are left. One step takes about as long as reading one byte.
     mutating func spend(_ steps: Int) throws(Fault) {
         stepsLeft -= steps
         guard stepsLeft >= 0 else { throw .exhausted }
@@ -68,7 +70,7 @@ struct JSONBody {
         }
     }
 
-    /// - Returns: false if no element was left to skip.
+    /// Removes the first of `elements` without decoding it. Returns false at the end of the list.
     mutating func skip(_ elements: inout Elements) throws(Fault) -> Bool {
         try spend(4)
         switch elements {
@@ -88,7 +90,8 @@ struct JSONBody {
         return count
     }
 
-    /// The key at this offset of a map, and the offset of its value.
+    /// Reads the object's entry at `offset`, and advances `offset` to the next entry. Returns the key and the offset of its value, or nil
+    /// at the end of the object.
     mutating func nextEntry(_ offset: inout Int) throws(Fault) -> (key: ArraySlice<UInt8>, value: Int)? {
         guard bytes[offset] != .closeMap else { return nil }
         let keyEnd: Int = try end(ofValueAt: offset)
@@ -146,7 +149,7 @@ struct JSONBody {
         return position
     }
 
-    /// As in Go, invalid UTF-8 and lone surrogates become U+FFFD.
+    /// Decodes the JSON string in `range`. As in Go, invalid UTF-8 and lone surrogates become U+FFFD.
     private mutating func text(_ range: Range<Int>) throws(Fault) -> ArraySlice<UInt8> {
         var rest: ArraySlice<UInt8> = bytes[range]
         guard rest.contains(where: { $0 == .backslash || $0 >= 0x80 }) else { return rest }

@@ -7,7 +7,8 @@ import RegularExpressions
 public struct JSONCondition: Sendable {
     public enum Outcome: Equatable, Sendable {
         case expected
-        /// The condition gave the opposite result, or an error. `found` is short and masked, has text from the body, and may be empty.
+        /// The condition gave the opposite result, or an error. `found` briefly quotes the body's values that decided the result, with
+        /// secrets masked. It may be empty.
         case mismatch(found: String)
         /// The body is not JSON. The reason quotes no text from the body.
         case invalid(String)
@@ -79,6 +80,6 @@ public struct JSONCondition: Sendable {
 /// Why a text is not a usable condition. The description quotes none of the condition's string literals.
 public struct ConditionError: Error, Equatable, Sendable, CustomStringConvertible {
     public let description: String
-    /// Whether the condition is only outside the supported subset, so that blackbox_exporter may accept it.
+    /// True if the condition is refused only because it is outside our subset of CEL. blackbox_exporter may accept such a condition.
     public let isUnsupported: Bool
 }

@@ -12,7 +12,7 @@ struct Lexer {
 
     let source: [UInt8]
     private(set) var token: Token = .end
-    /// The offsets of the current token, and of the end of the one before.
+    /// `start` is the byte offset at which the current token begins. `formerEnd` is the offset at which the previous token ended.
     private(set) var start: Int = 0
     private(set) var formerEnd: Int = 0
     private var rest: ArraySlice<UInt8>

@@ -264,15 +264,17 @@ struct Parser {
         return made
     }
 
-    /// Notes a feature outside the subset, and returns a stand-in for it.
+    /// Records that the condition uses an unsupported feature of CEL. Returns a placeholder expression, so that parsing can continue.
     private mutating func outside(_ feature: String, at offset: Int) -> Expression {
         unsupported = unsupported ?? lexer.error("\(feature) is not supported", at: offset, isUnsupported: true)
         return Expression(.body, .unknown, [], range: offset..<offset + 1)
     }
 
+    /// Checks the operand's type and returns the operand. Throws if the type is known to be wrong.
+    ///
     /// - Parameter kinds: the types that the operand may have; empty if it must be an object.
     @discardableResult private func require(_ operand: Expression, _ kinds: Expression.Kind...) throws(ConditionError) -> Expression {
-        // To cel-go, null may be a timestamp.
+        // Accept null for any type, because cel-go's type checker assumes that a null may be a timestamp.
         if [.unknown, .null].contains(operand.kind) || kinds.contains(operand.kind) { return operand }
         let allowed: String = kinds.isEmpty ? "an object" : kinds.map(\.rawValue).joined(separator: " or ")
         throw lexer.error("there is \(operand.kind.rawValue) where \(allowed) is needed", at: operand.range.lowerBound)

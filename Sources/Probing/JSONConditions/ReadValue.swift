@@ -6,7 +6,7 @@ struct ReadValue {
     /// The longest string value that is shown, in Unicode scalars.
     private static let maximumText: Int = 40
     private static let maximumPath: Int = 80
-    /// The length of a status word such as `UNAVAILABLE`. So short a string is shown even if its path suggests a
+    /// The length of a long status word such as `UNAVAILABLE`. A string up to this length is shown even if its path resembles the name of a
     /// secret, as `keycloak` does.
     private static let longestState: Int = 11
     /// How many bytes at the start of a string are searched for credentials.

@@ -21,7 +21,8 @@ public enum ContentCoding: Equatable, Sendable {
         "gzip": .gzip, "x-gzip": .gzip, "deflate": .deflate, "br": .unsupported, "zstd": .unsupported,
     ]
 
-    /// Nil for an empty or plain body. Servers also write words such as `none` or `UTF-8` into the header, which browsers ignore.
+    /// Reads the response's `Content-Encoding`. Returns nil for an empty or uncompressed body. Unknown words such as `none` or `UTF-8` are
+    /// ignored, as in browsers.
     public init?(of head: ResponseHead) {
         let words: [Substring] = head.headers.values(of: "Content-Encoding").flatMap { $0.split { $0 == "," || $0 == " " } }
         let codings: [ContentCoding] = words.compactMap { Self.names[$0.lowercased()] }
@@ -30,7 +31,7 @@ public enum ContentCoding: Equatable, Sendable {
         self = isSupported ? codings.dropFirst().reduce(first) { .stacked(outer: $1, inner: $0) } : .unsupported
     }
 
-    /// The most that one compressed byte can become.
+    /// The largest factor by which decompression can multiply a body's size.
     public var largestExpansion: Int { if case .stacked(_, let inner) = self { 1_032 * inner.largestExpansion } else { 1_032 } }
 
     /// Decodes a whole body up to any damage, as browsers do. Never call this on an event loop.
@@ -55,7 +56,8 @@ public enum ContentCoding: Equatable, Sendable {
         } catch {
             return Decoded(content: nil, length: 0, exceedsLimit: false)
         }
-        // Without a header, plain text can pass for the beginning of a stream.
+        // Plain text can look like the beginning of a raw deflate stream. So a partly decoded body normally counts only if it has a gzip or
+        // zlib header.
         let isRecognised: Bool = body.isComplete || body.exceedsLimit || (body.length > 0 && (self == .gzip || hasHeader))
         return isRecognised ? Decoded(content: body.content, length: body.length, exceedsLimit: body.exceedsLimit) : nil
     }

@@ -4,8 +4,8 @@ import Redaction
 
 extension ErrorResponse {
     private static let shownBytes: Int = 512
-    /// How much of a body is kept. It is more than is shown, so that a secret at the cut is still recognised, and a
-    /// compressed body yields enough text.
+    /// How many bytes of a plain and of a compressed body are kept. Both exceed `shownBytes`, so that a secret which crosses the end of the
+    /// shown text is still recognised, and so that a compressed body yields enough text.
     private static let (plainBytes, compressedBytes): (Int, Int) = (640, 1_024)
     /// More of a compressed HTML page is kept, because its text may follow a long `<head>`.
     private static let compressedPageBytes: Int = 8 << 10

@@ -8,7 +8,7 @@ public struct FetchedResponse: Sendable {
     public let status: Int
     /// The header `Date`.
     public let date: String?
-    /// Where a redirect leads that was not followed.
+    /// The `Location` header, if the response is a redirect that was not followed.
     fileprivate let location: String?
     /// The decompressed body.
     public var body: [UInt8] { content.bytes }
@@ -19,7 +19,8 @@ public struct FetchedResponse: Sendable {
 /// Why there is no complete response. The text has no secrets.
 public struct FetchError: Error, CustomStringConvertible {
     public let description: String
-    /// Other downloads had the memory that this one needed. One of them goes on, so a later attempt may succeed.
+    /// Whether the download failed because other downloads had used up the memory budget. At least one of those downloads continues, so a
+    /// later attempt may succeed.
     public var isShortOfMemory = false
 }
 

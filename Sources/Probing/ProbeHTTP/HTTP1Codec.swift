@@ -3,7 +3,9 @@ final class HTTP1Codec: HTTPCodec {
     private var output: [UInt8]
     private var parser: HTTP1Parser
 
-    /// - Parameter target: the second word of the request line.
+    /// Encodes the request for sending.
+    ///
+    /// - Parameter target: the target in the request line, such as `/health`.
     init(_ request: HTTPRequest, target: String) {
         parser = HTTP1Parser(isHeadRequest: request.method == "HEAD")
         var head = "\(request.method) \(target) HTTP/1.1\r\nHost: \(request.authority)\r\n"

@@ -25,7 +25,7 @@ struct HTTP1Parser {
 
     init(isHeadRequest: Bool) { self.isHeadRequest = isHeadRequest }
 
-    /// Bytes of all heads, of the trailers and of an unfinished line.
+    /// The bytes received so far in status lines, headers and trailers, plus those of a line that is still incomplete.
     var headerBytes: Int { finishedHeaderBytes + unfinished.count }
 
     mutating func receive(_ input: ArraySlice<UInt8>) -> [ResponsePart] {
@@ -45,7 +45,7 @@ struct HTTP1Parser {
         state == .done ? [] : state == .untilClose ? [.end(trailers: HeaderFields())] : [.failure(.incomplete)]
     }
 
-    /// - Returns: how many of the bytes were consumed.
+    /// Parses the next line or piece of the body from the start of `bytes`. Returns how many bytes were consumed.
     private mutating func take(_ bytes: ArraySlice<UInt8>, into parts: inout [ResponsePart]) throws(HTTPFailure) -> Int {
         switch state {
         case .untilClose:

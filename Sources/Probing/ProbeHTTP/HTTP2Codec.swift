@@ -1,16 +1,17 @@
 /// One HTTP/2 request and its response. Source: RFC 9113, §8.
 final class HTTP2Codec: HTTPCodec {
-    /// Source: RFC 9113, §8.2.2.
+    /// The connection-specific headers, which HTTP/2 forbids. Source: RFC 9113, §8.2.2.
     private static let forbiddenHeaders: [String] = ["connection", "proxy-connection", "keep-alive", "upgrade"]
     /// The most empty DATA frames that a server may send in a row.
     private static let maximumEmptyFrames: Int = 100
 
-    /// nil when the request cannot be encoded.
+    /// The nghttp2 session; nil if the request cannot be encoded.
     private let session: HTTP2Session?
     private let isHeadRequest: Bool
     private var state: State = .head
     private var emptyFrames: Int = 0
-    /// Bytes since the last part of the response. The session may hold them as an unfinished block of headers.
+    /// The bytes received since `receive` last produced a `ResponsePart`. They count towards `headerBytes`, because the session may be
+    /// buffering them as an incomplete header block.
     private var undecodedBytes: Int = 0
 
     private enum State: Equatable {

@@ -7,11 +7,12 @@ import CNghttp2
     /// The flow-control window in bytes. Data in flight waits in the network, so a large window costs no memory here.
     private static let window: Int32 = 4 << 20
     private static let stream: Int32 = 1
-    /// Enough for `ResponseHead.maximumBytes` in half-full frames. nghttp2's default is 8.
+    /// The most CONTINUATION frames that may follow each other. This is enough for `ResponseHead.maximumBytes` of headers in half-full
+    /// frames. nghttp2's default is 8.
     private static let maximumContinuations: Int = 32
     private static let frameHeaderBytes: Int = 9
-    /// The most acknowledgements that nghttp2 may queue. One read cannot hold this many pings, so the result does not depend on how they
-    /// arrive. The connection bounds the unsent bytes.
+    /// The most acknowledgements that nghttp2 may queue. One read from the socket cannot hold this many pings, so a probe's result does not
+    /// depend on how the pings are split between reads. The high limit is safe, because the connection limits its unsent bytes.
     private static let maximumAcknowledgements: Int = 10_000
     private static let maximumRequestHeaderBytes: Int = 4 << 20
     /// The bytes that each header field adds to the size, besides its name and value. Source: RFC 9113, §6.5.2.
@@ -36,7 +37,7 @@ import CNghttp2
 
     typealias Field = (name: String, value: String)
 
-    /// Nothing follows `failure`.
+    /// What the session has decoded from the server's bytes. No event follows `failure`.
     enum Event {
         case headers([Field], endsStream: Bool)
         /// Some bytes of a DATA frame.
@@ -86,7 +87,8 @@ import CNghttp2
         unsafe Self.register(in: callbacks)
         // Turn off nghttp2's HTTP checks, because proxies pass on headers such as `connection` by mistake, and Go accepts them.
         unsafe nghttp2_option_set_no_http_messaging(options, 1)
-        // nghttp2 counts a frame again for each read that has a part of its header, so `began` enforces the exact limit.
+        // Set nghttp2's limit too high on purpose, because it counts a frame several times if the frame's header is split between reads.
+        // `began` enforces the exact limit.
         unsafe nghttp2_option_set_max_continuations(options, (Self.maximumContinuations + 1) * Self.frameHeaderBytes)
         unsafe nghttp2_option_set_max_outbound_ack(options, Self.maximumAcknowledgements)
         unsafe nghttp2_option_set_max_send_header_block_length(options, Self.maximumRequestHeaderBytes)
@@ -110,7 +112,7 @@ import CNghttp2
             text += name.utf8
             text += value.utf8
         }
-        // nghttp2 copies the fields and the provider.
+        // The pointers need not outlive this call, because nghttp2 copies the header fields and the body provider.
         return unsafe text.withUnsafeMutableBufferPointer { text in
             guard var next = text.baseAddress else { return false }
             let list: [nghttp2_nv] = unsafe headers.map { field in
@@ -179,7 +181,8 @@ import CNghttp2
         }
     }
 
-    /// nghttp2 calls back only from inside a method of its owner, which is therefore alive.
+    /// Runs a callback's `body` on the session that `pointer` refers to, and tells nghttp2 to stop if the session has failed. The
+    /// unretained pointer is safe, because nghttp2 calls back only while a method of that session is running.
     private static func call(_ pointer: UnsafeMutableRawPointer?, _ body: (HTTP2Session) -> Void) -> Int32 {
         guard let pointer = unsafe pointer else { return stop }
         let owner: HTTP2Session = unsafe Unmanaged<HTTP2Session>.fromOpaque(pointer).takeUnretainedValue()
@@ -190,11 +193,12 @@ import CNghttp2
     private func began(_ kind: nghttp2_frame_type) {
         continuations = kind == NGHTTP2_CONTINUATION ? continuations + 1 : 0
         if continuations > Self.maximumContinuations { fail(.invalidHTTP2("too many CONTINUATION frames")) }
-        // Until the server has acknowledged our settings, nghttp2 would only cancel the push.
+        // Fail on a server push here, because nghttp2 merely cancels a push that arrives before the server has acknowledged our settings.
         if kind == NGHTTP2_PUSH_PROMISE { fail(.malformed("the server pushes a response that was not requested")) }
     }
 
-    /// Enforces the size limit of headers, which nghttp2 only announces. One byte on the wire can repeat a field of 4 KiB.
+    /// Checks and stores one header field. nghttp2 announces our size limit for headers but does not enforce it, so this method does. It
+    /// counts decoded bytes, because one compressed byte can repeat a field of 4 KiB.
     private func received(_ field: Field) {
         unfinishedHeaderBytes += field.name.utf8.count + field.value.utf8.count + Self.fieldOverhead
         guard finishedHeaderBytes + unfinishedHeaderBytes <= ResponseHead.maximumBytes else { return fail(.headersTooLarge) }
@@ -206,7 +210,8 @@ import CNghttp2
         fields.append(field)
     }
 
-    /// Only the END_STREAM flag ends a response. nghttp2's callback for closed streams could not tell it from a reset with `NO_ERROR`.
+    /// Handles a complete frame. The end of the response is taken from the END_STREAM flag, because nghttp2's callback for closed streams
+    /// cannot tell a normal end from a reset with `NO_ERROR`.
     private func received(_ frame: nghttp2_frame) {
         let header: nghttp2_frame_hd = unsafe frame.hd
         switch header.kind {

@@ -6,21 +6,22 @@ public import ProbeRuntime
 public struct HTTPClient: Sendable {
     /// Changing the proxies in these options after `init` does not change which proxy is used.
     public var options: HTTPClientOptions
-    /// Selects one address of the first host. With nil, and after a redirect to a named host, any address may respond.
+    /// Selects one IP address of the original URL's host. Any address may be used if this is nil, or after a redirect that names a host.
     public var preference: IPPreference?
-    /// Whether the first host's name goes to the proxy without a lookup here.
+    /// Whether the proxy resolves the original URL's host, instead of this node.
     public var leavesLookupToProxy = false
     /// Speaks HTTP/2 without negotiation, as gRPC does.
     public var requiresHTTP2 = false
-    /// Whether a reset ends a response as a close does.
+    /// Whether a TCP reset counts as a normal close of the connection, and so can end a response.
     public var toleratesReset = false
-    /// Whether an empty body passes for a compressed one, as in browsers.
+    /// Whether an empty body is accepted although a compressed body is expected, as in browsers.
     public var toleratesEmptyBody: Bool = false
-    /// Whether a proxy is asked for a tunnel also without TLS, because it would not forward an upgrade.
+    /// Whether plain HTTP also goes through a `CONNECT` tunnel. A WebSocket needs the tunnel, because a proxy would not forward its
+    /// upgrade.
     public var alwaysTunnels: Bool = false
     /// If set, every request goes to this Unix socket instead of its host or a proxy.
     public var socket: UnixAddress?
-    /// Addresses of the first host. If there are any, the host is not looked up.
+    /// The IP addresses of the original URL's host. If there are any, the host is not looked up.
     public var knownAddresses: [NetworkAddress] = []
     private let httpProxy: Proxy?
     private let httpsProxy: Proxy?
@@ -32,7 +33,7 @@ public struct HTTPClient: Sendable {
         /// Empty until the host has been looked up.
         var addresses: [NetworkAddress]
         let serverName: String
-        /// Whether the server has turned this request down without processing it.
+        /// Whether this is the second attempt, after the server turned the request down without processing it.
         var isRepeated: Bool = false
     }
 
@@ -45,7 +46,7 @@ public struct HTTPClient: Sendable {
         exceptions = ProxyExceptions(options.proxy)
     }
 
-    /// When false, the client must not be used, because it would bypass the proxy.
+    /// Whether all configured proxy URLs are valid. If not, the client must not be used, because it would bypass the proxy.
     public var hasValidProxies: Bool {
         (httpProxy == nil) == (options.proxy.http == nil) && (httpsProxy == nil) == (options.proxy.https == nil)
     }
@@ -54,7 +55,8 @@ public struct HTTPClient: Sendable {
         socket == nil && (!leavesLookupToProxy || options.proxy.http == nil && !options.proxy.isFromEnvironment)
     }
 
-    /// Adds the configured headers. The request's own `Authorization` wins over its URL's, and that over the configured one.
+    /// Adds the configured headers. `Authorization` comes from the request itself, or else from the URL's credentials, or else from
+    /// `options`.
     public func addHeaders(to request: inout HTTPRequest, userAgent: String) {
         let agent = request.headers["User-Agent"] ?? userAgent
         request.headers["User-Agent"] = agent.isEmpty ? nil : agent

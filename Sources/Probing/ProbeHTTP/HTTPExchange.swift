@@ -7,6 +7,8 @@ final class HTTPExchange {
     private let reservation = MemoryBudget.Reservation(of: .shared)
     private var active: (codec: any HTTPCodec, handle: (ResponsePart) -> Bool)?
 
+    /// Sends the codec's request, and starts reading the response.
+    ///
     /// - Parameter handle: gets each part of the response, and returns whether to go on reading.
     static func start(
         _ codec: any HTTPCodec, on connection: ProbeConnection, of run: ProbeRun, handle: @escaping (ResponsePart) -> Bool

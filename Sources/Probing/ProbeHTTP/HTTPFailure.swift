@@ -12,6 +12,8 @@ public struct HTTPFailure: Error, Equatable, Sendable {
         self.detail = detail
     }
 
+    /// Creates a failure with a custom reason.
+    ///
     /// - Parameter reason: a few fixed words, because it becomes a label value.
     public init(reason: String, _ detail: String) { self.init(TargetProblem(reason: reason), detail) }
 

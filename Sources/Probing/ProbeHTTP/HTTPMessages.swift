@@ -17,7 +17,7 @@ public struct HeaderFields: Sendable {
 
     public func values(of name: String) -> [String] { fields.filter { Self.isSame($0.name, name) }.map(\.value) }
 
-    /// `X-Api-Key` for `x-API-key`, as Go sends it.
+    /// Capitalises a header's name as Go does, so `x-API-key` becomes `X-Api-Key`.
     public static func canonical(_ name: String) -> String {
         let words = name.split(separator: "-", omittingEmptySubsequences: false)
         return words.map { $0.prefix(1).uppercased() + $0.dropFirst().lowercased() }.joined(separator: "-")
@@ -50,10 +50,11 @@ public struct HTTPRequest: Sendable {
         authority = url.authority
     }
 
-    /// The name by which the server is asked, in lower case and without a port.
+    /// The host of the `Host` header, in lower case and without a port.
     public var hostName: String { ((authority == url.authority ? nil : HTTPURL(authority)) ?? url).host.lowercased() }
 
-    /// `headers`, with the length of the body in place of any that the user gave.
+    /// The headers to send, with `Content-Length` set from the body. The user's `Host`, `Transfer-Encoding` and `Content-Length` are
+    /// dropped.
     var framedHeaders: HeaderFields {
         var framed = headers
         framed["Host"] = nil
@@ -66,7 +67,7 @@ public struct HTTPRequest: Sendable {
 
 /// A response up to its body.
 public struct ResponseHead: Sendable {
-    /// Bytes of all heads and trailers of one response.
+    /// The size limit of all headers and trailers of one response together.
     public static let maximumBytes = 256 << 10
     public static let maximumFields = 2_000
 
@@ -76,10 +77,11 @@ public struct ResponseHead: Sendable {
     public let headers: HeaderFields
     /// The length of the body as it is sent, if it is known in advance.
     public let contentLength: Int?
-    /// The words after a status of 400 or more, in HTTP/1.
+    /// The HTTP/1 reason phrase, such as `Not Found`. It is kept only for a status of 400 or more.
     var phrase: String = ""
 
-    /// HTTP servers and libraries send a date (RFC 9110, §6.6.1). Small devices, and scripts that respond on a plain socket, do not.
+    /// Whether the response seems to come from a full HTTP server or library. Such servers send a `Date` header (RFC 9110, §6.6.1), unlike
+    /// small devices and scripts that respond on a plain socket.
     var isFromFullServer: Bool { headers["Date"] != nil || version == "HTTP/2.0" }
 }
 

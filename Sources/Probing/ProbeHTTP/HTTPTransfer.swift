@@ -6,13 +6,13 @@ import Zlib
 
 /// Decides what to read of the final response, and finishes the run.
 public protocol ResponseHandler {
-    /// - Returns: nil to end without reading the body.
+    /// Returns the `ResponseBody` that receives the final response's body, or nil to finish without reading the body.
     func body(for head: ResponseHead, of transfer: HTTPTransfer) -> ResponseBody?
 
     /// Called once, when the body is complete, exceeds its limit or has failed.
     func finish(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?)
 
-    /// Whether a 401 or 403 is what the target should say, so that it is no reason for a new token.
+    /// Whether this 401 or 403 is the expected status of a healthy target. An expected status does not cause a new OAuth2 token.
     func expects(refusal status: Int) -> Bool
 }
 
@@ -20,12 +20,12 @@ extension ResponseHandler {
     public func expects(refusal status: Int) -> Bool { false }
 }
 
-/// One request with its redirects, on the loop of its run. A failure before the final response finishes the run.
+/// Sends one request and follows its redirects, on the event loop of its `ProbeRun`. A failure before the final response finishes the run.
 public final class HTTPTransfer {
     public let run: ProbeRun
     /// The number of redirects received, including a last one that is not followed.
     public private(set) var redirects = 0
-    /// Whether the first host has an address, or needs none.
+    /// Whether the original URL's host has been resolved, or needs no lookup.
     public private(set) var isResolved = false
     /// The head of the final response.
     public private(set) var head: ResponseHead?
@@ -54,7 +54,7 @@ public final class HTTPTransfer {
         token = client.options.oauth2.map { TokenUse($0, in: run) }
     }
 
-    /// Of the latest request.
+    /// The URL of the latest request, which changes with each redirect that is followed.
     public var url: HTTPURL { chain.request.url }
     public var asksForCompression: Bool { chain.request.headers["Accept-Encoding"] != nil }
     /// Whether the final response is a redirect that is not followed.
@@ -71,7 +71,7 @@ public final class HTTPTransfer {
         }
     }
 
-    /// Starts at the addresses that another transfer of the same request has found.
+    /// Starts the transfer without a DNS lookup, reusing the addresses that an earlier transfer of the same request has resolved.
     public func start(after former: HTTPTransfer) {
         firstAddresses = former.firstAddresses
         send()
@@ -179,7 +179,8 @@ public final class HTTPTransfer {
 
     private func finish(_ failure: HTTPFailure?) {
         connection?.isResetExpected = head?.isFromFullServer == true
-        // The run closes the connection once it knows its outcome. Only a download that goes on is stopped at once.
+        // Normally only pause the connection, because the run closes it once the probe's outcome is known. If the body exceeds its limit,
+        // close at once to stop the download.
         if body.exceedsLimit { connection?.close() } else { connection?.pause() }
         (connection, http1) = (nil, nil)
         guard let head else { return run.fail(failure ?? .incomplete) }

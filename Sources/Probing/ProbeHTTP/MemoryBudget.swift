@@ -19,7 +19,7 @@ public final class MemoryBudget: Sendable {
     private struct State {
         var used: Int = 0
         var usedByLargest: Int = 0
-        /// The reservations that wait for their turn, at most one for each probe in flight.
+        /// The reservations that are queued for memory, at most one for each probe in flight. `ceiling` identifies the size class.
         var waiting: [ObjectIdentifier: (ceiling: Int, since: ContinuousClock.Instant)] = [:]
     }
 
@@ -37,19 +37,20 @@ public final class MemoryBudget: Sendable {
             if hasQueued.load(ordering: .relaxed) { leaveQueue() }
         }
 
-        /// - Returns: whether the owner may now hold `size` bytes.
+        /// Tries to enlarge the reservation to `size` bytes. Returns whether the owner may now hold that many.
         func grow(to size: Int) -> Bool {
             guard size > max(MemoryBudget.freeBytes, held.load(ordering: .relaxed)) else { return true }
             let ceiling: Int = budget.ceiling(forSize: size)
             return budget.state.withLock { state in
-                // A reservation that has had its turn may grow although others wait, because a body's size varies between probes.
+                // A reservation normally must not overtake queued ones of its size class. But if it came through the queue itself, it may
+                // grow, because the body may be larger than in the previous probe.
                 let mustYield: Bool = !hasQueued.load(ordering: .relaxed) && state.waiting.values.contains { $0.ceiling == ceiling }
                 return !mustYield && take(size, from: &state)
             }
         }
 
-        /// Reserves a whole body in advance, unless another of its size class has waited longer. After a refusal the reservation is queued,
-        /// and the caller should ask again.
+        /// Tries to reserve memory for a whole body in advance. This fails if memory is short, or if another reservation of the same size
+        /// class has waited longer. The reservation is then queued, and the caller should try again.
         func takeTurn(for size: Int, waitingSince since: ContinuousClock.Instant) -> Bool {
             let ceiling: Int = budget.ceiling(forSize: size)
             hasQueued.store(true, ordering: .relaxed)
@@ -78,7 +79,7 @@ public final class MemoryBudget: Sendable {
         }
     }
 
-    /// Ordinary responses share `bytes`. The largest size class has a further `bytes / 2`.
+    /// Creates a budget in which ordinary responses share `bytes`. Responses above `bytes / 32` share a separate `bytes / 2`.
     public init(bytes: Int) { self.bytes = bytes }
 
     /// Whether waiting can help a response of this size: it needs a reservation, and fits once other responses have released theirs.

@@ -1,20 +1,24 @@
 public import ProbeRuntime
 
-/// Lets targets with large bodies take turns. Probes come in a fixed order, so the same targets would otherwise always
-/// find the memory for bodies taken.
+/// Queues probes with large response bodies for the `MemoryBudget`. Probes run in a fixed order, so without a queue the same targets would
+/// always find the budget used up.
 ///
-/// A target whose body did not fit waits for its memory before it connects. It holds none meanwhile, so no two targets wait for each other.
+/// If a target's body did not fit into the budget, its next probe waits for a reservation before it connects. A waiting probe holds no
+/// memory, so probes cannot deadlock.
 extension ProbeRun {
     private static let turnCheckInterval: Duration = .milliseconds(50)
 
-    /// - Parameter then: gets nil if the target needs no reservation, or has waited in vain. The target is probed
+    /// Waits until memory is reserved for the response's body, if an earlier body of this target did not fit into the `MemoryBudget`.
+    ///
+    /// - Parameter then: continues the probe. It gets nil if no reservation is needed, or if the wait has timed out. The target is probed
     ///   anyway, because it may be dead.
     public func awaitMemoryTurn(then: @escaping (MemoryBudget.Reservation?) -> Void) {
         guard let body = withLessons({ $0.largeBody }) else { return then(nil) }
         ask(MemoryBudget.Reservation(of: .shared), for: body, until: .now + remaining, then: then)
     }
 
-    /// Records the size of a body that a check has needed.
+    /// Records the body's size, and whether there was memory to keep the body. This decides whether the target's next probe reserves memory
+    /// in advance.
     public func noteBody(bytes: Int, wasKept: Bool) {
         hasMeasuredBody = true
         withLessons { lessons in

@@ -8,7 +8,7 @@ struct Proxy: Sendable {
     let url: HTTPURL
     let isSOCKS: Bool
 
-    /// - Returns: nil for an invalid URL or another scheme.
+    /// Parses a proxy's URL. Returns nil if the URL is invalid or has an unsupported scheme.
     init?(_ text: String) {
         let socks = ["socks5://", "socks5h://"].first(where: text.lowercased().hasPrefix)
         guard let url = HTTPURL(String(text.dropFirst(socks?.count ?? 0))) else { return nil }
@@ -30,7 +30,7 @@ struct ProxyExceptions: Sendable {
         case domain(suffix: String, includesItself: Bool, port: UInt16?)
     }
 
-    /// Loopback addresses also bypass the proxy, unless `proxy_url` is set without `no_proxy`.
+    /// Parses `no_proxy`. Loopback addresses also bypass the proxy, unless `proxy_url` is set without `no_proxy`.
     init(_ options: ProxyOptions) {
         let list = options.noProxy.isEmpty && !options.isFromEnvironment ? "" : options.noProxy + ",localhost,127.0.0.0/8,::1"
         rules = list.lowercased().split(separator: ",").compactMap { Self.rule($0.filter { !$0.isWhitespace }) }

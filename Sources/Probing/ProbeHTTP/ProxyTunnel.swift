@@ -9,7 +9,7 @@ struct ProxyTunnel {
     /// Extra headers for the `CONNECT` request.
     let headers: [HeaderOption]
 
-    /// A failure finishes the run.
+    /// Asks the proxy for a tunnel, and calls `opened` when the tunnel is ready. A failure finishes the run.
     func open(on connection: ProbeConnection, in run: ProbeRun, then opened: @escaping () -> Void) {
         run.begin("proxy")
         let fail = { run.fail(HTTPFailure(reason: "proxy", $0)) }

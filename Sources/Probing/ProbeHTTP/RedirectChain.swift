@@ -39,6 +39,8 @@ struct RedirectChain {
         request.url.authority == first.url.authority ? configured ?? first.hostName : request.hostName
     }
 
+    /// Changes `request` into the request that follows a redirect, and stores the redirect's cookies.
+    ///
     /// - Parameter now: Unix seconds.
     /// - Returns: false when the location is no valid URL.
     mutating func follow(_ head: ResponseHead, to location: String, now: Int) -> Bool {
@@ -63,7 +65,7 @@ struct RedirectChain {
         }
         headers["Cookie"] = cookies.header(for: url, host: request.hostName, configured: headers["Cookie"])
         if headers["Referer"] == nil, url.isSecure || !former.url.isSecure {
-            // Another origin is told only the former origin, because a path or a query may hold a token.
+            // If the redirect leads to another origin, omit the path and the query from `Referer`, because they may hold a token.
             headers["Referer"] = former.url.origin + (former.url.origin == url.origin ? former.url.requestTarget : "/")
         }
         request.headers = headers

@@ -2,7 +2,7 @@ public import Zlib
 
 /// Decompresses and counts a body, and keeps it if somebody wants to look at it.
 public struct ResponseBody {
-    /// The bytes that one step decompresses, so that other probes get their turn.
+    /// The most bytes that one call of `step` decompresses, so that a large body does not block other probes on the event loop.
     static let stepBytes = 64 << 10
 
     /// The body's size in bytes after decompression; at most the limit.
@@ -23,6 +23,8 @@ public struct ResponseBody {
         fileprivate let reservation: MemoryBudget.Reservation
     }
 
+    /// Creates an empty body that may grow to `limit` bytes after decompression.
+    ///
     /// - Parameters:
     ///   - budget: nil when the body is only counted.
     ///   - reserved: a share of that budget that was reserved for this body in advance.
@@ -34,7 +36,7 @@ public struct ResponseBody {
         content = budget.map { Content(reservation: reserved ?? MemoryBudget.Reservation(of: $0)) }
     }
 
-    /// Whether the body may end here.
+    /// Whether the compressed stream has reached its end. Always true for an uncompressed body.
     var isComplete: Bool { compression == nil || inflater?.isComplete == true }
 
     /// Whether any part of the body could be decoded.
@@ -61,7 +63,8 @@ public struct ResponseBody {
     /// Adds the bytes that were decompressed before the corrupt data to the body. Call this after `step` has thrown.
     mutating func salvage() { accept(inflater?.salvaged ?? []) }
 
-    /// Counts the bytes even if there is no memory to keep them, because an endless body must fail whatever other probes do.
+    /// Adds decoded bytes to the body. They are counted even if there is no memory to keep them, so that an endless body always exceeds its
+    /// limit, however much memory other probes use.
     private mutating func accept(_ bytes: some Collection<UInt8>) {
         if bytes.count > limit - length { exceedsLimit = true }
         length += min(bytes.count, limit - length)

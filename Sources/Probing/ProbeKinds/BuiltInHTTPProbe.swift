@@ -14,18 +14,19 @@ final class BuiltInHTTPProbe: CheckedKind {
     /// The status codes with which servers that speak only HTTP/2 turn down HTTP/1.1.
     private static let versionRefusals = [400, 403, 421, 426, 505]
 
-    /// `staying` is used without `--watch.follow-redirects`, and `following` with it.
+    /// The two variants of this probe. `staying` is used without `--watch.follow-redirects`, and `following` with it.
     private let staying: Way
     private let following: Way
 
-    /// The probe with or without redirects.
+    /// One variant of the built-in probe, which either follows redirects or does not.
     private final class Way: ResponseHandler, Sendable {
-        /// The rest of a longer body is not read, unless a check needs it.
+        /// The most bytes of a body that are read, unless a check needs the whole body.
         private static let maximumBodyBytes: Int = 4 << 20
-        /// See `isStreaming`.
+        /// A body that is incomplete at the timeout can count as a healthy stream. For that, `sufficientBodyBytes` must have arrived, and
+        /// the latest bytes must be at most `longestPause` old.
         private static let (sufficientBodyBytes, longestPause): (Int, Duration) = (256 << 10, .seconds(1))
 
-        /// A client is large, so each probe changes a copy of this one.
+        /// The template that each probe copies and adjusts. It is shared, because an `HTTPClient` is a large value.
         private static let client: HTTPClient = HTTPClient()
 
         private let followsRedirects: Bool
@@ -60,7 +61,7 @@ final class BuiltInHTTPProbe: CheckedKind {
         }
 
         func body(for head: ResponseHead, of transfer: HTTPTransfer) -> ResponseBody? {
-            // Small devices send a redirect without a length, and leave it to the client to close.
+            // Skip the body of a redirect without `Content-Length`. Small devices keep the connection open, so that body would never end.
             guard !transfer.endsInRedirect || head.contentLength != nil else { return nil }
             return ResponseBody(limit: Self.maximumBodyBytes, compression: rules.compression(of: head, in: transfer))
         }
@@ -71,7 +72,7 @@ final class BuiltInHTTPProbe: CheckedKind {
 
         private static func learn(from transfer: HTTPTransfer) {
             let run: ProbeRun = transfer.run
-            // Browsers show what has decoded before a damaged end.
+            // A damaged compressed body is only a minor fault if its beginning could be decoded, because browsers still show that part.
             if case .failure(let problem) = run.outcome { run.isBlemish = problem.reason == "compression" && transfer.body.hasDecoded }
             guard run.allowsCompression, !run.isVisit else { return }
             var choice: CompressionChoice = run.compression
@@ -83,7 +84,8 @@ final class BuiltInHTTPProbe: CheckedKind {
             run.withLessons { $0.compression = choice }
         }
 
-        /// Whether a stream, or a download that would not be read to its end anyway, is still arriving at the timeout.
+        /// Whether the response counts as a healthy stream when the probe times out. Its length must be unknown or above
+        /// `maximumBodyBytes`, and its data must still be arriving.
         private static func isStreaming(_ transfer: HTTPTransfer) -> Bool {
             (transfer.head?.contentLength ?? Int.max) > maximumBodyBytes && transfer.body.length >= sufficientBodyBytes
                 && transfer.remainingAtLastBytes <= longestPause

@@ -9,7 +9,7 @@ public import ProbeRuntime
 ///
 /// As in blackbox_exporter, a lost query is not repeated, and a truncated response is validated as it is.
 public final class DNSProbe: ProbeKind {
-    /// Nil only if the options are unusable.
+    /// The query to send; nil if `query_name` is invalid, which makes the module unusable.
     private let query: DNSQuery?
     private let preference: IPPreference
     private let source: NetworkAddress?
@@ -69,7 +69,8 @@ public final class DNSProbe: ProbeKind {
         }
     }
 
-    /// Each message follows its 16-bit length, which also bounds the buffer. Source: RFC 1035, §4.2.2.
+    /// Sends the query over TCP and validates the response. Each message has a 16-bit length prefix, which also bounds the receive buffer.
+    /// Source: RFC 1035, §4.2.2.
     private func exchange(_ message: [UInt8], over connection: ProbeConnection, _ run: ProbeRun) {
         run.begin("request")
         var received: [UInt8] = []

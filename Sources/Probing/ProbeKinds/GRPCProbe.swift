@@ -41,13 +41,13 @@ public struct GRPCProbe: ProbeKind {
             call.metrics.code = .unavailable
             run.onTimeout = { call.metrics.code = .deadlineExceeded }
             var client = client
-            // A gRPC client tries every address.
+            // Apply the IP preference only if fallback is off. Otherwise try every address, as gRPC clients do.
             if !preference.allowsFallback { client.preference = preference }
             HTTPTransfer(request, client: client, run: run, handler: call).start()
         }
     }
 
-    /// Only `tls` decides on TLS and on the default port, whatever scheme the address has.
+    /// Builds the health check's request. The address's scheme is ignored: the option `tls` alone selects TLS and the default port.
     private func request(for address: String, in run: ProbeRun) throws(AddressError) -> HTTPRequest {
         let authority: String = try HTTPURL(parsing: address).authority
         let url: HTTPURL = try HTTPURL(parsing: (usesTLS ? "https://" : "http://") + authority + "/grpc.health.v1.Health/Check")

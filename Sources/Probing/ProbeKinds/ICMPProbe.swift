@@ -34,7 +34,7 @@ public struct ICMPProbe: ProbeKind {
 
     private func host(_ address: String) throws(AddressError) -> HostPort {
         let host: HostPort = try HostPort(address, allowed: "a host")
-        // The built-in probe ignores a port, because its lists may have been made for other probes.
+        // Only the built-in probe (`choice == .any`) tolerates a port, because its target list may have been written for other probes.
         guard host.port == nil || choice == .any else { throw AddressError("has a port", allowed: "a host") }
         return host
     }

@@ -3,7 +3,7 @@ import ProbeOptions
 import ProbeRuntime
 
 extension OptionSection {
-    /// `source_ip_address`; nil when the kernel chooses.
+    /// Reads `source_ip_address`. Nil means that the kernel chooses the source address.
     func sourceAddress() throws(OptionError) -> NetworkAddress? {
         guard let text = try string("source_ip_address") else { return nil }
         let address = NetworkAddress(numeric: text)?.unmapped

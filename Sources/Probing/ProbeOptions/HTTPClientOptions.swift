@@ -21,6 +21,8 @@ public struct HTTPClientOptions: Hashable, Sendable {
 
     public init() {}
 
+    /// Reads the client's options from YAML.
+    ///
     /// - Parameter section: the mapping that has `basic_auth`, `tls_config` and so on. It may have other keys too.
     public init(_ section: OptionSection) throws(OptionError) {
         authorization = try Self.authorization(section).map { section.header("Authorization", $0).value }

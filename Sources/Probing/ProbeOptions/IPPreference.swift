@@ -13,6 +13,8 @@ public struct IPPreference: Hashable, Sendable {
         self.allowsFallback = allowsFallback
     }
 
+    /// Reads `preferred_ip_protocol` and `ip_protocol_fallback`.
+    ///
     /// - Parameter section: the prober's section of the module, such as `tcp`.
     public init(_ section: OptionSection) throws(OptionError) {
         let family = Family(rawValue: try section.string("preferred_ip_protocol") ?? "ip6")

@@ -2,7 +2,7 @@ import Synchronization
 
 /// An `oauth2` section, with the content of the files that it names.
 ///
-/// Each reading of a file makes a new instance, which equals no other. So a token does not outlive the options that it was issued for.
+/// Instances are compared by identity, and each reload creates a new instance. So a token is never reused with reloaded options.
 public final class OAuth2Options: Hashable, Sendable {
     public let clientID: String
     public let clientSecret: Secret
@@ -22,7 +22,7 @@ public final class OAuth2Options: Hashable, Sendable {
         "signature_algorithm", "iss", "audience", "claims",
     ]
 
-    /// - Parameter section: the mapping under `oauth2`.
+    /// Reads the options from the YAML mapping under `oauth2`.
     init(_ section: OptionSection) throws(OptionError) {
         let (id, url): (String?, String?) = (try section.string("client_id"), try section.string("token_url"))
         clientSecret = section.conceal(try section.credential("client_secret") ?? "")
@@ -46,7 +46,7 @@ public final class OAuth2Options: Hashable, Sendable {
         (clientID, tokenURL) = (id, Secret(url))
     }
 
-    /// The one object that all clients with these options share, such as their token.
+    /// Returns the object that all clients with these options share, such as their token cache. The first call creates it with `make`.
     public func shared<Value: AnyObject & Sendable>(_ make: @Sendable () -> Value) -> Value {
         attachment.withLock { attachment in
             if let known = attachment as? Value { return known }

@@ -3,7 +3,7 @@ import Redaction
 import RegularExpressions
 public import Remarks
 
-/// One reading of a YAML file of options, and of the files that it names. Reading waits for the disk.
+/// Loads a YAML file of options once, together with the files that it refers to. Loading blocks on the disk.
 ///
 ///     let root = try OptionFile(path: "client.yml").root()
 ///     let options = try HTTPClientOptions(root)
@@ -30,6 +30,8 @@ public final class OptionFile {
     public static let maximumReferencedBytes = 32 << 20
     private static let maximumWarnings = 100
 
+    /// Prepares to load the file at `path`. Nothing is read until `root` is called.
+    ///
     /// - Parameters:
     ///   - directory: where relative paths in the file begin; nil for the working directory.
     ///   - environment: for `proxy_from_environment`.

@@ -1,7 +1,8 @@
 import DocumentFiles
 
 extension OptionSection {
-    /// Reads a mapping of header names to `values`, `secrets` and `files`. The result is sorted by name, and then in that order.
+    /// Reads a mapping of header names to `values`, `secrets` and `files`. The headers are sorted by name. Within one name, `values` come
+    /// first, then `secrets`, then `files`.
     ///
     /// - Parameter allowsText: whether a name may have one text instead, as in blackbox_exporter's examples of `websocket`.
     public func headerSections(_ key: String, allowsText: Bool = false) throws(OptionError) -> [HeaderOption] {

@@ -33,7 +33,7 @@ extension OptionSection {
     /// Reads a size in bytes. `1KB` and `1KiB` are both 1,024.
     public func size(_ key: String) throws(OptionError) -> Int? { try value(key, "a size such as 512B, 64KB or 2MiB", ScalarText.size) }
 
-    /// The value that the table has for the text.
+    /// Reads an option that must be one of the keys of `table`, and returns that key's value.
     public func choice<Value>(_ key: String, of table: [String: Value]) throws(OptionError) -> Value? {
         guard let text = try string(key) else { return nil }
         if let value = table[text] { return value }
@@ -70,7 +70,7 @@ extension OptionSection {
         return inline ?? path.flatMap { content(of: $0, key + "_file") }
     }
 
-    /// As `bytesOrFile`, without the white space around a file's content.
+    /// Reads a credential from the option `key`, or from the file that `key_file` names. White space around a file's content is trimmed.
     func credential(_ key: String) throws(OptionError) -> String? {
         if try string(key + "_ref") != nil { unsupported("a secret manager", key: key + "_ref") }
         guard try bytesOrFile(key) != nil else { return nil }

@@ -60,7 +60,8 @@ public final class OptionSection {
 
     // MARK: Findings
 
-    /// An error that refuses the whole file. The text follows the key, as in `is missing`, and must not repeat a value.
+    /// Creates an error that makes the whole file invalid. Its message is the key followed by `text`, such as `is missing`. The text must
+    /// not quote a value, which may be a secret.
     public func error(_ key: String, _ text: String) -> OptionError {
         file.error(entries[key]?.place ?? place, "\(shown(key)) \(text)")
     }
@@ -122,7 +123,11 @@ public final class OptionSection {
 
     // MARK: Nodes
 
-    /// - Parameter parse: returns nil for a text that is not `allowed`.
+    /// Reads a scalar option, and records it for `settings`. Returns nil if the key is absent.
+    ///
+    /// - Parameters:
+    ///   - allowed: describes the valid values in an error message.
+    ///   - parse: returns nil for an invalid text.
     func value<Value>(_ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError) -> Value? {
         guard let node = node(key) else { return nil }
         let value = try scalar(node, key, allowed, parse)
@@ -162,7 +167,8 @@ public final class OptionSection {
         throw file.error(node.place, "\(shown(key)) has an invalid value; allowed: \(allowed)")
     }
 
-    /// A key of the file up to its first unusual character, because a value may follow there.
+    /// Returns a key as messages show it. The key is cut at its first unusual character, because a typo may have joined a secret value to
+    /// it.
     private func shown(_ key: String) -> String {
         guard entries[key] != nil else { return key }
         let word = key.prefix(100).prefix { $0.isLetter || $0.isNumber || "_-.".contains($0) }
@@ -177,7 +183,7 @@ public final class OptionSection {
     }
 
     private func child(_ node: ListNode, _ key: String) throws(OptionError) -> OptionSection {
-        // The keys of `modules` are the user's names, which may be any word.
+        // A module is not private just because its name is a word such as `body`. The user chooses these names freely.
         let hides = isPrivate || (name != "modules".quoted && PrivateKeys.mayHoldSecret(key))
         return try OptionSection(node, name: key.quoted, file: file, isPrivate: hides)
     }

@@ -11,8 +11,8 @@ public struct Secret: Hashable, Sendable, CustomStringConvertible, CustomReflect
 
     /// Masks the secrets that a target's text echoes.
     ///
-    /// Any six bytes in a row of a secret count, because the text may have been cut or escaped. Secrets below four bytes, such as the
-    /// value of `DNT: 1`, would match by chance, and stay.
+    /// Any six consecutive bytes of a secret are masked, because the text may have been cut or escaped. Secrets shorter than four bytes,
+    /// such as the value of `DNT: 1`, are not masked, because they would match by chance.
     public static func masking(_ secrets: [Secret], in text: String) -> String {
         guard !secrets.isEmpty, !text.isEmpty else { return text }
         let bytes = Array(text.utf8)
@@ -44,7 +44,8 @@ enum PrivateKeys {
 
     static func mayHoldSecret(_ key: String) -> Bool { secret.contains(key) || key.hasSuffix("_file") }
 
-    /// Whether the header's name suggests a credential. Masking every header's value in details would garble them.
+    /// Whether the header's name suggests a credential. Only such headers' values are masked, because masking all values would garble
+    /// failure messages.
     static func isCredentialHeader(_ name: String) -> Bool { Redaction.suggestsSecret(name: name) }
 
     static func isPublicHeader(_ name: String) -> Bool { publicHeaders.contains(name.lowercased()) }

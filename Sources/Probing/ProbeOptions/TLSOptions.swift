@@ -21,7 +21,7 @@ public struct TLSOptions: Hashable, Sendable {
 
     public init() {}
 
-    /// - Parameter section: the mapping under `tls_config`.
+    /// Reads the options from the YAML mapping under `tls_config`.
     public init(_ section: OptionSection) throws(OptionError) {
         insecureSkipVerify = try section.bool("insecure_skip_verify") ?? false
         serverName = try section.string("server_name")

@@ -4,9 +4,9 @@ import DocumentFiles
 
 /// An element of `activeTargets` in Prometheus's `/api/v1/targets`.
 struct ActiveTarget {
-    /// The `job_name` of the target's scrape configuration; with vmagent, the label `job`.
+    /// The target's scrape pool, which is the `job_name` of its scrape configuration. vmagent reports the label `job` here instead.
     let pool: String
-    /// The `job_name`, also with vmagent.
+    /// The `job_name` of the target's scrape configuration. Unlike `pool`, this is also true of vmagent's targets.
     let configuredJob: String
     /// What Prometheus connects to.
     let endpoint: Endpoint
@@ -51,14 +51,16 @@ struct ActiveTarget {
         timeoutMilliseconds = timeout > Self.timeoutOffsetMilliseconds ? timeout - Self.timeoutOffsetMilliseconds : timeout
     }
 
-    /// The parameter or port which shows that a request without a module is not for blackbox_exporter; nil if nothing shows that.
+    /// Evidence that this scrape is for another exporter than blackbox_exporter, such as `the port 9104`. Nil if the scrape URL has a
+    /// `module` parameter, or if there is no such evidence.
     var signOfOtherExporter: String? {
         guard parameters["module"] == nil else { return nil }
         if let name = parameters.keys.filter({ !Self.blackboxParameters.contains($0) }).min() { return "the parameter \(name.quoted)" }
         return Self.otherExportersPorts.contains(endpoint.port) ? "the port \(endpoint.port)" : nil
     }
 
-    /// The labels of the target's `probe_success`, without those that change when the exporter moves.
+    /// The labels that Prometheus gives to the target's `probe_success` after metric relabelling. Labels that identify the exporter, such
+    /// as `pod`, are dropped, because they change when the exporter moves.
     func probeLabels(after rules: [RelabelRule]) -> [String: String] {
         var result: [String: String] = labels
         result["__name__"] = "probe_success"

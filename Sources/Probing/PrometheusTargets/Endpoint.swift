@@ -7,7 +7,7 @@ struct Endpoint: Hashable, CustomStringConvertible {
     private(set) var host: String
     var port: UInt16
 
-    /// If the text is not a valid address, all of it counts as the host.
+    /// Parses an address. If the text is not a valid address, all of it counts as the host.
     init(_ text: String) {
         let address: Address? = try? Address(text)
         (host, port) = ((address?.host ?? text).lowercased(), address?.port ?? (address?.scheme == "https" ? 443 : 80))

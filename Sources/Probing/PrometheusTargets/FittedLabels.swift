@@ -4,8 +4,8 @@ import DocumentFiles
 import Redaction
 import WatchList
 
-/// An imported target's labels, cut to the limits of `PublishedLabels`. A bad label never removes the target, because
-/// that would resolve its page.
+/// An imported target's labels, cut to the limits of `PublishedLabels`. A target is imported even if it has a bad label, because removing
+/// the target would resolve its alert.
 struct FittedLabels {
     /// The labels that are kept, ascending by name.
     private(set) var labels: [Target.Label] = []

@@ -10,7 +10,7 @@ public struct ImportSettings: Sendable {
     /// The only scrape pools that are fetched. Empty for all.
     public var pools: [String] = []
     public var relabelling: MetricRelabelling = MetricRelabelling()
-    /// The names in the module file; nil without one.
+    /// The names of the modules in the module file; nil if the node has no module file.
     public var modules: Set<String>?
     /// The cluster address and the web URL of each node.
     public var nodes: [(address: String, webURL: String)] = []
@@ -28,7 +28,7 @@ public struct ImportSettings: Sendable {
     /// Whether a loopback address is the same machine for the server and for all nodes.
     var sharesLoopback: Bool { Endpoint(server).isLoopback && (nodes.count <= 1 || nodes.allSatisfy { Endpoint($0.address).isLoopback }) }
 
-    /// Where Prometheus may ask these nodes for probes.
+    /// The endpoints at which Prometheus may scrape `/probe` on this cluster's nodes.
     var ownEndpoints: [Endpoint] {
         nodes.flatMap { node in
             let web = Endpoint(node.webURL)

@@ -23,7 +23,7 @@ public struct MetricRelabelling: Sendable {
         var rules: [RelabelRule] = []
         /// A warning that says why the labels from `rules` may differ from Prometheus's.
         var doubt: String?
-        /// Whether the rules may become known, so that a known target should keep its labels.
+        /// Whether the job's rules could not be read yet, but may be later. Until then, already imported targets keep their labels.
         var isPending: Bool = false
     }
 
@@ -39,6 +39,8 @@ public struct MetricRelabelling: Sendable {
         return next
     }
 
+    /// Records that the request for the server's configuration has failed. The rules that were read last stay in use.
+    ///
     /// - Parameter cause: why the request failed, without secrets.
     public mutating func fail(_ cause: String) { failure = cause }
 

@@ -1,13 +1,13 @@
 import DocumentFiles
 
-/// What one server gives for a pool of `--watch.prometheus-pool`, from least to most.
+/// The outcome of importing one pool of `--watch.prometheus-pool` from one server. The cases are ordered from worst to best.
 public enum PoolYield: Comparable, Sendable {
     case empty
     /// The pool has targets, but none is imported.
     case skipped
     case imported
 
-    /// Why no server imports from a pool. Nil if a server does, or has not responded yet.
+    /// The warning about a pool from which no target is imported. Nil if any server supplies a target, or has not responded yet.
     ///
     /// - Parameter yields: one for each server, with nil for a server that has not responded yet.
     public static func complaint(about pool: String, yields: [PoolYield?]) -> String? {

@@ -23,10 +23,11 @@ struct RelabelRule: Sendable {
     private static let maximumLabels: Int = 1_000
     private static let maximumValueBytes: Int = 16_384
 
-    /// Nil for a rule that changes no label.
+    /// Parses a rule. Returns nil for a rule that only filters series.
     ///
     /// - Parameters:
-    ///   - spellsOutDefaults: Prometheus prints every default and leaves out what is empty. vmagent prints the file as it was written.
+    ///   - spellsOutDefaults: true if the server prints all defaults, as Prometheus does. A missing key then means an empty value. vmagent
+    ///     prints the file as it was written, so there a missing key means the default.
     ///   - patterns: a cache of compiled patterns, because generated jobs repeat them.
     init?(_ node: ListNode, spellsOutDefaults: Bool, patterns: inout [String: RegularExpression]) throws(Unsupported) {
         let name: String = node["action"]?.text?.lowercased() ?? "replace"

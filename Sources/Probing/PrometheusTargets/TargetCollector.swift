@@ -13,13 +13,14 @@ struct TargetCollector {
     private let ownEndpoints: Set<Endpoint>
     /// A digest of each exporter's jobs and targets. Replicas of an exporter have the same digest.
     private var exporters: [Endpoint: Int] = [:]
-    /// Whether an exporter other than these nodes has a target that is not imported yet, and whether such a target's job is new too.
+    /// What this poll would newly import from exporters outside this cluster. `target` is true if there is any new target, and `job` if
+    /// such a target also belongs to a new job.
     private var othersHaveNew = (target: false, job: false)
     /// The number of targets that each warning applies to, by the warning's text.
     private var remarks: [String: Int] = [:]
-    /// The keys of `remarks` that are about something that the user has asked for and does not get.
+    /// The warnings in `remarks` that report a loss: a target or label that the user wants, but that is not imported.
     private var losses: Set<String> = []
-    /// The pools with a target that is imported, or that another pool has too.
+    /// The scrape pools with at least one imported target. A target that several pools share counts for each of them.
     private(set) var importedPools: Set<String> = []
 
     /// Identifies a target. The name is not enough, because addresses that differ only in a secret may have the same name at first.
@@ -55,7 +56,8 @@ struct TargetCollector {
     private static func lines(_ remarks: [String: Int]) -> [String] { remarks.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
 
     var result: SourcePoll.Result {
-        // These nodes count as one exporter. Moving imported jobs to them one at a time does not fail the poll.
+        // The poll can fail if the jobs use several exporters and the user has not chosen among them. This cluster's nodes count as one
+        // exporter. Only new targets cause the failure, so imported jobs can be moved to the cluster one at a time.
         let replicas: [Int: String] = Dictionary(
             exporters.filter { !ownEndpoints.contains($0.key) }.map { ($1, $0.description.quoted) }, uniquingKeysWith: min)
         let others = replicas.values.sorted()
@@ -67,6 +69,8 @@ struct TargetCollector {
         return .listed(TargetList(namedTargets))
     }
 
+    /// Imports one of Prometheus's targets if the settings select it. Records a warning if a selected target must be skipped.
+    ///
     /// - Throws: if there are too many targets to import.
     mutating func add(_ active: ActiveTarget) throws(ListProblem) {
         guard settings.jobs?.chooses(active) ?? (active.hasProbePath && active.parameters["target"] != nil) else { return }
@@ -116,7 +120,8 @@ struct TargetCollector {
         if allowsBuiltIn, let builtIn = BuiltInModule(named: module), builtIn.isExact {
             target = try Self.checked { () throws(AddressError) in try builtIn.target(address) }
         } else if settings.modules?.contains(module) == true || settings.knownAddresses[name] != nil {
-            // One node's outdated module file must not remove targets and resolve their alerts.
+            // Keep an already imported target even if its module is missing here. Otherwise one node's outdated module file would remove
+            // targets and resolve their alerts.
             target = try Self.checked { () throws(AddressError) in try Target(address: address, module: module, hostname: hostname) }
         } else {
             throw Omission(cause: "the module \(module.quoted) is not in --probe.config-file")
@@ -178,7 +183,8 @@ struct TargetCollector {
         return fitted.labels
     }
 
-    /// One probe is one target, however many jobs ask for it. The shortest interval wins, and then the first job by name.
+    /// Stores a target. If several jobs have the same probe, keeps only the target with the shortest interval. In a tie, the first job by
+    /// name wins.
     private mutating func keep(_ target: Target, written address: String) {
         let key: Key = Key(
             name: target.name, secretAddress: target.name.hasPrefix(address) || Redaction.text(address) == address ? nil : address)

@@ -47,7 +47,7 @@ public struct TargetImport: Sendable {
 
     /// Takes the responses of a poll one after the other, so that only one is in memory.
     public struct Reader: Sendable {
-        /// One bad response fails the whole poll, because its targets would otherwise count as removed.
+        /// Why the poll has failed, if it has. One bad response fails the whole poll, because its targets would otherwise count as removed.
         public private(set) var failure: String?
         fileprivate var collector: TargetCollector
         fileprivate var isPartial: Bool = false
@@ -55,6 +55,8 @@ public struct TargetImport: Sendable {
 
         public init(_ settings: ImportSettings) { collector = TargetCollector(settings) }
 
+        /// Collects the targets of one response of `/api/v1/targets`, or sets `failure`.
+        ///
         /// - Parameter pool: the pool that was requested. Others are skipped, because some servers ignore the parameter and send all pools.
         public mutating func read(_ response: [UInt8], of pool: String?) {
             let malformed: ListProblem = ListProblem(text: "its response is not a target list of Prometheus")

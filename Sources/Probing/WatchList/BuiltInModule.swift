@@ -8,10 +8,12 @@ public struct BuiltInModule: Sendable {
     /// False if only the prefix of the given name was recognised, as in `http_custom`.
     public private(set) var isExact = true
     let probe: Target.Probe
-    /// Whether a `module` label with this value stays in the metrics, as it did in versions where the name selected no probe.
+    /// Whether a `module` label with this name is also published in the metrics. That is so for names which older versions did not know as
+    /// probes, and therefore published as ordinary labels.
     private(set) var keepsLabel = false
     private var isSecure = false
-    /// Set only for `ssh_banner` and `tls_connect`, which do more than their plain `probe`.
+    /// The port for an address without one. Only `ssh_banner` and `tls_connect` have it, so it also marks the modules that do more than
+    /// connect.
     private var defaultPort: UInt16?
 
     public static let tcp = BuiltInModule("tcp_connect", .tcp)
@@ -58,7 +60,7 @@ public struct BuiltInModule: Sendable {
         keepsLabel = false
     }
 
-    /// The target for an address as a list writes it, with that text as its name.
+    /// Creates a target of this module from an address in a target list. The address as written becomes the target's name.
     ///
     /// - Parameters:
     ///   - scheme: for an address without one.

@@ -1,7 +1,7 @@
 import ClusterHealth
 import DocumentFiles
 
-/// The SHA-256 of what target files say, before any module gives it a meaning. Comments, layout and the files' names do not count.
+/// The SHA-256 of the target files' parsed YAML or JSON. It does not depend on the module file, comments, layout or file names.
 struct ContentDigest {
     private var sum: WordSHA256 = WordSHA256()
 
@@ -12,7 +12,8 @@ struct ContentDigest {
         add(root)
     }
 
-    /// The recursion is safe, because the YAML and JSON readers bound the depth and the size, with aliases expanded.
+    /// Hashes a node and its children. The recursion is safe, because the YAML and JSON readers bound the depth and the size, with aliases
+    /// expanded.
     private mutating func add(_ node: ListNode) {
         switch node.content {
         case .nothing: begin(kind: 0, count: 0)

@@ -7,7 +7,7 @@ struct FileNotes {
     private(set) var mistakes = NoteLines()
     private(set) var warnings = NoteLines()
 
-    /// - Parameter path: as the user would write it.
+    /// Creates empty notes for a file. Messages show `path`, so pass it as the user would write it.
     init(path: String) { self.path = path }
 
     /// Records an error that makes the list unusable.
@@ -24,7 +24,8 @@ struct FileNotes {
     func at(_ place: TextPlace?) -> Remark.Place { Remark.Place(path, line: place?.line ?? 0, column: place?.column ?? 0) }
 }
 
-/// Remarks for an operator. The first ones of each level are kept, so that advice cannot crowd out a finding. The rest are only counted.
+/// A bounded list of remarks for the operator. It keeps the first `maximumLines` of each level, and only counts the rest. The limit is per
+/// level, so that mere advice cannot crowd out serious remarks.
 struct NoteLines {
     static let maximumLines = 20
 

@@ -26,6 +26,8 @@ struct GroupProbe {
 
     var usesModuleFile: Bool { module != nil && builtIn == nil }
 
+    /// Reads the module, its parameters and the probe's timing from a group's labels.
+    ///
     /// - Parameter texts: the group's labels. The label `module` is removed if it is not to be published.
     init(_ texts: inout [String: LabelText], _ context: ListContext, notes: inout FileNotes) {
         readModule(&texts, context, &notes)
@@ -53,7 +55,8 @@ struct GroupProbe {
     }
 
     private mutating func readModule(_ texts: inout [String: LabelText], _ context: ListContext, _ notes: inout FileNotes) {
-        // These two labels need the module file. A built-in probe would ignore them, and probe blackbox_exporter's address or another site.
+        // With `__param_target` or `__param_hostname`, always take the module from the module file, if there is one. A built-in probe would
+        // ignore these labels, and so probe blackbox_exporter's address or the wrong site.
         let needsFile: Bool = context.modules.hasFile && (texts["__param_target"] != nil || texts["__param_hostname"] != nil)
         let modules: ListModules = needsFile ? .allInFile : context.modules
         let unknown = "is no known probe; allowed: \(BuiltInModule.names), or a module of --probe.config-file"
@@ -77,7 +80,7 @@ struct GroupProbe {
         }
     }
 
-    /// - Returns: whether the label can name a module.
+    /// Selects the module that the label names. Returns false if the name must be a built-in module, but no such module exists.
     private mutating func select(_ label: LabelText, _ modules: ListModules, _ notes: inout FileNotes) -> Bool {
         if let known = BuiltInModule(prefixed: label.text) {
             (builtIn, module) = (known, known.name)

@@ -127,7 +127,7 @@ struct GroupReader {
         guesses[known].count += 1
     }
 
-    /// Whether a separator that relabelling commonly splits at comes before any query.
+    /// Whether the address seems to pack several fields for relabelling to split: it has a separator such as `;` before any query.
     private static func hasFields(_ text: String) -> Bool {
         let head = text.utf8.prefix { $0 != UInt8(ascii: "?") }
         return head.contains { ";|, ".utf8.contains($0) } || zip(head, head.dropFirst()).contains { $0 == 0x3A && $1 == 0x5F }

@@ -3,7 +3,7 @@ import ClusterHealth
 import DocumentFiles
 import Redaction
 
-/// The labels of a group, sorted by their use.
+/// A target group's labels, split into the published labels, the target's name and the probe's settings.
 struct GroupSettings {
     /// The labels that appear in the metrics, ascending by name.
     private(set) var labels: [Target.Label] = []
@@ -11,7 +11,7 @@ struct GroupSettings {
     private(set) var member: String?
     let probe: GroupProbe
 
-    /// - Parameter entries: the labels as written.
+    /// Interprets a group's labels as the file has them, and adds errors and warnings to `notes`.
     init(_ entries: [ListEntry], _ context: ListContext, notes: inout FileNotes) {
         self.init(texts: Self.texts(entries, &notes), context, notes: &notes)
     }
@@ -30,7 +30,7 @@ struct GroupSettings {
         return target
     }
 
-    /// Labels by name. An empty one is as good as none, as in Prometheus.
+    /// Returns the labels' values by name. A label with an empty value counts as absent, as in Prometheus.
     private static func texts(_ entries: [ListEntry], _ notes: inout FileNotes) -> [String: LabelText] {
         warnOfCommas(in: entries, &notes)
         var texts: [String: LabelText] = [:]
@@ -60,7 +60,8 @@ struct GroupSettings {
         return texts
     }
 
-    /// Between braces, YAML ends a value at a comma, and takes the rest for keys without values.
+    /// Warns about an unquoted comma in a label's value, as in `{a: x,y}`. YAML ends the value at the comma, and reads `y` as a key without
+    /// a value.
     private static func warnOfCommas(in entries: [ListEntry], _ notes: inout FileNotes) {
         for (index, entry) in entries.enumerated() {
             let next: Range<Int> = index + 1..<entries.count
@@ -75,7 +76,8 @@ struct GroupSettings {
                 ? "a target can have only one parent" : "if the label \(entry.key.quoted) goes on behind the comma, write \(whole.quoted)"
             let advice: String = isMistypedLabel ? "a label needs a colon and a space" : cure
             let finding: String = "the key \(first.key.quoted) has no value; \(advice)"
-            // Refuse a JSON condition here. Its part before the comma is invalid, and that error would hide a mere warning about the comma.
+            // For a JSON condition, report the comma as an error. The truncated condition causes an error of its own, and the user would
+            // not see a mere warning beside that error.
             if Target.Check(rawValue: entry.key) == .json { notes.refuse(first.place, finding) } else { notes.ignore(first.place, finding) }
         }
     }
@@ -116,8 +118,8 @@ struct LabelText {
 extension ListEntry {
     /// Whether nothing follows the key, not even a colon.
     ///
-    /// The parser puts a bare key's empty value at the next token. So `key }` has the same gap as `key:` on a line of its own, and only the
-    /// previous entry's line tells them apart.
+    /// The parser gives both `key }` and `key:` an empty value, positioned one column after the key. To tell them apart, such a key counts
+    /// as bare only if it is on the same line as the previous entry.
     fileprivate func isBareKey(after former: ListEntry) -> Bool {
         guard case .nothing = value.content else { return false }
         let gap: Int = Int(value.place.column) - Int(place.column) - key.unicodeScalars.count

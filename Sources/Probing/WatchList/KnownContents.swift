@@ -11,7 +11,7 @@ import Remarks
 /// A file can hold secrets that are in no list, and a digest would let others guess them. So this record stays in the node's storage path,
 /// outside the store and its backups.
 public struct KnownContents: Equatable, Sendable {
-    /// The recorded readings, oldest first.
+    /// Pairs of digests, oldest first: the files' content, and the target list that this content has produced.
     private var readings: [Reading] = []
 
     private struct Reading: Codable, Equatable {
@@ -22,7 +22,8 @@ public struct KnownContents: Equatable, Sendable {
         var list: ListDigest { ListDigest(checksum: checksum, sha256: sha256.map { Array($0) }) }
     }
 
-    /// How many of the latest readings are kept besides the accepted one, because the cluster may still accept one of them.
+    /// How many recent entries of `readings` are kept, besides those of the list that the cluster has accepted. They are kept because the
+    /// cluster may still accept one of their lists.
     private static let recentReadings: Int = 8
     private static let maximumBytes: Int = 64 << 10
 
@@ -38,7 +39,8 @@ public struct KnownContents: Equatable, Sendable {
         }
     }
 
-    /// Records a reading. If the record is empty, this may read the files once more, which blocks on the disk.
+    /// Records which list the files' current content has produced. If nothing is recorded yet, this may read the files again, which blocks
+    /// on the disk.
     ///
     /// - Parameter accepted: the digest of the list that the cluster last accepted from these files.
     /// - Returns: the other lists that the same content has given.
@@ -57,7 +59,7 @@ public struct KnownContents: Equatable, Sendable {
         return readings.filter { $0.content == content && $0.list != list }.map(\.list)
     }
 
-    /// Replaces the record in one step, and waits for the disk.
+    /// Saves this value in the storage path, replacing its file atomically. This blocks on the disk.
     public func write(storagePath: String) throws {
         let (path, bytes): (String, [UInt8]) = (Self.path(in: storagePath), Array(try JSONEncoder().encode(readings)))
         func failure() -> WatchMistakes {

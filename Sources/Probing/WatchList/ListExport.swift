@@ -10,6 +10,8 @@ public struct ListExport: Sendable {
     /// The groups, ordered by the name of each group's first target.
     private var groups: [(labels: [Target.Label], targets: [String])] = []
 
+    /// Arranges the targets in groups with equal labels.
+    ///
     /// - Parameter modules: the modules of the node that will read the file. A built-in module that they shadow is written as
     ///   `builtin:NAME`.
     public init(_ targets: [Target], modules: ListModules) {

@@ -9,7 +9,8 @@ struct ListMerger {
     private var guesses = NoteLines()
     private var mistakes = NoteLines()
     private var known: [String: ListedTarget] = [:]
-    /// Targets that probe a known address with another module. They are added last, so that their longer names displace no target.
+    /// Targets that repeat an earlier target's address with another module. They get names such as `db1#icmp`, and are added last, so that
+    /// a generated name never displaces a target that already has that name.
     private var further: [ListedTarget] = []
     private var moduleNames: Set<String> = []
     private var content: ContentDigest = ContentDigest()
@@ -77,7 +78,7 @@ struct ListMerger {
 
                 "\(name.quoted) is also at \(former.place) with other labels or another probe. The first one counts"
                 + (former.target.checkLabels == listed.target.checkLabels ? "" : "; for both checks, name one with the label member")
-            // Lists often have one machine in several groups, and then only labels are lost.
+            // A duplicate that differs only in ordinary labels gets mere advice, because lists often have one machine in several groups.
             var relabelled: Target = listed.target
             relabelled.labels = former.target.labels
             let losesACheck: Bool = !listed.target.checkLabels.allSatisfy(former.target.labels.contains)

@@ -4,11 +4,14 @@ public struct ListModules: Hashable, Sendable {
     /// The names of the built-in modules that the module file does not redefine.
     let remaining: Set<String>
 
-    /// For a node without a module file.
+    /// Treats every module as built in, for a node without a module file.
     public static let builtIn: ListModules = ListModules(definedInFile: nil)
-    /// Takes every module from the module file, for when the file's names are not known. Version 0.3 always did so if it had a module file.
+    /// Treats every module as defined in the module file. Use this if the file's module names are unknown. Version 0.3 always behaved like
+    /// this if it had a module file.
     public static let allInFile: ListModules = ListModules(hasFile: true, remaining: [])
 
+    /// Works out which built-in modules the module file leaves available.
+    ///
     /// - Parameter definedInFile: the names in the module file, or nil without a file. Include the modules that cannot be used, because a
     ///   weaker built-in probe would hide a failure.
     public init(definedInFile: [String]?) {

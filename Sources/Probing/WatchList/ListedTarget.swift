@@ -19,7 +19,7 @@ struct ListedTarget {
     }
 }
 
-/// The targets of one file that name no module or no port, and are probed alike.
+/// A notice that a probe or port was guessed, because targets name no module or no port. It covers one file's targets of one `Kind`.
 struct Guess {
     let kind: Kind
     let first: ListedTarget

@@ -10,7 +10,8 @@ public enum SettingLabel {
         (WarningSetting.allCases.map(\.rawValue) + ["quorum_group", "quorum_key", "quorum_title", publication, Target.probersLabel]
         + [Dependencies.label, OwnHolds.label] + Target.Check.allCases.map(\.rawValue)).sorted()
 
-    /// Why a check has a bad value; nil for any other label. It is an error, because a target without its check would look healthy.
+    /// The error for a check label, such as `quorum_status`, with a bad value; nil otherwise. A warning would not be enough, because a
+    /// target without its check would look healthy.
     public static func error(in label: Target.Label) -> String? { label.check == nil ? nil : TargetChecks([label]).errors.first }
 
     /// The warning about a label that looks like a setting and has no effect; nil for any other label.
@@ -36,7 +37,8 @@ public enum SettingLabel {
         return "the label \(label.name) ends with a line feed, so it matches only at the end of a line; write >- or |- instead of > or |"
     }
 
-    /// A `|` after a space does not count as a sign of a regular expression, because page titles such as `Home | Shop` have one.
+    /// Whether the text has typical syntax of a regular expression. A `|` after a space does not count, because of page titles such as
+    /// `Home | Shop`.
     private static func looksLikeRegularExpression(_ text: String) -> Bool {
         let signs: [String] = ["(?", ".*", ".+", #"\d"#, #"\s"#, #"\w"#, #"\b"#, #"\."#, "[0-9", "[a-z", "[A-Z"]
         return text.hasPrefix("^") || (text.contains("|") && !text.contains(" |")) || signs.contains { text.contains($0) }

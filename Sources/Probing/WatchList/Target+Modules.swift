@@ -23,7 +23,8 @@ extension Target {
         self.hostname = hostname
     }
 
-    /// Whether an `@` comes before the path, or after a password with an unescaped `/` that looks like an invalid port.
+    /// Whether the address seems to have credentials: it has an `@`, and `WrittenTarget` refuses it. This also catches a password with an
+    /// unescaped `/`, which is parsed as an invalid port.
     public static func hasUser(_ address: String) -> Bool {
         address.utf8.contains(UInt8(ascii: "@")) && WrittenTarget.error(in: Address.handshakeURL(ofWebSocket: address) ?? address) != nil
     }

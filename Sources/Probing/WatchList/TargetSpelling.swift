@@ -1,9 +1,10 @@
 import ClusterHealth
 import DocumentFiles
 
-/// The entry under `targets` and the labels that a file needs for one target.
+/// How to write one target in a target file: its entry under `targets`, and its group's labels.
 ///
-/// The initialiser tries the plainest spellings first, and reads each back with `GroupSettings`. So the rules of reading exist only once.
+/// The initialiser tries candidates, simplest first, until `GroupSettings` parses one back into the same target. That avoids a second copy
+/// of the parsing rules.
 struct TargetSpelling {
     let text: String
     let labels: [Target.Label]
@@ -44,7 +45,7 @@ struct TargetSpelling {
         guard target.module.isEmpty, target.probe == .http, let mark = target.address.utf8.firstRange(of: "://".utf8) else {
             return [(target.name, []), (target.address, member)]
         }
-        // Also try `__metrics_path__`, because reading percent-encodes the path of a URL, but not the path in that label.
+        // Also try writing the path as `__metrics_path__`. The parser percent-encodes the path of a URL, but leaves that label unchanged.
         let rest: Substring.UTF8View = target.address.utf8[mark.upperBound...]
         let host: Substring.UTF8View = rest.prefix { $0 != UInt8(ascii: "/") }
         let parts: [Target.Label] = [
@@ -58,8 +59,8 @@ struct TargetSpelling {
     }
 
     private static func labels(of target: Target) -> [Target.Label] {
-        // A name such as `--x` is published as `__x`, which a file would drop, so it is written with a dash. A check with a bad value is
-        // left out, because the target ignores it and a file with it would be refused.
+        // Write a published label `__x` as `-_x`, because the parser drops names that begin with `__`, but turns a dash into an underscore.
+        // Omit a check with a bad value, because the target ignores that check, and a file with it would be refused.
         var labels: [Target.Label] = target.labels.filter { SettingLabel.error(in: $0) == nil }.map {
             Target.Label(name: $0.name.hasPrefix("__") ? "-" + $0.name.dropFirst() : $0.name, value: $0.value)
         }

@@ -38,7 +38,7 @@ public struct WatchFiles: Equatable, Sendable {
     public func paths() -> [String] { patterns.flatMap { FileSelection($0).paths } }
 }
 
-/// A list that can be used.
+/// The result of reading the target files without errors: the list, and the warnings about it.
 public struct LoadedTargets: Equatable, Sendable {
     public let list: TargetList
     /// The warnings about the list, limited to the first `NoteLines.maximumLines` of each `Remark.Level`.
@@ -47,7 +47,8 @@ public struct LoadedTargets: Equatable, Sendable {
     public let findingCount: Int
     /// How the targets without a module or a port are probed.
     public let guesses: [Remark]
-    /// Where the files list each target, by name. It has only the targets whose name a member could have too.
+    /// The targets' positions in the files, by name. Only names without a colon are included, because only they can clash with a member's
+    /// name.
     public let locations: [String: Remark.Place]
     /// The names of the targets' modules, as the files write them.
     let moduleNames: Set<String>
@@ -57,8 +58,9 @@ public struct LoadedTargets: Equatable, Sendable {
 
     public var warnings: [String] { remarks.map(\.description) }
 
-    /// Reads the files again as an earlier version has most likely read them: version 0.3 took every module from the module file. If that
-    /// makes no difference, the module file may have been missing then. Nil if the files have changed meanwhile, or have an error that way.
+    /// Guesses which list the same files produced before an upgrade, by reading them again with other modules. If the list now uses a
+    /// built-in module, all modules are taken from the module file, as in version 0.3. Otherwise the guess is that there was no module
+    /// file. Returns nil if the files have changed meanwhile, or are invalid with those modules.
     func likeliestFormerList() -> ListDigest? {
         let modules: ListModules = moduleNames.contains(where: files.modules.isBuiltIn) ? .allInFile : .builtIn
         guard case .success(let former) = Result(catching: WatchFiles(patterns: files.patterns, modules: modules).read) else { return nil }

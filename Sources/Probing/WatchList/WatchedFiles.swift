@@ -15,9 +15,9 @@ public struct WatchedFiles: Sendable {
 
     public init(patterns: [String]) { self.patterns = patterns }
 
-    /// The result of a new reading; nil when nothing has changed, or when something still changes. The first call always reads.
+    /// Reads the files if they or `modules` have changed. Returns nil if nothing has changed, or if the files are still changing.
     ///
-    /// A change of `modules` also causes a new reading. The call blocks on the disk.
+    /// The first call always reads. Every call blocks on the disk.
     public mutating func poll(modules: ListModules = .builtIn) -> Result<LoadedTargets, WatchMistakes>? {
         let files: WatchFiles = WatchFiles(patterns: patterns, modules: modules)
         let now: [FileStamp] = files.paths().map(FileStamp.init(path:))

@@ -27,7 +27,10 @@ struct WrittenTarget: Equatable {
         }
     }
 
-    /// - Parameter allowsBareIPv6: for a probe without a port. Elsewhere `::1:80` is ambiguous.
+    /// Parses and validates an address.
+    ///
+    /// - Parameter allowsBareIPv6: whether an IPv6 address may lack brackets. Use it only for a probe without a port, because `::1:80` is
+    ///   otherwise ambiguous.
     init(_ text: String, allowsBareIPv6: Bool = false) throws(AddressError) {
         try Self.checkLength(text)
         guard text.utf8.first != .space, text.utf8.last != .space else { throw AddressError("begins or ends with a space") }

@@ -20,6 +20,8 @@ struct AccessToken: Equatable, Sendable {
         "invalid_request", "invalid_client", "invalid_grant", "unauthorized_client", "unsupported_grant_type", "invalid_scope",
     ]
 
+    /// Parses the token server's response. Throws if the response has no usable token.
+    ///
     /// - Parameter body: JSON, or a form.
     init(status: Int, body: [UInt8], requestedAt: ContinuousClock.Instant) throws(HTTPFailure) {
         let fields: [String: String] = Self.fields(of: body)

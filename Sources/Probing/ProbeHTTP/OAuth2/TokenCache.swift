@@ -19,7 +19,8 @@ final class TokenCache: Sendable {
     enum Outcome: Sendable {
         /// The token is fresh if it was issued while the probe waited.
         case token(TokenSupply.Issued, isFresh: Bool)
-        /// There is no token. The result is that of the failed request. `isOverdue` means that listed targets have lacked one for too long.
+        /// There is no token, and the `ProbeResult` says why the token request failed. `isOverdue` means that scheduled probes have lacked
+        /// a token for so long that their targets count as failing.
         case missing(ProbeResult, isOverdue: Bool)
     }
 
@@ -30,7 +31,8 @@ final class TokenCache: Sendable {
         let (now, isScheduled): (ContinuousClock.Instant, Bool) = (.now, run.isScheduled)
         let outcome: Outcome? = state.withLock { state in
             if let issued = state.supply.usable(at: now), issued.number != refused { return .token(issued, isFresh: false) }
-            // A listed target does not wait for a server that has failed before, because that would delay its own verdict.
+            // If the last token request failed, a scheduled probe does not wait for the next, because that would delay its target's
+            // verdict.
             guard let failure = state.supply.failure, isScheduled || !state.supply.allowsRequest(isUrgent: true, at: now) else {
                 return nil
             }
@@ -40,7 +42,7 @@ final class TokenCache: Sendable {
         return outcome
     }
 
-    /// Joins the request in flight, or begins one after the pause.
+    /// Calls `resume` when a token is available or its request has failed. If no token request is in flight, starts one after `pause`.
     ///
     /// - Parameter resume: runs on any thread.
     func wait(
@@ -67,7 +69,8 @@ final class TokenCache: Sendable {
 
     func withRefusals<Value: Sendable>(_ body: (inout TokenRefusals) -> Value) -> Value { state.withLock { body(&$0.refusals) } }
 
-    /// A target has failed with this token. Its next probe gets another one, if the back-off allows it.
+    /// Reports that a probe has failed with token `number`, which may have been revoked. If the back-off allows it, a new token is
+    /// requested in the background for the next probe.
     func doubt(_ number: Int, in run: ProbeRun, _ options: OAuth2Options) {
         renew(in: run, options) { state in
             guard state.supply.latest?.number == number, state.refusals.allowsReplacementForFailure(at: .now) else { return false }
@@ -76,7 +79,7 @@ final class TokenCache: Sendable {
         }
     }
 
-    /// Begins a request for which the run does not wait.
+    /// Starts a token request in the background if `isWanted` returns true. Does nothing during another request or the back-off.
     private func renew(in run: ProbeRun, _ options: OAuth2Options, if isWanted: (inout State) -> Bool) {
         let begins: Bool = state.withLock { state in
             guard state.waiters == nil, state.supply.allowsRequest(at: .now), isWanted(&state) else { return false }

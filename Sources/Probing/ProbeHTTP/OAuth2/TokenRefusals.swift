@@ -11,9 +11,10 @@ struct TokenRefusals {
     /// The current run of refusals of each target whose latest response was a refusal.
     private var streaks: [String: Streak] = [:]
     private var replacedAt: Instant?
-    /// How often the token has been replaced since a replacement last helped.
+    /// How many token replacements in a row have not made any target stop refusing. The back-off grows with this count.
     private var futile: Int = 0
-    /// The last two tokens that a target accepted after it had refused the one before, oldest first.
+    /// The last two token replacements that helped, oldest first. A replacement has helped if a target that refused an older token accepts
+    /// the new token.
     private var helpful: [(token: Int, at: Instant)] = []
 
     private struct Streak {
@@ -32,7 +33,8 @@ struct TokenRefusals {
 
     private static let maximumTargets: Int = 40_000
     private static let contestedFor: Duration = .seconds(600)
-    /// For this long after the token was contested, `pausesInFailure` stays at its first step. That costs at most 120 tokens.
+    /// How long to remember that nodes have revoked each other's tokens. During this time, a failing target may get a new token every
+    /// minute, without further back-off. That costs at most 120 tokens.
     private static let contestRememberedFor: Duration = .seconds(7_200)
     private static let refusalsWhenContested: Int = 8
     /// The pauses between replacements in seconds, indexed by `futile`. `pausesInDoubt` applies while the token may be at fault and the
@@ -40,10 +42,13 @@ struct TokenRefusals {
     private static let pausesInDoubt: [Int] = [1, 4, 4, 15, 30]
     private static let pausesInFailure: [Int] = [60, 60, 120, 240, 900, 3_600, 21_600]
 
+    /// Records that a target has responded with 401 or 403, and decides whether the target or the token is at fault.
+    ///
     /// - Parameters:
-    ///   - token: the number of the refused token, which rises with each grant.
+    ///   - token: the serial number of the refused token.
     ///   - isFresh: whether the token was issued while the probe waited.
-    ///   - isUrgent: true for `/probe`, which has no later probe to wait for. Two refused tokens are enough then.
+    ///   - isUrgent: true for `/probe`, which cannot leave the decision to a later probe. The target then normally fails after refusing two
+    ///     tokens instead of three.
     mutating func refused(_ token: Int, isFresh: Bool, isUrgent: Bool = false, by target: String, at now: Instant) -> Verdict {
         if streaks.count >= Self.maximumTargets { streaks = [:] }
         var streak: Streak = streaks[target] ?? Streak()
@@ -64,15 +69,16 @@ struct TokenRefusals {
 
     /// Whether the token may be replaced for a failing target. Some targets respond to a revoked token with an error or a login page.
     func allowsReplacementForFailure(at now: Instant) -> Bool {
-        // Keep the pause short where nodes revoke each other's tokens, because most nodes hold a revoked one when the target is repaired.
+        // Skip the back-off if nodes have recently revoked each other's tokens. Most nodes then hold a revoked token, and they need a new
+        // token soon to notice when the target recovers.
         let wasContested: Bool = helpful.count == 2 && helpful[1].at < helpful[0].at + Self.contestedFor
         let isRecent: Bool = helpful.last.map { now < $0.at + Self.contestRememberedFor } ?? false
         return rest(of: Self.pausesInFailure, level: wasContested && isRecent ? 0 : futile, at: now) == .zero
     }
 
     mutating func replaces(at now: Instant) {
-        // A lasting failure replaces the token after the longest pause. So a gap of twice that time means a new
-        // failure: reset the back-off.
+        // Reset the back-off for a new failure. While a failure lasts, the token is replaced after the longest pause at the latest. So if
+        // twice that time has passed without a replacement, the earlier failure has ended.
         if let replacedAt, let longest = Self.pausesInFailure.last, now > replacedAt + .seconds(2 * longest) { futile = 0 }
         (replacedAt, futile) = (now, futile + 1)
     }

@@ -8,7 +8,8 @@ struct TokenRequest: ResponseHandler, Sendable {
     let options: OAuth2Options
     /// The ways to send the credentials. The first is tried now, and the others if the server refuses it.
     let styles: [Style]
-    /// A server that wants the other style often reports only that, so the first refusal is shown too.
+    /// The error of the previous attempt, which sent the credentials in the header. If this attempt fails too, both errors are shown,
+    /// because the second often says only that the credentials are in the wrong place.
     var formerRefusal: String?
     let began: ContinuousClock.Instant = .now
 

@@ -1,10 +1,11 @@
 import ClusterHealth
 import ProbeRuntime
 
-/// A module's token, and when its server may be asked for the next one.
+/// Holds a module's OAuth2 token, and decides when the next token may be requested.
 ///
-/// A token without a stated lifetime lasts five minutes. After a failure, which may be a failed DNS lookup, the server is asked again after
-/// 1 s. That pause doubles up to 30 s, and obeys `Retry-After`. A restart or a reload begins the wait for `no token` again.
+/// A token without a stated lifetime lasts five minutes. A failed request, including a failed DNS lookup, may be repeated after 1 s. That
+/// pause doubles up to 30 s, and obeys `Retry-After`. Targets fail with the reason `no token` only after the `grace` period, which begins
+/// again at a restart or a reload.
 struct TokenSupply {
     typealias Instant = ContinuousClock.Instant
 
@@ -22,11 +23,11 @@ struct TokenSupply {
 
     struct Issued: Sendable {
         let token: AccessToken
-        /// Rises with each grant, also when a server issues the same token again.
+        /// The token's serial number. It rises with each successful request, even if the server issues the same token again.
         let number: Int
     }
 
-    /// How long listed targets have no result, before they are down for lack of a token.
+    /// For this long without a token, scheduled probes have no result. After that, they fail with the reason `no token`.
     private static let grace: Duration = .seconds(300)
     /// The bounds of the pause after a failure. Without a pause, each of thousands of targets would ask a server that refuses.
     private static let pauses: ClosedRange<Duration> = Duration.seconds(1)...Duration.seconds(30)
@@ -35,7 +36,10 @@ struct TokenSupply {
 
     func needsRenewal(at now: Instant) -> Bool { failure != nil || latest.map { now >= $0.token.renewAt } ?? true }
 
-    /// - Parameter isUrgent: for `/probe`, whose result should be that of a request of its own, as in blackbox_exporter.
+    /// Whether a token may be requested now, given the back-off after a failed request.
+    ///
+    /// - Parameter isUrgent: true for `/probe`. The back-off is then minimal, because the result should reflect a new token request, as in
+    ///   blackbox_exporter.
     func allowsRequest(isUrgent: Bool = false, at now: Instant) -> Bool {
         guard let failure, let failedAt else { return true }
         // A request that the prober cancelled or had no time for says nothing about the server.
@@ -55,9 +59,7 @@ struct TokenSupply {
         (failure, failedAt, style, pause, lackingSince) = (nil, nil, grant.style, .zero, nil)
     }
 
-    /// Notes that a listed target has got no token.
-    ///
-    /// - Returns: whether listed targets have lacked a token for `grace` or longer.
+    /// Records that a scheduled probe has got no token. Returns whether such probes have lacked a token for `grace` or longer.
     mutating func noteLack(at now: Instant) -> Bool {
         let since: Instant = lackingSince ?? now
         lackingSince = since

@@ -2,7 +2,7 @@ import ClusterHealth
 import ProbeOptions
 import ProbeRuntime
 
-/// One probe's use of its module's token, on the loop of its run.
+/// Gets the OAuth2 token for one probe, and handles the target's refusal of that token. It runs on the probe's event loop.
 final class TokenUse {
     private let options: OAuth2Options
     private let cache: TokenCache
@@ -11,7 +11,7 @@ final class TokenUse {
     private var replacements: Int = 0
 
     private static let reason: String = "no token"
-    /// A probe may try a token that another has fetched meanwhile, and then a new one.
+    /// How often one probe may retry with another token: once with a token that another probe has fetched, and once with a new token.
     private static let maximumReplacements: Int = 2
     private static let longestPause: Duration = .seconds(1)
 
@@ -21,7 +21,9 @@ final class TokenUse {
     var authorization: String? { if case .token(let issued, _) = outcome { issued.token.authorization } else { nil } }
     var hasAsked: Bool { outcome != nil }
 
-    /// - Parameter then: continues the probe. For a listed target it runs even without a token, so that a dead target is still detected.
+    /// Gets a token from the cache, or waits for the token server.
+    ///
+    /// - Parameter then: continues the probe. A scheduled probe continues even without a token, so that a dead target is still detected.
     func obtain(then: @escaping () -> Void) {
         if let known = cache.available(for: run, options, besides: nil) {
             proceed(with: known, then)
@@ -56,7 +58,8 @@ final class TokenUse {
                 return { [self] in
                     replacements += 1
                     if let known { return proceed(with: known, repeatRequest) }
-                    // Probers run in step, so without jitter another node could revoke each new token just before its use.
+                    // Add jitter, because all nodes probe at the same time. Otherwise another node's request could revoke each new token
+                    // before its use.
                     let jitter: Duration = run.isScheduled ? affordable * Double.random(in: 0...1) : .zero
                     wait(besides: issued.number, pause: min(pause, affordable) + jitter, repeatRequest)
                 }
@@ -69,7 +72,8 @@ final class TokenUse {
         }
     }
 
-    /// The response has failed a check, as a login page would.
+    /// Reports that the response has failed a check. The token may then be replaced, because some targets respond to a revoked token with a
+    /// login page.
     func doubt() {
         if run.isScheduled, case .token(let issued, isFresh: false) = outcome { cache.doubt(issued.number, in: run, options) }
     }
@@ -77,13 +81,14 @@ final class TokenUse {
     /// Finishes a run that has got no token.
     func finishWithoutToken() {
         guard case .missing(let result, let isOverdue) = outcome else { return }
-        // A listed target has been reached, so a lookup that has failed is about the token server's name, and not about this prober.
+        // A scheduled probe has already connected to its target here. So a failed DNS lookup is blamed on the token server's name, and not
+        // on this prober's resolver.
         let isLookupFailure: Bool = if case .resolver = result.obstacle { run.isScheduled } else { false }
         guard result.problem != nil || isLookupFailure else { return run.giveUp(result.obstacle ?? .stopped) }
         run.begin("token")
         let detail: String = result.problem == .silent ? "the token request timed out" : "the token request failed: \(result.detail)"
         guard isOverdue || !run.isScheduled else { return run.giveUp(.token("\(Self.reason): \(detail)")) }
-        // A listed target has accepted the connection, so this prober is not isolated.
+        // A scheduled probe never reports a timeout here. Its target has accepted the connection, so this prober must not look isolated.
         run.fail(TargetProblem(result.problem?.isAnswer == true || run.isScheduled ? .malformed : .silent, reason: Self.reason), detail)
     }
 
@@ -103,7 +108,8 @@ final class TokenUse {
         let resume: @Sendable ((TokenCache.Outcome, Duration)) -> Void = run.waitForShared {
             [run] (reply: (TokenCache.Outcome, Duration)) in
             guard case .missing(let result, _) = reply.0 else { return end(with: reply.0) }
-            // Ask again if the request timed out with less time than this probe has left, or if its thread has stopped.
+            // Request the token again if the shared request timed out, but this probe can afford a longer timeout. Also do so if the thread
+            // that ran the request has stopped.
             let wasCut: Bool = result.problem == .silent && run.remaining > reply.1 || result.obstacle == .stopped
             end(with: wasCut ? nil : reply.0)
         }
@@ -114,7 +120,8 @@ final class TokenUse {
         self.outcome = outcome
         switch outcome {
         case .token(let issued, _): run.learnedSecrets.append(issued.token.value)
-        // A target that has refused a token has shown already that it accepts connections.
+        // A scheduled probe continues without a token, to test whether the target accepts connections. That test is unnecessary if the
+        // target has just refused a token.
         case .missing: guard run.isScheduled, replacements == 0 else { return finishWithoutToken() }
         }
         next()

@@ -25,7 +25,7 @@ public struct WebSocketFrames {
 
     public init() {}
 
-    /// - Returns: false if other responses leave no memory for the bytes.
+    /// Buffers received bytes for `next`. Returns false if other responses leave no memory for the bytes.
     public mutating func append(_ bytes: [UInt8]) -> Bool {
         buffer.removeFirst(position)
         position = 0
@@ -33,7 +33,7 @@ public struct WebSocketFrames {
         return reservation.grow(to: buffer.count + (message?.count ?? 0))
     }
 
-    /// - Returns: nil if more bytes are needed for the next event.
+    /// Parses the next message, ping or close from the buffer. Returns nil if more bytes are needed.
     public mutating func next() throws(HTTPFailure) -> Event? {
         while let (opcode, isFinal, payload) = try nextFrame() {
             switch opcode {
@@ -50,7 +50,7 @@ public struct WebSocketFrames {
         return nil
     }
 
-    /// One masked frame.
+    /// Encodes the payload as a single frame, masked as the protocol requires of clients.
     public static func frame(_ opcode: Opcode, _ payload: [UInt8]) -> [UInt8] {
         let (code, width): (UInt8, Int) = payload.count < 126 ? (UInt8(payload.count), 0) : payload.count < 1 << 16 ? (126, 2) : (127, 8)
         let mask: [UInt8] = (0..<4).map { _ in UInt8.random(in: .min ... .max) }
@@ -64,7 +64,7 @@ public struct WebSocketFrames {
     private mutating func nextFrame() throws(HTTPFailure) -> (Opcode, isFinal: Bool, ArraySlice<UInt8>)? {
         guard buffer.count - position >= 2 else { return nil }
         let (first, second): (UInt8, UInt8) = (buffer[position], buffer[position + 1])
-        // The mask includes the reserved bits, so a frame that sets one is refused. Only an extension may set them.
+        // 0x7F keeps the reserved bits beside the opcode, so a frame that sets any of them is refused. Only extensions may set those bits.
         guard let opcode = Opcode(rawValue: first & 0x7F) else { throw Self.invalid("a frame of an unknown type") }
         guard second < 0x80 else { throw Self.invalid("a masked frame") }
         let start: Int = position + (second == 127 ? 10 : second == 126 ? 4 : 2)

@@ -13,7 +13,7 @@ public struct WebSocketHandshake {
         "upgrade", "connection", "sec-websocket-key", "sec-websocket-version", "sec-websocket-extensions",
     ]
 
-    /// Nil when OpenSSL has no SHA-1.
+    /// Creates a handshake with a random key. Returns nil if OpenSSL has no SHA-1.
     public init?() {
         key = Data((0..<16).map { _ in UInt8.random(in: .min ... .max) }).base64EncodedString()
         guard let digest = sha1(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)) else { return nil }

@@ -9,6 +9,8 @@ struct ModuleDefinition {
     /// The options that decide the module's results, without secrets.
     let settings: [String]
 
+    /// Parses and validates one module.
+    ///
     /// - Throws: the errors for which blackbox_exporter refuses a file, also in the sections of other probers.
     init(_ section: OptionSection) throws(OptionError) {
         let prober = try section.string("prober") ?? ""

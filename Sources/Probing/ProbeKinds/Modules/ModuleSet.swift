@@ -9,14 +9,14 @@ public import Remarks
 ///     let modules = try ModuleSet(OptionFile(path: "blackbox.yml"))
 ///     let kind = try modules.module(for: target).get().kind
 public struct ModuleSet: Sendable {
-    /// The prober of each module in the file, also of those that cannot be used.
+    /// Maps the name of each module in the file to its `prober`, such as `http`. Unusable modules are included.
     public private(set) var probers: [String: String] = [:]
     public private(set) var remarks: [Remark] = []
     /// A digest of the modules. It is the same for files that differ only in layout, order and secrets. Nil without a file.
     public private(set) var digest: UInt64?
     private var modules: [String: Result<ProbeModule, ModuleUnavailable>] = [:]
 
-    /// For a node without a module file.
+    /// Only the built-in modules, for a node without a module file.
     public static let builtIn = ModuleSet()
 
     static let unknownProber = "unknown"
@@ -24,7 +24,7 @@ public struct ModuleSet: Sendable {
 
     private init() {}
 
-    /// Reads the file and those that it names, which waits for the disk.
+    /// Reads the module file and the files that it refers to. This blocks on the disk.
     ///
     /// - Parameter text: stands in for the file's content, if given.
     /// - Throws: the first error of each module.
@@ -54,8 +54,8 @@ public struct ModuleSet: Sendable {
     /// The names of all modules in the file, ascending; nil without a file.
     public var definedNames: [String]? { digest == nil ? nil : probers.keys.sorted() }
 
-    /// The module that the target names. There is no fallback to another, because a weaker probe would hide a failure. `TargetModules` adds
-    /// the target's checks.
+    /// Looks up the target's module, without the checks from its labels, which `TargetModules` adds. A missing module is never replaced by
+    /// another, because a weaker probe would hide a failure.
     public func module(for target: Target) -> Result<ProbeModule, ModuleUnavailable> {
         if let name = target.builtInModule {
             if let module = KindTable.builtIn[name] { return .success(module) }

@@ -45,9 +45,11 @@ public struct TargetModules {
             "the label \($0.name) has no effect on this \(module.prober) probe"
         }
         func refusal(_ reason: String) -> Checked { (.failure(ModuleUnavailable(isDefined: true, description: reason)), unusable) }
-        // Files and `watch apply` refuse a bad value, so a listed target has one only from a version that did not read it.
+        // A bad check makes only an imported target unusable. Files and `watch apply` refuse bad values, so any other target got its value
+        // from an older version that ignored the label.
         if isImported, let error = checks.errors.first { return refusal(error) }
-        // Whoever can add a target to service discovery could otherwise collect the credentials.
+        // An imported target may not turn off TLS verification for a module with credentials. Otherwise anybody who can add a target to
+        // service discovery could collect those credentials.
         if isImported, checks.skipsVerification == true, module.maySendCredentials, kind?.verifiesCertificates == true {
             return refusal("an imported target cannot set \(Target.Check.skipsVerification.rawValue) for a module with credentials")
         }

@@ -54,7 +54,8 @@ struct DNSValidator: Sendable {
         let matches: [RegularExpression]
         let notMatches: [RegularExpression]
         let noneMatches: [RegularExpression]
-        /// Despite the option's name, blackbox_exporter fails the probe unless all records match.
+        /// The patterns of `fail_if_all_match_regexp`. Despite the option's name, blackbox_exporter fails the probe unless all records
+        /// match.
         let allMatch: [RegularExpression]
 
         init(_ section: String, _ prober: OptionSection) throws(OptionError) {

@@ -73,7 +73,7 @@ struct HTTPContentRules: Sendable {
     var searchesBody: Bool { !bodyRules.isEmpty || !texts.isEmpty }
     var readsJSON: Bool { !jsonRules.isEmpty || labelCondition != nil }
     var hasLabelChecks: Bool { !texts.isEmpty || labelCondition != nil }
-    /// Whether the labels only forbid text, so that they would also accept a body that cannot be decoded.
+    /// Whether the only body check in the target's labels is a forbidden text. Such a check would wrongly pass on an undecoded body.
     var onlyForbidsText: Bool { labelCondition == nil && !texts.isEmpty && !texts.contains { $0.mustOccur } }
 
     mutating func add(_ checks: TargetChecks) {
@@ -82,7 +82,7 @@ struct HTTPContentRules: Sendable {
         if let json = checks.json { labelCondition = JSONRule(condition: json.condition, mustHold: true, expectation: json.text) }
     }
 
-    /// The steps that `verdict` takes at worst: for a pattern, one for each byte and instruction.
+    /// Estimates the worst-case work of `verdict`, in steps. A regular expression costs its program size for each byte that it searches.
     func cost(headers: HeaderFields, bodyBytes: Int) -> Int {
         let search: Int = bodyRules.reduce(texts.count) { $0 + $1.expression.programSize } * bodyBytes
         let label: Int = labelCondition?.condition.cost(bodyBytes: bodyBytes) ?? 0
@@ -91,9 +91,11 @@ struct HTTPContentRules: Sendable {
         }
     }
 
+    /// Checks a response against the rules, and returns the first violation, if any.
+    ///
     /// - Parameters:
     ///   - body: nil to check only the headers.
-    ///   - decoded: what the labels read instead, if the body is still compressed.
+    ///   - decoded: the decompressed body, if `body` is still compressed. Only the checks from the target's labels read it.
     func verdict(headers: HeaderFields, body: [UInt8]?, decoded: [UInt8]? = nil) -> Verdict {
         for item in headerRules {
             let values = headers.values(of: item.header)

@@ -27,7 +27,7 @@ struct HTTPHeadRules: Sendable {
         if statuses.contains(head.status) { return nil }
         let followed = transfer.redirects - (transfer.endsInRedirect ? 1 : 0)
         let path = followed == 0 ? "" : " from \(transfer.url.origin) after \(followed) redirect\(followed == 1 ? "" : "s")"
-        // A client that follows redirects stops at one only at its limit.
+        // If redirects were followed and the final response is still a redirect, the client has reached its redirect limit.
         let isAtLimit = followed > 0 && transfer.endsInRedirect
         let problem = isAtLimit ? TargetProblem(reason: "too many redirects") : TargetProblem(status: UInt16(head.status))
         return HTTPFailure(problem, "status \(head.status)\(path); expected: \(statuses)")

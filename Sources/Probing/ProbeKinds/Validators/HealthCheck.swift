@@ -78,7 +78,8 @@ enum HealthCheck {
 
     static func isGRPC(_ head: ResponseHead) -> Bool { head.headers["content-type"]?.hasPrefix("application/grpc") == true }
 
-    /// The name of the serving status. An error leaves out `grpc-message`, which may repeat a token in any encoding.
+    /// Parses the response and returns its serving status, such as `SERVING`. Errors never quote `grpc-message`, because the server may
+    /// echo a token there in any encoding.
     ///
     /// - Parameter body: nil if the body was too large to keep.
     static func status(head: ResponseHead, body: [UInt8]?, trailers: HeaderFields) throws(CallError) -> String {

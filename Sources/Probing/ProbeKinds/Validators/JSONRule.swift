@@ -8,7 +8,7 @@ struct JSONRule: Sendable {
     /// The text after "expected:" in a failure's detail.
     let expectation: String
 
-    /// Reads a module's conditions. A detail names their options instead of quoting them, because a condition may hold a secret.
+    /// Reads a module's JSON conditions. A failure message names the option instead of quoting the condition, which may hold a secret.
     static func all(in options: OptionSection) throws(OptionError) -> [JSONRule] {
         var rules: [JSONRule] = []
         for (key, mustHold) in [("fail_if_body_json_matches_cel", false), ("fail_if_body_json_not_matches_cel", true)] {

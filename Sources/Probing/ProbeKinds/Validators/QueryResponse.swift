@@ -16,7 +16,7 @@ final class QueryResponse {
     /// How many bytes at the start of the buffer are known to have no line end.
     private var searched = 0
     private var hasEnded = false
-    /// Once a step has sent something, no detail quotes the target, because the target may echo a password.
+    /// Whether a step has sent data. From then on, failure messages do not quote the response, because the target may echo a password.
     private var hasSent = false
     /// The first line that the current step did not match.
     private var unmatchedLine: [UInt8]?
@@ -36,8 +36,8 @@ final class QueryResponse {
     private static let maximumLine = 65_536
     private static let maximumLabelValue = 1_024
     private static let linesPerTurn = 128
-    /// The search cost allowed in one turn of the loop, in bytes times instructions of the pattern. A line that costs more is searched on
-    /// another thread.
+    /// How much searching is done before yielding to the event loop, measured as bytes times the pattern's program size. A single line that
+    /// costs more is searched on another thread.
     private static let costPerTurn = 1 << 17
     private static let mismatch = TargetProblem(reason: "response mismatch")
     private static let newline = UInt8(ascii: "\n")

@@ -9,7 +9,8 @@ struct ResponseRules: Sendable {
     var content: HTTPContentRules = HTTPContentRules()
     var compression: Inflater.Format?
     var bodyLimit: Int?
-    /// Whether the response's `Content-Encoding` decides if gzip is decoded. A module sets `compression` in advance instead.
+    /// Whether gzip is decoded depending on the response's `Content-Encoding`. This is for the built-in probe. A configured module has a
+    /// fixed `compression` instead.
     var negotiatesGzip: Bool = false
 
     /// If `bodyLimit` is nil, a body of unknown length counts as endless beyond this size.
@@ -30,15 +31,16 @@ struct ResponseRules: Sendable {
 
 /// Applies the rules to the response of one run.
 final class ResponseCheck: ResponseHandler {
-    /// The value of `probe_failed_due_to_regex`. As in blackbox_exporter, a body that cannot be read fails its regular expressions, unless
-    /// gzip was expected and nothing could be decoded.
+    /// The value of `probe_failed_due_to_regex`. As in blackbox_exporter, it is also true if the body to be searched cannot be read. The
+    /// exception is an expected gzip body of which nothing could be decoded.
     private(set) var failsByExpression: Bool = false
     /// The value of `probe_failed_due_to_cel`; nil without a JSON condition.
     private(set) var failsByCondition: Bool?
     private(set) var statusFailure: HTTPFailure?
     private let rules: ResponseRules
     private var reserved: MemoryBudget.Reservation?
-    /// A compression that nobody has asked for. It is undone only for the labels, because a module's validators read the body as it came.
+    /// The body's compression, if the probe did not expect any. The body is then decompressed only for the checks in the target's labels.
+    /// The module's own validators read the body as it arrived.
     private var unaskedCoding: ContentCoding?
 
     init(_ rules: ResponseRules, reserved: MemoryBudget.Reservation?) {
@@ -73,8 +75,8 @@ final class ResponseCheck: ResponseHandler {
         }
     }
 
-    /// Detects gzip in a page without `Content-Encoding`. A check for a required text fails on such a page, as a browser does. But a check
-    /// for a forbidden text would wrongly pass.
+    /// Detects a gzip body that lacks `Content-Encoding`, because a check for a forbidden text would wrongly pass on the compressed bytes.
+    /// A check for a required text needs no detection: it should fail, because browsers cannot show such a page either.
     private func undeclaredCoding(of content: ResponseBody.Content, _ head: ResponseHead) -> ContentCoding? {
         guard rules.content.onlyForbidsText, content.bytes.starts(with: [0x1F, 0x8B]) else { return nil }
         let type: String = head.headers["Content-Type"]?.lowercased() ?? ""

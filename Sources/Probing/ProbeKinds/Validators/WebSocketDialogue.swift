@@ -12,7 +12,7 @@ final class WebSocketDialogue {
     private let received: [UInt8]
     private var frames: WebSocketFrames = WebSocketFrames()
     private var hasEnded: Bool = false
-    /// Once a step has sent something, no detail quotes the target, because the target may echo a password.
+    /// Whether a step has sent data. From then on, failure messages do not quote the response, because the target may echo a password.
     private var hasSent: Bool = false
 
     /// The probe closes with the code 1000, so that the server logs no error. Source: RFC 6455, §7.4.1.
@@ -51,7 +51,7 @@ final class WebSocketDialogue {
         run.succeed()
     }
 
-    /// - Returns: nil when the run has failed, or more bytes are needed.
+    /// Returns the next whole message, and responds to pings. Returns nil if the run has failed, or if more bytes are needed.
     private func nextMessage() -> [UInt8]? {
         // Only the latest ping needs a pong, so a flood costs little. Source: RFC 6455, §5.5.3.
         var ping: [UInt8]?
