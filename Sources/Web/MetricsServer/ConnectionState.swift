@@ -5,7 +5,8 @@ struct ConnectionState {
     enum Phase: Equatable {
         /// No byte of a new request has arrived since the last response.
         case idle
-        /// A request is arriving. A new connection begins here, so that it cannot stay silent for long.
+        /// A request is arriving. A new connection begins in this phase, so the request timeout also closes a connection that sends
+        /// nothing.
         case receiving(since: Instant)
         /// The request is complete, but its response is not ready.
         case answering

@@ -24,6 +24,8 @@ actor ConnectionTable {
     /// The minimum time between two log warnings about too many connections, in nanoseconds.
     private static let crowdPeriod: ConnectionState.Instant = 60_000_000_000
 
+    /// Creates a table without listeners or connections.
+    ///
     /// - Parameter exchanges: receives the requests, at most one at a time from each connection. It is finished once the server has
     ///   stopped.
     init(
@@ -101,8 +103,8 @@ actor ConnectionTable {
         max(limits.connections, limits.requests + (security == nil ? 0 : WebSecurity.maximumWaiting) + 32) + limits.slowRequests
     }
 
-    /// Ends the longest idle connection of the host that has most of them.
-    /// - Returns: `false` when every other connection waits for its response.
+    /// Evicts a connection: the longest idle one of the host with the most connections.
+    /// - Returns: `false` if none can be evicted, because all connections besides `newcomer` are waiting for their handlers.
     @discardableResult
     private func makeRoom(besides newcomer: WebConnection? = nil) -> Bool {
         let perHost = connections.values.reduce(into: [:]) { counts, connection in counts[connection.host, default: 0] += 1 }

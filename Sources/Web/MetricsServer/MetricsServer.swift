@@ -95,7 +95,7 @@ public struct MetricsServer: Service {
         try await listen(table)
         await withDiscardingTaskGroup { group in
             group.addTask { await stopWhenTold(table) }
-            // Each request gets a task away from the loop, which rendering would block.
+            // Handle each request in its own task, because rendering a response would block the event loop.
             for await exchange in exchanges {
                 group.addTask { await table.send(responder.answer(exchange), on: exchange.connection) }
             }
@@ -117,7 +117,7 @@ public struct MetricsServer: Service {
 
     // MARK: Listening
 
-    /// Listens on all addresses, or on none.
+    /// Listens on all addresses. If one fails, closes the other listeners and throws.
     private func listen(_ table: ConnectionTable) async throws(MetricsServerError) {
         do {
             var bound: [ListenAddress] = []

@@ -28,6 +28,8 @@ public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConverti
         }
     }
 
+    /// Creates a `cannotListen` error with a readable reason.
+    ///
     /// - Parameters:
     ///   - address: as the user wrote it.
     ///   - error: the error of the system or of a name server.

@@ -9,6 +9,8 @@ struct OutgoingResponse: Sendable {
     /// The headers that a handler may not set, because only the server decides where a response ends.
     private static let framingHeaders: [String] = ["connection", "content-length", "transfer-encoding"]
 
+    /// Adds the server's headers to a handler's response, and drops the headers that are invalid or that a handler may not set.
+    ///
     /// - Parameter extra: additional headers. The response's own headers override them.
     init(_ response: WebResponse, withoutBody: Bool = false, extra: [(name: String, value: String)] = []) {
         status = response.status

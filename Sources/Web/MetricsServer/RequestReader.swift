@@ -42,12 +42,13 @@ import CRequestParser
     /// Whether a part of the next request has arrived.
     var hasBegun: Bool { headBytes > 0 || !unparsed.isEmpty }
 
-    /// To bound memory, add more only after `next` has returned `incomplete`.
+    /// Buffers received bytes for `next`. To bound memory, add more only after `next` has returned `incomplete`.
     package func add(_ bytes: [UInt8]) {
         if unparsed.isEmpty { unparsed = bytes[...] } else { unparsed += bytes }
     }
 
-    /// True once for a request whose client holds its body back until it gets status 100. Source: RFC 9110, §10.1.1.
+    /// Whether the client waits for `100 Continue` before it sends the body. Returns true at most once per request. Source: RFC 9110,
+    /// §10.1.1.
     func takeExpectation() -> Bool { exchange(&awaitsContinue, with: false) }
 
     package func next() -> Outcome {
@@ -105,7 +106,8 @@ import CRequestParser
     private func framingRefusal(isChunked: Bool) -> Int? {
         let (codings, lengths) = (request.fields["transfer-encoding"], request.fields["content-length"])
         guard codings.count + lengths.count <= 1 else { return 400 }
-        // Require Beast's `isChunked` too, because `lowercased` also turns the Kelvin sign into a k.
+        // Require Beast's `isChunked` too. `lowercased` turns the Unicode Kelvin sign into `k`, so the comparison alone would accept a
+        // spelling of "chunked" that Beast does not recognise.
         if let coding = codings.first { return isChunked && coding.lowercased() == "chunked" && !isHTTP10 ? nil : 400 }
         guard let length = UInt64(lengths.first ?? "0") else { return 400 }
         return length <= limits.requestBodyBytes ? nil : 413

@@ -44,6 +44,8 @@ struct RouteTable: Sendable {
         case unknownPath
     }
 
+    /// Validates the routes, and indexes them by path.
+    ///
     /// - Throws: `MetricsServerError.repeatedRoute` and `.invalidPath`.
     init(_ all: [Route]) throws(MetricsServerError) {
         var routes: [String: [Route]] = [:]

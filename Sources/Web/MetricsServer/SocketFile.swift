@@ -15,6 +15,8 @@ final class SocketFile: Sendable {
     /// The longest path the system takes, in bytes.
     static let maximumPathBytes = 107
 
+    /// Validates the path, without creating the file.
+    ///
     /// - Throws: `MetricsServerError.invalidSocketPath`.
     init(_ path: String) throws(MetricsServerError) {
         guard !path.isEmpty, !path.utf8.contains(0), let address = SocketAddress(socketPath: path) else {

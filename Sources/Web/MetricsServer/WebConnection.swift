@@ -93,7 +93,8 @@ final class WebConnection {
         case .hungUp:
             hasHungUp = true
             presence?.finish()
-        // A paused stream delays this event, so all earlier complete requests have had their responses.
+        // The client has closed its side. All its complete requests have had their responses by now, because the stream is paused during a
+        // request, and holds this event back.
         case .inputEnded:
             hasInputEnded = true
             if case .receiving = state.phase, reader.hasBegun { refuse(status: 400) } else { close() }
@@ -141,8 +142,8 @@ final class WebConnection {
         state.answerEnded(closes: closes, now: MonotonicClock.now)
         guard closes else { return readRequest() }
         guard !hasInputEnded else { return close() }
-        // Closing only this side lets the client read its last response: the system throws that away when a connection is closed while
-        // input is unread.
+        // Close only the sending side. A full close with unread input would reset the connection, and the client could lose the last
+        // response.
         stream.endOutput()
         stream.isPaused = false
     }

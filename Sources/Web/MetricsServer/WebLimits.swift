@@ -6,7 +6,8 @@ public struct WebLimits: Sendable, Equatable {
     /// The maximum number of open connections. The server raises it to at least `requests` + 32. A further connection evicts an idle one:
     /// the longest idle of the host with the most connections.
     public var connections = 256
-    /// Further connections, for an uncounted route that may take long and limits its requests itself.
+    /// How many connections are allowed on top of `connections`. They are for a slow route that has its own request limit
+    /// (`Route.Admission.uncounted`).
     public var slowRequests = 0
     /// The maximum total size of responses that wait for clients to read them. Above it, the slowest readers are disconnected.
     public var unreadBytes = 64 << 20
@@ -27,6 +28,5 @@ public struct WebLimits: Sendable, Equatable {
     /// How long requests may go on after a shutdown was asked for.
     public var shutdownGrace: Duration = .seconds(5)
 
-    /// Creates the default limits.
     public init() {}
 }

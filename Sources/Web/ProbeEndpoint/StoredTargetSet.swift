@@ -3,14 +3,14 @@ import ClusterRecovery
 package import NodeReplica
 package import RaftCore
 
-/// The target set as of the last entry in a node's store. A restarted node applies its log only once it has a leader, and until then
-/// `/probe` would not know which targets name other probers.
+/// The target set as of the last entry in a node's store. `/probe` needs it after a restart to obey the label `quorum_probers`, because the
+/// node applies its log only once it has a leader.
 package struct StoredTargetSet: Sendable {
     private let targetSet: TargetSet
     private let lastIndex: LogIndex
     private let index: VerdictIndex = VerdictIndex()
 
-    /// Nil unless a target has named probers.
+    /// Rebuilds the target set from the store. Returns nil if no target names its probers with `quorum_probers`.
     ///
     /// - Complexity: O(entries)
     package init?(_ stored: RecoveredState) {

@@ -1,17 +1,18 @@
 package import ClusterHealth
 import Synchronization
 
-/// Finds a target's verdict by what is probed and how, because `/probe` is not given the target's name.
+/// Finds a target's verdict by address, module and hostname, because a `/probe` request does not have the target's name.
 package final class VerdictIndex: Sendable {
     private let state = Mutex<(targets: [Target], byAddress: [String: [Int]])>(([], [:]))
 
     package init() {}
 
-    /// Finds the verdict for a `/probe` request. If several sites use the same private address, the target that this node probes is
-    /// preferred. A listed target with checks does not match, because it tests something other than its module does. An imported target
-    /// with checks does match, because its checks come from the job that sends the request.
+    /// Finds the verdict for a `/probe` request. Returns nil if no matching target has a current verdict.
     ///
-    /// - Returns: nil when no such target has a verdict that is kept current.
+    /// If several sites use the same private address, the target that this node probes is preferred.
+    ///
+    /// Check labels such as `quorum_status` change what a module tests, so a target with such labels normally does not match. An imported
+    /// target does match, because its labels come from the same Prometheus job that sends the request.
     package func verdict(on wanted: Target, in targetSet: TargetSet, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
         guard !targetSet.isBlind else { return nil }
         let same: [Int] = positions(of: wanted.address, in: targetSet).filter {
@@ -46,7 +47,7 @@ package final class VerdictIndex: Sendable {
 
     private func positions(of address: String, in targetSet: TargetSet) -> [Int] {
         state.withLock { state in
-            // Arrays that share their storage compare in constant time.
+            // This comparison is normally cheap, because an unchanged target array shares its storage with the cached array.
             if state.targets != targetSet.targets {
                 state.byAddress = Dictionary(grouping: targetSet.targets.indices) { targetSet.targets[$0].address }
             }

@@ -121,10 +121,12 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         case validSeconds = "valid_seconds"
     }
 
-    /// How long a view may take to reach the reader. This allows for the page's pause between polls, five seconds in an HTTP cache, the age
-    /// of the node's cached document, and a slow response.
+    /// The seconds added to `validSeconds`, so that a browser does not call the document stale merely because of delays in delivery. The
+    /// delays are the page's polling interval, five seconds in an HTTP cache, the node's own cache, and a slow response.
     private static let secondsToReader: Int = 25
 
+    /// Creates the document. If the view is stale, all targets are shown as `unknown`.
+    ///
     /// - Parameter staleAfter: the age at which the node calls its view stale.
     public init(updatedAt: Timestamp?, isStale: Bool, staleAfter: Duration, targets: [Target]) {
         (self.updatedAt, self.isStale) = (updatedAt, isStale)

@@ -14,6 +14,8 @@ public struct StatusPage: Sendable {
     /// Allows the scripts and the style that carry the nonce, requests to the node itself, and nothing else.
     public let securityPolicy: String
 
+    /// Renders the page and its `Content-Security-Policy` for one response.
+    ///
     /// - Parameters:
     ///   - nonce: random letters and digits, different for each response.
     ///   - telemetryPath: where the links to the metrics lead. It begins with `/` and has nothing that HTML must escape.
@@ -28,9 +30,9 @@ public struct StatusPage: Sendable {
             """
     }
 
-    /// Derives the `frame-ancestors` directive from the configured headers, because browsers ignore `X-Frame-Options` beside
-    /// `frame-ancestors`. The rest of a configured policy is left out, because it cannot know the nonce, and so would block the page's
-    /// scripts.
+    /// Derives the `frame-ancestors` directive from the user's `Content-Security-Policy` or `X-Frame-Options`. The second header must be
+    /// translated, because browsers ignore it if `frame-ancestors` is present. The user's other directives are dropped, because they lack
+    /// the nonce and would block the page's scripts.
     private static func framing(_ headers: [(name: String, value: String)]) -> String {
         func value(_ name: String) -> String { headers.first { $0.name.lowercased() == name }?.value ?? "" }
         for directive in value("content-security-policy").split(whereSeparator: ";,".contains) {

@@ -5,8 +5,8 @@ package import RaftCore
 package import StatusDocuments
 
 extension ReplicaSnapshot {
-    /// Whether a peer responds to this node. A peer of which the observer has no opinion counts as not responding, because when one voter
-    /// returns, the observer briefly withdraws its opinion of the other lost voters.
+    /// Whether a peer responds to this node. If the failure detector (`Observer`) has no opinion, the peer counts as not responding.
+    /// Otherwise lost voters would seem to be back whenever one voter returns, because the detector then briefly withdraws its opinions.
     package func reaches(_ peer: NodeID) -> Bool {
         MemberStanding.Contact(isLinkUp: peers[peer]?.isUp ?? false, isHeard: observations[peer].map { $0 == .reaching }) == .responds
     }
@@ -28,8 +28,8 @@ extension ToleranceDocument {
 extension ElectionDocument {
     /// Describes why the leader of a term was elected. Returns nil while the view lacks the cause.
     ///
-    /// - Parameter firstRound: the time of that leader's first round. If a period without a view ended then, the text stays general,
-    ///   because the view does not say whether the quorum was lost or the votes were split.
+    /// - Parameter firstRound: the time of that leader's first round. If this round ended a period without a view, the text says that there
+    ///   was no working leader. It cannot say why, because the view does not tell a lost quorum from split votes.
     package init?(of term: Term, in view: ClusterHealthView, firstRound: WallTime?) {
         guard let cause = view.electionCause(in: term) else { return nil }
         let followsGap: Bool = view.unwatched.contains { $0.to == firstRound }
@@ -48,12 +48,12 @@ extension ElectionDocument {
 }
 
 extension HealingDocument {
-    /// Nil unless a store waits to heal.
+    /// Describes the voters that wait to heal, which means to vote again after their store has lost data. Nil if there are none.
     package init?(_ snapshot: ReplicaSnapshot) {
         guard let healing = snapshot.status.healing, let membership = snapshot.status.membership else { return nil }
         func names(_ voters: [NodeID]) -> [String] { voters.map { membership.member($0)?.name ?? $0.description }.sorted() }
-        // List only the awaited voters that do not respond, if there are any. The others may merely have restarted, and a restarted voter
-        // says nothing until it reaches a majority.
+        // Healing needs a reply from every other voter. If some of the awaited voters are unreachable, list only those. The reachable ones
+        // may merely have restarted, and a restarted voter does not reply until it reaches a majority.
         let absent: [NodeID] = healing.awaited.filter { !snapshot.reaches($0) }
         let knowsNewest: Bool = absent == healing.awaited && !absent.isEmpty && !healing.hasLeader
         self.init(

@@ -4,6 +4,8 @@ package import StatusDocuments
 package import WireFormat
 
 extension Documents {
+    /// Builds the details of one target: its state, its history and each prober's measurements.
+    ///
     /// - Parameter measurements: the measurements of the voters that have responded; nil when none was asked.
     package func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?)
         -> TargetDetailDocument
@@ -57,6 +59,8 @@ extension Documents {
 }
 
 extension ProberDocument {
+    /// Describes one prober's measurements of a target.
+    ///
     /// - Parameter measurement: nil when the prober has not responded.
     package init(name: String, _ measurement: TargetMeasurement?) {
         func seconds(_ microseconds: UInt64) -> Double { Double(microseconds) / 1e6 }

@@ -4,7 +4,7 @@ import StatusDocuments
 
 // The parts of the API documents that describe an ongoing outage.
 extension Documents {
-    /// Maps the position of each alerting target to the positions of the dependent targets that wait behind its alert.
+    /// Maps each alerting target to the dependent targets whose alerts it holds back. All numbers are positions in the target set.
     func dependents(in view: ClusterHealthView) -> [Int: [Int]] {
         guard !view.targetSet.dependencies.isEmpty else { return [:] }
         let open: OpenOutages = OpenOutages(undecided: view)
@@ -21,7 +21,7 @@ extension Documents {
         return document
     }
 
-    /// Nil without an outage, and while the history has no decision.
+    /// Describes an outage's alert: since when it is due, or why it is held back. Nil without an outage, or if that is not decided yet.
     func page(of outage: Outage.Details?, parent: String? = nil, ownHold: String? = nil) -> PageDocument? {
         guard let wait = outage?.wait else { return outage?.page.map { PageDocument(dueSince: timestamp($0.dueAt)) } }
         let holdNote: String = ownHold.map { " (its hold is \($0))" } ?? ""
@@ -40,7 +40,8 @@ extension Documents {
         return PageDocument(reason: wait.rawValue, text: why.map { "\(state): \($0)." })
     }
 
-    /// Since when a member is in its state. An outage goes on through a maintenance, and through a replacement of the node.
+    /// When the member entered its state. For a member that is down, this is the start of its outage, which neither a maintenance nor a
+    /// replacement of the node resets.
     func since(_ row: MemberRow, id: NodeID, _ view: ClusterHealthView) -> Timestamp {
         timestamp((row.state == .down ? view.outage(ofMember: id)?.since : nil) ?? view.shownSince(row))
     }
@@ -51,14 +52,15 @@ extension OwnHolds {
 }
 
 extension ClusterHealthView {
-    /// The hold that a target gets by its label `quorum_alert_for`, in words. Nil without the label.
+    /// Describes how long the target must be down before it alerts, according to its label `quorum_alert_for`. Nil without the label.
     func hold(ofTargetAt position: Int) -> String? {
         guard targetSet.targets[position].label(OwnHolds.label) != nil else { return nil }
         guard let own = targetSet.ownHolds.text(at: position) else { return "--alert.for, because the label \(OwnHolds.label) is invalid" }
         return appliesOwnHolds ? "\(own) before it pages" : "--alert.for until every member is upgraded, and then \(own)"
     }
 
-    /// The start and the first cause of a target that is down. One that has failed in maintenance has no outage, and only its row.
+    /// When and why a target went down. Both normally come from its `Outage`. A target that failed during maintenance has no `Outage`, so
+    /// its row in the target set is used instead.
     func failure(ofTargetAt position: Int) -> (since: WallTime, reason: String)? {
         guard let problem = targetSet.rows[position].problem else { return nil }
         return outage(ofTargetAt: position).map { ($0.since, $0.reason) } ?? (targetSet.rows[position].sinceWall, problem.label)

@@ -210,7 +210,7 @@ package struct TargetsQuestion: Equatable, Sendable {
     var group: String?
     /// Whether targets that went down together are shown as one group.
     var isFolded = false
-    /// The name of a parent target. If set, only the targets that wait behind its alert are selected.
+    /// The name of a parent target. If set, selects only the dependent targets whose alerts are held back by this parent's alert.
     var behind: String?
     /// The maximum number of groups, and of targets, in the response.
     var limit = 100
@@ -224,7 +224,7 @@ package struct TargetsQuestion: Equatable, Sendable {
 
     init() {}
 
-    /// - Parameter query: names and values as in docs/api.md. Others are ignored, as on all pages.
+    /// Parses the query parameters that docs/api.md describes. Unknown parameters are ignored, as on all other routes.
     package init(_ query: [(name: String, value: String)]) throws(Mistake) {
         var (states, labels, text): ([TargetState], [Target.Label], String) = ([], [], "")
         var takesWarnings: Bool = false

@@ -74,8 +74,7 @@ package struct UptimeOrder {
     package init(key: Key = .uptime, isReversed: Bool = false) { (self.key, self.isReversed) = (key, isReversed) }
 }
 
-/// The uptime totals of a target, group or node. Sums sort worst first, and a sum without a ratio comes just before those that were always
-/// up.
+/// The uptime totals of a target, group or node. The lowest uptime sorts first. An entry without data sorts just before those with 100%.
 private struct Sum: Comparable {
     let name: String
     var totals = UptimeTotals()

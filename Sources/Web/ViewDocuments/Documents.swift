@@ -17,6 +17,8 @@ package struct Documents: Sendable {
         (self.own, self.clusterName, self.version, self.freshness, self.explainer) = (own, clusterName, version, freshness, explainer)
     }
 
+    /// Builds the node's status: its Raft state, the members, a summary of the targets, and planned maintenance.
+    ///
     /// - Parameters:
     ///   - versions: the program versions of the peers that this node is connected to.
     ///   - scope: nil for all targets.
@@ -29,9 +31,9 @@ package struct Documents: Sendable {
         return document
     }
 
-    /// Determines the standing of the cluster's members. The cost does not grow with the number of targets.
+    /// Determines each member's condition (`MemberStanding`). The cost does not grow with the number of targets.
     ///
-    /// - Parameter emptied: the members that have lost their store: a node with another store responds instead of each.
+    /// - Parameter emptied: the members that have lost their store, so that a node with a different store now responds in their place.
     package func standing(_ snapshot: ReplicaSnapshot, emptied: [NodeID] = [], at moment: Moment) -> ClusterStanding {
         var status: StatusDocument = statusOfMembers(snapshot, versions: [:], isReady: snapshot.caughtUp, isServing: false)
         for position in status.peers.indices where emptied.map(\.description).contains(status.peers[position].id) {

@@ -29,8 +29,8 @@ extension LastDayDocument {
         return slots(middle..<range.upperBound, older, totals: totals) + slots(range.lowerBound..<middle, newer, totals: totals)
     }
 
-    /// The letter of a slot. Any downtime shows. Missing data shows only if it exceeds a minute or the time with data, because each new
-    /// target begins with some seconds without data.
+    /// The letter that shows a half-hour slot's state. Any downtime marks the slot as down. The slot counts as "no data" only if data is
+    /// missing for over a minute or for most of the recorded time, because each new target lacks data for its first seconds.
     private static func letter(_ sum: UptimeTotals) -> Character {
         if sum.down > 0 { return sum.down < 60_000 ? "1" : sum.down < 600_000 ? "2" : "3" }
         if sum.noData > min(60_000, max(0, sum.up + sum.maintenance)) { return "n" }

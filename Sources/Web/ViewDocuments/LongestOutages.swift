@@ -1,7 +1,7 @@
 import ClusterHealth
 import StatusDocuments
 
-/// The stored outages that reach into a report's period.
+/// Collects the stored outages that overlap an uptime report's period, and lists the longest.
 struct LongestOutages {
     /// How many targets had outages in the period that are no longer stored.
     private(set) var incompleteTargets: Int = 0
@@ -12,9 +12,13 @@ struct LongestOutages {
     private static let maximumRows: Int = 10
     private static let maximumTitles: Int = 3
 
+    /// Creates an empty collection for a report's period.
+    ///
     /// - Parameter ages: the period, in milliseconds before `wall`.
     init(ages: Range<Int64>, wall: WallTime) { (self.ages, self.wall) = (ages, wall) }
 
+    /// Adds one target's outages that overlap the period. Counts the target in `incompleteTargets` if some are no longer stored.
+    ///
     /// - Parameters:
     ///   - stored: all outages of the target at a position.
     ///   - totals: the target's uptime totals for the period.

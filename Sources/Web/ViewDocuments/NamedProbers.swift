@@ -6,8 +6,8 @@ import StatusDocuments
 // What people are told about the label `quorum_probers`.
 
 extension NamedProbersDocument {
-    /// Returns nil if no target has the label `quorum_probers`. `scope` filters only the losses of probers, because the failure tolerance
-    /// applies to the whole cluster.
+    /// Summarises the probers that targets name with `quorum_probers`. Returns nil if no target has that label. `scope` limits only the
+    /// reports of missing probers, because the failure tolerance applies to the whole cluster.
     init?(_ view: ClusterHealthView, _ scope: TargetScope, titles: [String]) {
         guard view.targetSet.hasNamedProbers || view.targetSet.hasWaitingProbers else { return nil }
         self.init()

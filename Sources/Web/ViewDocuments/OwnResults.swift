@@ -1,12 +1,12 @@
 package import ClusterHealth
 package import StatusDocuments
 
-/// What this node knows of targets from its own probes, which no view has.
+/// Details about targets that come from this node's own probes, and are not in the replicated view.
 package protocol OwnResults: Sendable {
-    /// The recent latency of each target, from one copy of the results.
+    /// Returns a function that looks up a target's recent latency. All its calls read the same snapshot of the probe results.
     func latencies() -> (TargetID) -> Duration?
 
-    /// Why each target's latest probe has failed, from one copy of the results.
+    /// Returns a function that looks up why a target's latest probe failed. All its calls read the same snapshot of the probe results.
     func causes() -> (TargetID) -> PresentCause?
     /// Which of the target's checks have no effect, and why; nil if all are effective.
     func ignoredChecks(of target: Target) -> String?

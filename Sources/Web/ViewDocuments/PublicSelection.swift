@@ -40,6 +40,8 @@ package struct PublicSelection {
     /// The target's public title; nil if the target is not on the public page.
     package func title(at position: Int) -> String? { listed.first { $0.position == position }?.title.text }
 
+    /// Builds the public page's document for the published targets.
+    ///
     /// - Parameter view: the view whose targets were selected.
     package func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
         guard let time = view.clusterTime, let wall = view.wallTime else {

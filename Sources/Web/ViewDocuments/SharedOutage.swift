@@ -9,7 +9,7 @@ struct SharedOutage {
     let reasons: [String]
 
     static let fewest = 3
-    /// How far from the median time a target may have gone down. A longer probe interval replaces this limit.
+    /// Targets share an outage if they went down within this time of their median. If the probe interval is longer, it applies instead.
     private static let spreadMilliseconds: UInt32 = 60_000
     /// These problems count as one cause, because the machines of a dead rack show a mix of them.
     private static let noResponse: [TargetProblem.Kind] = [.silent, .unreachable, .refused, .closed]

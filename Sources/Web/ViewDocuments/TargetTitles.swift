@@ -14,6 +14,8 @@ package struct TargetTitles: Sendable {
 
     private static let maximumSuggestions: Int = 5
 
+    /// Computes the titles. Targets that would have the same title get a qualifier, such as their module.
+    ///
     /// - Complexity: O(targets)
     package init(_ targets: [Target]) {
         self.targets = targets
@@ -40,15 +42,17 @@ package struct TargetTitles: Sendable {
     /// The target's title; nil if it equals the target's name.
     func title(at position: Int) -> String? { all[position] == targets[position].name ? nil : all[position] }
 
-    /// The targets that a text may mean: by name, else by title, else by a name or an address without its suffix or scheme.
+    /// Finds the targets that a user's text refers to. Tries exact names first, then titles, and then names and addresses without their
+    /// scheme or a suffix such as `#icmp`.
     package func positions(meantBy text: String) -> [Int] {
         if let exact = targets.firstIndex(where: { $0.name == text }) { return [exact] }
-        // The links of alerts have the masked name.
+        // Also try the names with their secrets masked, because the links in alerts use that form.
         let masked: [Int] = text.contains("=") ? targets.indices.filter { Redaction.text(targets[$0].name) == text } : []
         guard masked.isEmpty else { return masked }
         let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
         guard titled.isEmpty else { return titled }
-        // Only masked texts are compared, because a match with an address would confirm a guess at its token.
+        // Mask secrets before comparing addresses. Otherwise a client could guess the token in an address, and a match would confirm the
+        // guess.
         let wanted: Substring = Self.bare(Redaction.text(text))
         let prefixes: [String] = ["#", "/#", "@"].map { String(wanted) + $0 }
         return targets.indices.filter { position in
@@ -58,8 +62,8 @@ package struct TargetTitles: Sendable {
         }
     }
 
-    /// Like `positions(meantBy:)`, but also finds a renamed target by the former name in its alert. That name works for as long as the
-    /// history keeps the closed page, so that `maintenance off` accepts the name that `maintenance on` accepted.
+    /// Like `positions(meantBy:)`, but also finds a renamed target by the old name that its alert still has. After the alert is resolved,
+    /// the old name works while the history keeps its `ClosedPage`. So `maintenance off` accepts the name that `maintenance on` accepted.
     package func positions(meantBy text: String, in view: ClusterHealthView) -> [Int] {
         let meant: [Int] = positions(meantBy: text)
         if meant.contains(where: { targets[$0].name == text }) { return meant }
@@ -116,7 +120,7 @@ package final class TitleCache: Sendable {
 
     package func titles(of targetSet: TargetSet) -> TargetTitles {
         latest.withLock { titles in
-            // Arrays that share their storage compare in constant time.
+            // This comparison is normally cheap, because an unchanged target array shares its storage with the cached array.
             if titles.targets != targetSet.targets { titles = TargetTitles(targetSet.targets) }
             titles.targets = targetSet.targets
             return titles
@@ -129,7 +133,8 @@ extension Target {
         labels.first { $0.name == "quorum_title" && !$0.value.allSatisfy(\.isWhitespace) }.map { Redaction.text($0.value) }
     }
 
-    /// The masked name, without what `ADDRESS#HASH#MODULE#HOSTNAME@JOB` adds to keep names apart.
+    /// The target's name with secrets masked, and without the suffixes that make it unique: `ADDRESS#HASH#MODULE#HOSTNAME@JOB` gives
+    /// `ADDRESS`.
     fileprivate var plainName: String {
         var rest: Substring = name[...]
         for (mark, part) in [("@", source), ("#", hostname)] where !part.isEmpty && rest.hasSuffix(mark + part) {

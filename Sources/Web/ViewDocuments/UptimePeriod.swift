@@ -7,6 +7,8 @@ package enum UptimePeriod {
     case last(UptimeWindow)
     case days(ReportDays)
 
+    /// Parses the period from the query parameters `for`, `month`, `from` and `to`.
+    ///
     /// - Parameter value: returns the value of the named query parameter.
     package init(query value: (String) -> String?) throws(TargetsQuestion.Mistake) {
         let days: ReportDays?
@@ -27,7 +29,7 @@ package enum UptimePeriod {
         self = .last(window)
     }
 
-    /// The part of the period that a history can cover, in milliseconds before its last round.
+    /// The period as a range of milliseconds before `wall`, the time of the latest round. It is clamped to the time that the history keeps.
     func ages(at wall: WallTime) -> Range<Int64> {
         switch self {
         case .last(let window): return 0..<window.milliseconds
@@ -61,6 +63,8 @@ package enum UptimePeriod {
 }
 
 extension UptimeLedger {
+    /// Sums the uptime of a target or member over a past period.
+    ///
     /// - Parameter ages: milliseconds before the last round.
     func totals(of id: UInt64, ages: Range<Int64>) -> UptimeTotals {
         guard !ages.isEmpty else { return UptimeTotals() }

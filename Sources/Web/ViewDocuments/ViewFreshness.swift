@@ -8,6 +8,8 @@ package struct ViewFreshness: Sendable {
     private let staleAfter: Duration
     private let startTimeout: Duration
 
+    /// Sets the time limits for a node that started at `startedAt`.
+    ///
     /// - Parameters:
     ///   - staleAfter: the age beyond which a view is no longer shown as the present.
     ///   - startTimeout: how long a start may take until the node knows a leader.
@@ -25,7 +27,8 @@ package struct ViewFreshness: Sendable {
     package func age(of snapshot: ReplicaSnapshot, at moment: Moment) -> Duration? {
         guard let proposedAt = snapshot.view.wallTime else { return nil }
         if snapshot.caughtUp, let arrivedAt = snapshot.lastRoundAt { return max(.zero, moment.monotonic - arrivedAt) }
-        // A wall clock that is behind would make a stored view look new.
+        // The view is at least as old as the time for which this node has held it. Without that bound, a wall clock that is behind would
+        // make a stored view look new.
         let held: Duration = moment.monotonic - (snapshot.lastRoundAt ?? startedAt.monotonic)
         return max(.zero, held, .milliseconds(moment.wall.milliseconds &- proposedAt.milliseconds))
     }

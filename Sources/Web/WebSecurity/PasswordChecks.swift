@@ -6,7 +6,7 @@ import Synchronization
 /// A check with bcrypt takes 59 ms at cost 10 and 326 ms at cost 12, and a Prometheus sends its password with every scrape.
 final class PasswordChecks: Sendable {
     let turns = Turns()
-    /// For each right password that was given: the user, the bcrypt hash, and a quick, salted hash of the password.
+    /// The cache of successful logins. Each entry joins the user's name, the bcrypt hash, and a fast salted hash of the password.
     private let known = Mutex<Set<String>>([])
     private let quickSetting: String
     /// The queue on which bcrypt runs, because it would otherwise block one of the few threads that run tasks.
@@ -22,9 +22,11 @@ final class PasswordChecks: Sendable {
         quickSetting = "$5$rounds=1000$\(salt)$"
     }
 
+    /// Checks a name and password. Credentials that are not in the cache wait in a queue for bcrypt.
+    ///
     /// - Parameter users: bcrypt hashes by name; at least one.
     func check(_ credentials: Credentials, users: [String: String], host: String) async -> WebSecurity.Admission {
-        // An unknown name takes as long as a wrong password, so that the time tells nobody which names exist.
+        // Run bcrypt for an unknown name too, so that the response time does not reveal which names exist.
         let isUser = users[credentials.name] != nil
         guard let hash = users[credentials.name] ?? users.values.max(by: { Self.cost($0) < Self.cost($1) }),
             let quick = PasswordHashing.hash(credentials.password, setting: quickSetting)

@@ -2,12 +2,14 @@ import Certificates
 import ExporterConfiguration
 public import TLS
 
-/// The certificates of a web file, ready for connections.
+/// The web server's TLS context, built from the certificates and settings of `--web.config.file`.
 public struct ServerTLS: Sendable {
     public let context: TLSContext
     let term: CertificateTerm
     private let allowedClientNames: [String]
 
+    /// Builds the TLS context, and reads when the certificates expire.
+    ///
     /// - Throws: which certificate or key cannot be used, with the line that names it.
     init(_ tls: WebFile.TLS) throws(ConfigurationMistakes) {
         do { context = try TLSContext(Self.settings(tls)) } catch { throw Self.mistake(error, in: tls) }
@@ -40,7 +42,8 @@ public struct ServerTLS: Sendable {
         settings.authorities = tls.clientAuthority?.bytes
         settings.trustsIntermediates = true
         settings.peerCertificates = peerCertificates(tls.clientCertificates)
-        // The suites of TLS 1.3 cannot be chosen. A list with only such suites turns the older versions off.
+        // Pass on only the cipher suites of TLS 1.2 and older, which have `_WITH_` in their names. TLS 1.3's suites are not configurable.
+        // If the user lists only TLS 1.3 suites, turn the older versions off.
         settings.cipherSuites = tls.cipherSuites.filter { $0.contains("_WITH_") }
         settings.minimumVersion = settings.cipherSuites.isEmpty && !tls.cipherSuites.isEmpty ? .tls13 : version(tls.minimumVersion)
         settings.maximumVersion = version(tls.maximumVersion)

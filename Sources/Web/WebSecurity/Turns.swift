@@ -109,8 +109,8 @@ extension Turns.State {
         return next
     }
 
-    /// Removes and returns the newest waiting request of the host with the greatest `Claim`. Returns nil unless that claim exceeds
-    /// `newcomer`.
+    /// Evicts the newest waiting request of the host that ranks highest for eviction (`Claim`), and returns its continuation. Returns nil
+    /// if the newcomer's own host ranks at least as high.
     mutating func makeRoom(for newcomer: Turns.Claim) -> CheckedContinuation<Bool, Never>? {
         let counts = waiting.reduce(into: [:]) { counts, visitor in counts[visitor.host, default: 0] += 1 }
         let claims = counts.map { host, count in (host: host, claim: Turns.Claim(hasFailed: failed[host] != nil, waiting: count)) }

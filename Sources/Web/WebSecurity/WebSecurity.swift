@@ -26,6 +26,8 @@ public final class WebSecurity: Sendable {
     /// The most requests that wait for the check of their password.
     public static let maximumWaiting = Turns.maximum
 
+    /// Applies a parsed web configuration file, and sets up TLS if the file asks for it.
+    ///
     /// - Throws: what is wrong with the certificates, with the line that names them.
     public init(_ file: WebFile) throws(ConfigurationMistakes) { settings = Mutex(try Settings(file)) }
 
@@ -57,11 +59,13 @@ public final class WebSecurity: Sendable {
         guard (file.tls == nil) == (former.tls == nil) else {
             throw ConfigurationMistakes(lines: ["\(file.path): TLS is turned \(file.tls == nil ? "off" : "on"), which needs a restart"])
         }
-        // The file may be empty only because the disk is full, or because an editor is about to write it.
+        // Refuse a reload that removes all passwords. The file may be empty only because the disk is full, or because an editor is about to
+        // write it.
         guard former.users.isEmpty || !file.users.isEmpty else {
             throw ConfigurationMistakes(lines: ["\(file.path): it has no passwords any more; turning them off needs a restart"])
         }
-        // Refuse a reload in which an empty value turns off a client check, because warnings are logged only at startup.
+        // Refuse a reload in which an empty value turns off a check of client certificates. A warning would go unseen, because warnings are
+        // logged only at startup.
         let checksOtherwise =
             file.tls?.clientCertificates != former.tls?.clientCertificates || file.tls?.allowedClientNames != former.tls?.allowedClientNames
         if checksOtherwise, let warning = file.clientWarning {
