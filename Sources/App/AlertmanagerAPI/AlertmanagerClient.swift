@@ -7,7 +7,7 @@ import ProbeOptions
 import RaftCore
 import StatusDocuments
 
-/// Requests to one Alertmanager's API. Copies may be used at the same time.
+/// A client for one Alertmanager's API. Copies of a client may be used concurrently.
 package struct AlertmanagerClient: Sendable {
     package typealias Failure = DeliveryFailure
 

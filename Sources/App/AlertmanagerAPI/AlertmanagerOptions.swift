@@ -4,8 +4,8 @@ import HealthProbes
 package import ProbeOptions
 import Synchronization
 
-/// The content of `--alert.alertmanager-config-file`. It is read every minute and after a failure, so that tokens and certificates can
-/// rotate. While it cannot be read, the last good content holds.
+/// Caches the content of `--alert.alertmanager-config-file`. The file is read again after a minute, and after a failed request, so that
+/// tokens and certificates can rotate. While the file cannot be read, its last valid content stays in use.
 final class AlertmanagerOptions: Sendable {
     private let settings: NodeConfiguration.Alerts
     private let lane: BlockingLane = BlockingLane(name: "alertmanager", timeout: .seconds(2))

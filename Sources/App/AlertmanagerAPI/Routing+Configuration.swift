@@ -3,8 +3,8 @@ import DocumentFiles
 import RegularExpressions
 
 extension Routing {
-    /// Parses the configuration in Alertmanager's status, or returns nil if the text is not one. Alertmanager has serialised the
-    /// configuration again, so each list item holds exactly one matcher.
+    /// Parses the YAML configuration that Alertmanager's status contains, or returns nil if the text is not a valid configuration. The text
+    /// is Alertmanager's own serialisation, not the user's file, so each item of a `matchers` list holds exactly one matcher.
     init?(configuration: String) {
         let root: ListNode
         do {
@@ -23,7 +23,8 @@ extension Routing {
                 name: receiver["name"]?.word ?? "", integrations: names(used), skippingResolves: names(skipping), items: names(items))
         }
         self.init(root: route, receivers: receivers)
-        // A rule that cannot be read ends the list, so that the others keep their numbers.
+        // Stop at the first inhibit rule that cannot be parsed. Rules are numbered by position, so skipping one would give the later rules
+        // wrong numbers.
         for rule in root["inhibit_rules"]?.items ?? [] {
             guard let source = LabelFilter(rule, prefix: "source_"), let target = LabelFilter(rule, prefix: "target_") else { break }
             inhibitRules.append(InhibitRule(source: source, target: target, equal: rule["equal"]?.items.map(\.word) ?? []))
@@ -32,7 +33,7 @@ extension Routing {
 }
 
 extension Routing.Route {
-    /// Returns nil if a matcher of the route cannot be read, because a guess could name the wrong receiver.
+    /// Parses a route and its child routes. Returns nil if a matcher cannot be parsed, because a guess could name the wrong receiver.
     fileprivate init?(_ node: ListNode, inheriting parent: Routing.Route) {
         self = parent
         guard let own = LabelFilter(node) else { return nil }
@@ -50,6 +51,7 @@ extension Routing.Route {
 }
 
 extension Silence.Matcher {
+    /// Parses a matcher as Alertmanager prints it, such as `severity="critical"`.
     /// Source: Alertmanager, `Matcher.String` in pkg/labels/matcher.go.
     fileprivate init?(written text: String) {
         var rest: Substring.UnicodeScalarView = text[...].unicodeScalars

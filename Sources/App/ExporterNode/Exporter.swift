@@ -58,6 +58,8 @@ public enum Exporter {
             ])
     }
 
+    /// Checks the configuration, starts the `NodeCore`, and returns the node's services, ready to run.
+    ///
     /// - Parameter signals: the signals that shut the node down cleanly.
     static func assemble(
         _ configuration: NodeConfiguration, executor: LoopExecutor, log: NodeLog, reload: ReloadService,

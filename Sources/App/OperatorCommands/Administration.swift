@@ -8,6 +8,8 @@ struct Administration {
     /// The timeout for the node's response.
     let seconds: Double
 
+    /// Sends the command to the node, and prints the node's confirmation.
+    ///
     /// - Parameters:
     ///   - path: the API path, without a query.
     ///   - parameters: the query parameters. Those without a value are left out.

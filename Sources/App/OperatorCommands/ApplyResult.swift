@@ -16,6 +16,8 @@ struct ApplyResult: Encodable {
         case isDryRun = "dry_run"
     }
 
+    /// Combines the predicted changes with the outcome of applying the list.
+    ///
     /// - Parameter done: the leader's response; nil for a dry run.
     init(_ changes: TargetChangesDocument, done: OutcomeDocument?) {
         (self.changes, isDryRun, index) = (changes, done == nil, done?.index)

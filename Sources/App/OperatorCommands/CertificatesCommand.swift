@@ -21,7 +21,7 @@ public struct CertificatesCommand: ParsableCommand {
     public init() {}
 }
 
-/// Where certificates are, and whether to replace them.
+/// The options that choose the certificates' directory, and whether existing files are replaced.
 struct CertificatePlace: ParsableArguments {
     @Option(help: ArgumentHelp("The directory of the CA and of all that it issues.", valueName: "path"))
     var folder = "."

@@ -70,7 +70,7 @@ struct ClusterText {
         return [colour.bold(colour.text(headline.line.printable, level: headline.level))] + others + [""]
     }
 
-    /// The members in the order of the headline's concerns, and then the other members by name.
+    /// The members in display order: first those with a problem, in the order of the headline's `concerns`, and then the rest by name.
     private var members: [MemberDocument] {
         let concerns = (status.headline?.concerns ?? []).map(\.id)
         let named = concerns.compactMap { id in status.members.first { $0.id == id } }

@@ -71,8 +71,8 @@ public struct EventsCommand: ParsableCommand {
     private func period() throws -> (start: Timestamp, end: Timestamp?) {
         let now: Int64 = SystemCalls.wallMilliseconds()
         let given: Timestamp? = try since.map { try Self.time($0, of: "--since", now: now) }
-        // If `--since` is a duration of a day or more, it names no day and includes every time of day.
-        // A time in `--until` then means today.
+        // A time of day in `--until` usually means its first occurrence after `--since`. But if `--since` is a duration of a day or more,
+        // such as `3d`, the user has named no particular day, so the time means today.
         let spansDays: Bool = since.flatMap(Self.duration).map { $0 >= .seconds(86_400) } ?? false
         let end: Timestamp? = try until.map { text in
             let isTimeOfDay: Bool = text.contains(":") && text.allSatisfy { $0.isNumber || $0 == ":" }

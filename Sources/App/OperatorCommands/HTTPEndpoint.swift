@@ -3,17 +3,19 @@ import ProbeHTTP
 package import ProbeOptions
 import ProbeRuntime
 
-/// A server to ask, and how it is reached.
+/// An HTTP server's address, with the client that connects to it.
 package struct HTTPEndpoint: Sendable {
     /// Scheme, host and port.
     let origin: String
     private(set) var client: HTTPClient
 
-    /// Why a server cannot be asked.
+    /// The error for an address that cannot be used.
     struct Unusable: Error, CustomStringConvertible {
         let description: String
     }
 
+    /// Creates the endpoint for an origin such as `https://host:port`.
+    ///
     /// - Parameter options: the HTTP client's options. If nil, redirects are not followed.
     package init(origin: String, options: HTTPClientOptions? = nil) {
         var plain = HTTPClientOptions()
@@ -23,7 +25,8 @@ package struct HTTPEndpoint: Sendable {
         client.leavesLookupToProxy = true
     }
 
-    /// Asks the system for the host's addresses. If it has none, the client's own lookup reports why.
+    /// Resolves the host in advance with the system's resolver. If that finds no address, the HTTP client does its own lookup later, and
+    /// reports the error.
     mutating func lookUp(_ host: String) {
         if client.looksUpFirstHost { client.knownAddresses = SystemLookup(host).addresses }
     }

@@ -36,6 +36,8 @@ package enum HTTPOutcome: Equatable, Sendable {
 package enum HTTPFetch {
     static let noResponse: String = "no response"
 
+    /// Sends all requests concurrently, and blocks until each has a response or has failed.
+    ///
     /// - Parameters:
     ///   - requests: at most a few dozen.
     ///   - seconds: the timeout for all responses.
@@ -64,7 +66,7 @@ package enum HTTPFetch {
         var message = ProbeHTTP.HTTPRequest(url)
         (message.method, message.body) = (request.method, request.body)
         message.headers["Accept"] = "application/json"
-        // A node that cannot decide responds half a second before this timeout.
+        // Tell the node the timeout. If the node has no outcome by then, it says so half a second before the client gives up.
         message.headers["X-Prometheus-Scrape-Timeout-Seconds"] = "\(seconds)"
         if request.method != "GET" { message.headers["X-Quorum-User"] = Administration.user.map(Words.percentEncoded) }
         if !request.body.isEmpty { message.headers["Content-Type"] = "application/json" }

@@ -8,7 +8,8 @@ package import WatchList
 
 /// The part of `check-config` that needs the cluster's data.
 package enum HeldListCheck {
-    /// A finding if the node holds back its current target files, or will do so. Nil otherwise, or if the node knows no cluster.
+    /// Returns a finding if `--watch.protect` keeps the node's current target files from replacing the active list, or will do so once the
+    /// node reads them. Returns nil otherwise, and also if the node belongs to no cluster yet.
     package static func finding(_ configuration: NodeConfiguration, modules: ListModules) -> Finding? {
         guard configuration.watch.protectsList, !configuration.watch.files.isEmpty else { return nil }
         do {

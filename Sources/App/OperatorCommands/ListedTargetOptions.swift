@@ -1,6 +1,6 @@
 package import CommandParsing
 
-/// The part of `probe` that asks a node.
+/// The options of `probe --target`, which asks the running node to probe a target of the active list.
 package struct ListedTargetOptions: ParsableArguments {
     @Option(
         name: "target",

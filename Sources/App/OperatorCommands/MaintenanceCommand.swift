@@ -68,8 +68,10 @@ extension MaintenanceCommand {
 
         func validate() throws { _ = try label.map(WatchCommand.label) }
 
-        /// Returns the selection as query parameters. The check for either a name or labels cannot be in `validate`, which runs before an
-        /// unknown flag is reported, and would take that flag's value for a name.
+        /// Returns the selection as query parameters. Throws unless exactly one of a name and `--label` is given.
+        ///
+        /// That check cannot be in `validate`, which runs before the parser reports an unknown flag. The check would mistake the unknown
+        /// flag's value for a name, and show a misleading error.
         func query() throws -> [(String, String?)] {
             guard (name == nil) != label.isEmpty else {
                 let cause: String? = name.map { ". \"\($0.printable)\" was taken for a name; a value with spaces needs quotes" }
@@ -151,7 +153,7 @@ extension MaintenanceCommand {
 
     private static var zone: ZoneRules? { ZoneRules.local(environment: ProcessInfo.processInfo.environment) }
 
-    /// The instant that `--at` means, and the line that shows it.
+    /// Parses `--at`, and returns the start time with a line that confirms it to the user.
     private static func start(_ text: String) throws(ValidationError) -> (time: Timestamp, words: String) {
         let (zone, now): (ZoneRules?, Int64) = (zone, Int64(Date().timeIntervalSince1970))
         do throws(StartTime.Refusal) {

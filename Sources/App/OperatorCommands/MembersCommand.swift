@@ -140,6 +140,8 @@ extension MembersCommand {
     }
 }
 
+/// Validates a member's address from the command line.
+///
 /// - Throws: `ValidationError` if the address is not `host:port`.
 func checkAddress(_ address: String) throws {
     if let problem = HostAndPort.problem(dialling: address) { throw ValidationError("\"\(address)\" is not host:port: it \(problem)") }

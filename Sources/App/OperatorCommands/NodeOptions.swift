@@ -54,8 +54,8 @@ struct NodeOptions: ParsableArguments {
         return NodeConfiguration.adminSocketPath(inStorage: isService ? serviceStorage : "data/")
     }
 
-    /// A hint on how to reach the installed service if a `data/` in the current directory hides it, or else empty. A command never falls
-    /// back to the service by itself, because the command may be meant for a stopped test node.
+    /// A hint on how to reach the installed service. Empty unless the command has chosen a `data/` in the current directory over the
+    /// service's storage path. A command never falls back to the service by itself, because it may be meant for a stopped test node.
     private var serviceHint: String {
         let withoutData: String = Self.socketPath(adminSocket: adminSocket, storagePath: storagePath, ProcessInfo.processInfo.environment) {
             unsafe $0 == Self.serviceStorage && access($0, F_OK) == 0
@@ -82,7 +82,7 @@ struct AskedNode: Sendable {
     /// The prefix of every request path. It is empty, or begins with `/`.
     let path: String
     let isSocket: Bool
-    /// Which other node the user may have meant, or empty.
+    /// A hint for error messages that says how to reach another node, which the user may have meant. Empty if there is no such node.
     var hint: String = ""
 
     func request(_ path: String, method: String = "GET", body: [UInt8] = []) -> HTTPRequest {

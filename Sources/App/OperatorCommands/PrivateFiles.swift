@@ -43,6 +43,8 @@ package enum PrivateFiles {
         try write(bytes, to: URL(filePath: path).resolvingSymlinksInPath().path, mode: 0o600, like: former)
     }
 
+    /// Writes a file atomically, by writing and syncing `PATH.new` and then renaming it.
+    ///
     /// - Parameter former: a file whose owner and mode the new one gets.
     package static func write(_ bytes: [UInt8], to path: String, mode: mode_t, like former: stat? = nil) throws(CommandFailure) {
         let new = path + ".new"
@@ -64,7 +66,8 @@ package enum PrivateFiles {
             _ = unsafe unlink(new)
             throw problem
         }
-        // Makes the rename durable, where the directory may be read and its file system can do that.
+        // Sync the directory to make the rename durable. Skip that if the directory cannot be opened, or its file system does not support
+        // it.
         let folder = unsafe open(path.lastIndex(of: "/").map { String(path[...$0]) } ?? ".", O_RDONLY | O_CLOEXEC)
         guard folder >= 0 else { return }
         defer { close(folder) }

@@ -82,6 +82,8 @@ public struct RecoverCommand: ParsableCommand {
         if let problem = recordRecovery(of: name, in: store) { print("The record of events lacks this recovery: \(problem)".printable) }
     }
 
+    /// Adds an event about the recovery to the node's event record.
+    ///
     /// - Returns: why the event could not be added to the node's record, or nil on success.
     private func recordRecovery(of name: String, in store: StoppedStore) -> String? {
         // The node's retention and size limit are not known here, so use limits that delete nothing.

@@ -19,10 +19,10 @@ extension HTTPOutcome {
 
 // Reads the cluster's data from a backup, a running node, or the store of a stopped node.
 extension SavedState {
-    /// - Parameter path: `-` is standard input.
+    /// Reads a backup from a file, or from standard input if `path` is `-`.
     init(backup path: String) throws { self = try BackupFile.decode(path == "-" ? Self.readStandardInput() : Self.read(path)) }
 
-    /// Nil when there is no store.
+    /// Reads the data in a stopped node's store. Returns nil if there is no store.
     init?(in store: StoppedStore) throws {
         guard let found = try store.read() else { return nil }
         try self.init(clusterName: found.cluster, memberName: found.member, stored: found.state)

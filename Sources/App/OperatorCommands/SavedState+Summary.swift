@@ -4,7 +4,7 @@ import RaftCore
 import StatusDocuments
 
 extension SavedState {
-    /// Rows for an operator who chooses between copies.
+    /// Table rows that describe this copy of the cluster's data, so that an operator can choose between backups and stores.
     var summary: [[String]] {
         let maintained = view.targetSet.maintained.count {
             $0.maintenance?.holds(at: view.clusterTime ?? ClusterTime(milliseconds: 0)) == true

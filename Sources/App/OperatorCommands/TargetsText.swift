@@ -58,7 +58,8 @@ struct TargetsText {
         return ("critical", ["\(group.label) \(group.value)", state, cause + words(group.page)])
     }
 
-    /// The rows for targets. Three or more that are unknown for the same cause share a row, which omits the cause if the headline has it.
+    /// Returns the table rows for the targets. Three or more targets that are unknown for the same cause share one row. That row says "see
+    /// above" if its cause is `obstacle`, which the headline already shows.
     private func rows(_ targets: [TargetDocument], obstacle: String?) -> [(level: String, cells: [String])] {
         targets.compactMap { target in
             let alike: [TargetDocument] = targets.filter { $0.state == "unknown" && $0.detail != nil && $0.detail == target.detail }

@@ -1,6 +1,6 @@
 import Glibc
 
-/// Colours for a terminal. Every colour stands beside a word, so that the text alone says the same.
+/// Colours text for a terminal. Colour only emphasises what the words already say, so no information is lost without it.
 package struct TextColour {
     /// Whether colours are written at all.
     package let isOn: Bool

@@ -8,7 +8,8 @@ package enum TimelineText {
 
     static func period(from start: Timestamp, to end: Timestamp?) -> String { "From \(moment(start)) until \(end.map(moment) ?? "now")" }
 
-    /// A heading names the day and the zone, and is repeated whenever one of them changes.
+    /// Formats the events, followed by notes about what is missing. A heading gives the date and the time zone, and is repeated whenever
+    /// either changes.
     package static func lines(_ timeline: TimelineDocument, showsRoutine: Bool = false) -> [String] {
         let events: [TimelineDocument.Event] = timeline.events.filter { showsRoutine || $0.routine != true }
         let observers: [String] = events.map { $0.isObservation ? $0.nodes.joined(separator: " ").printable : "" }

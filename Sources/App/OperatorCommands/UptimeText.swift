@@ -38,6 +38,8 @@ enum UptimeText {
         return "from \(from) to \(to) UTC".printable + (part.map { " (the history covers \($0))" } ?? "")
     }
 
+    /// Formats uptime rows as a table, with `head` as the title of the first column.
+    ///
     /// - Parameter periodSeconds: the length of the period. If a row's history covers less, the table gets the column NOT COVERED.
     static func table(_ head: String, _ rows: [UptimeDocument.Row], periodSeconds: Double? = nil) -> [String] {
         let hasGroups = rows.contains { $0.targets != nil }
@@ -95,7 +97,7 @@ extension UptimeDocument {
 }
 
 extension UptimeDocument.Row {
-    /// The time of a period that is outside the history, added up over a group's targets.
+    /// The number of seconds in the period that the uptime history does not cover. For a group, this is the sum over its targets.
     func uncoveredSeconds(of periodSeconds: Double) -> Double {
         let covered: Double = uptime.upSeconds + uptime.downSeconds + uptime.maintenanceSeconds + uptime.noDataSeconds
         return max(0, ((periodSeconds * Double(targets ?? 1) - covered) * 1_000).rounded() / 1_000)

@@ -82,8 +82,8 @@ extension WatchCommand {
             }
         }
 
-        /// Waits until the cluster has accepted the exported file. If the user edited the file before the node has read it, the change
-        /// would count as an edit of the former content, and be held back.
+        /// Waits until the node has read the exported file, and the cluster has accepted it. With `--watch.protect`, an edit takes effect
+        /// only if the file matched the active list before. If the user edited the file too early, the node would never see it match.
         private func awaitAcceptance(after first: SavedState) throws {
             let deadline: Double = SystemCalls.monotonicSeconds() + limit.timeout
             var state: SavedState? = first

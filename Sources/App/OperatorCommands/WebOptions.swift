@@ -28,6 +28,8 @@ struct WebOptions: ParsableArguments {
 }
 
 extension AskedNode {
+    /// Parses the value of `--url`, and returns the node at that URL.
+    ///
     /// - Throws: `ValidationError` if the text is not a valid URL for a node.
     static func at(url text: String, options: HTTPClientOptions? = nil, looksUp: Bool = false) throws -> AskedNode {
         let invalid = "--url: \"\(text)\" is not http://host:port or https://host:port with an optional path"
@@ -36,7 +38,7 @@ extension AskedNode {
         }
         // Refuse credentials in the URL, because every user of the machine can read a command line.
         guard url.credentials == nil else { throw ValidationError(invalid + ". A password belongs in --http.config.file") }
-        // `origin` lacks the zone of an IPv6 address.
+        // Build the origin by hand for an IPv6 address with a zone, such as `%eth0`, because `url.origin` drops the zone.
         var endpoint = HTTPEndpoint(
             origin: url.host.contains("%") ? "\(url.scheme)://[\(url.host)]:\(url.port)" : url.origin, options: options)
         guard endpoint.client.hasValidProxies else {

@@ -25,7 +25,7 @@ extension ModuleSet {
         return Array(lines.prefix(20))
     }
 
-    /// The obstacles in one line, with the most frequent causes.
+    /// One line that says how many targets cannot be probed with their module, and gives the most frequent causes. Nil if all can be.
     package func obstacleSummary(for targets: [Target]) -> String? {
         let all = unavailable(for: targets)
         guard !all.isEmpty else { return nil }
@@ -36,7 +36,8 @@ extension ModuleSet {
 
     private func unavailable(for targets: [Target], local: Bool? = nil) -> [(count: Int, reason: String)] {
         var (checked, counts): (TargetModules, [String: Int]) = (TargetModules(self), [:])
-        // Look at the check labels only for an imported target, because only there can they keep the target from being probed.
+        // Labels with checks, such as `quorum_status`, can prevent probing only for a target that was imported from Prometheus. So they are
+        // ignored here for other targets.
         for target in targets where !target.module.isEmpty || !target.source.isEmpty {
             if case .failure(let reason) = target.source.isEmpty ? module(for: target) : checked.module(for: target),
                 reason.isLocal == local ?? reason.isLocal

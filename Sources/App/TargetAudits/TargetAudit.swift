@@ -14,14 +14,17 @@ package struct TargetAudit {
     let thresholds: ThresholdCheck
 
     private static let maximumLines: Int = 20
-    /// By how much a parent's hold may exceed that of its target. The target waits an extra minute for the parent's alert, and half of that
-    /// is left for a parent whose verdict comes later.
+    /// How much longer a parent's hold (the delay before its alert) may be than that of a dependent target, before the audit warns. The
+    /// dependent target waits an extra minute for the parent's alert. Half of that minute is reserved for a parent that is declared down
+    /// later than the target.
     private static let toleratedExcess: Duration = .seconds(30)
 
     package init(targets: [Target], modules: ModuleSet, thresholds: ThresholdCheck) {
         (self.targets, self.modules, self.thresholds) = (targets, modules, thresholds)
     }
 
+    /// Returns the findings about target labels that are ignored, and advice about settings that are probably unintended.
+    ///
     /// - Parameter unread: the targets whose labels this node has not already checked while reading a file or an import.
     package func findings(unread: [Target] = []) -> [Finding?] {
         var checked: TargetModules = TargetModules(modules)
@@ -41,7 +44,8 @@ package struct TargetAudit {
         ]
     }
 
-    /// A finding about the `quorum_depends_on` labels that hold back no page, because the parent is missing or they form a cycle.
+    /// Returns a finding about the `quorum_depends_on` labels that are ignored, because the parent does not exist or the labels form a
+    /// cycle.
     ///
     /// - Parameter all: all targets, including the imported ones, because a parent may be among those.
     package static func brokenDependencies(among all: [Target]) -> Finding? {

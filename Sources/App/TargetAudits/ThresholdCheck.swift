@@ -8,7 +8,7 @@ import WatchList
 package struct ThresholdCheck: Sendable {
     let timing: TargetSetTiming
     let thresholds: WarningThresholds
-    /// The node's holds, with which `TargetAudit` compares those of the targets.
+    /// The node's default delays before an alert, such as `--alert.for`. `TargetAudit` compares the targets' own delays with them.
     private(set) var holds: PageHolds = PageHolds()
 
     private static let maximumLines: Int = 20
@@ -17,7 +17,7 @@ package struct ThresholdCheck: Sendable {
         (self.timing, self.thresholds) = (timing, thresholds)
     }
 
-    /// One line for each pair of threshold and timeout, with its first target.
+    /// Returns the warnings. Targets with the same threshold and timeout share one line, which names the first of them.
     func warnings(about targets: [Target], _ modules: ModuleSet) -> [String] {
         var causes: [(text: String, first: String, count: Int)] = []
         for target in targets {
@@ -38,7 +38,8 @@ package struct ThresholdCheck: Sendable {
             hasLabel || slow > usual, case .success(let module) = modules.module(for: target)
         else { return nil }
         let timeout: Duration = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: timing).timeout
-        // `--watch.slow-above` is not meant for probes that time out even before its default, such as plain TCP connections.
+        // Some probes, such as plain TCP connections, time out even before the default of `--watch.slow-above`. The flag is not meant for
+        // them, so warn about such a target only if its own label sets the threshold.
         guard slow >= timeout, hasLabel || timeout > usual else { return nil }
         let own: String = target.source.isEmpty ? "the label __watch_timeout__" : "the job's scrape_timeout"
         return "\(hasLabel ? label : "--watch.slow-above") is \(DurationText.format(slow)), but a probe fails after "

@@ -96,7 +96,9 @@ struct CheckConfig: ParsableCommand {
         }
     }
 
-    /// - Parameter notes: gets lines that say what was checked, unless the user has chosen that.
+    /// Loads the configuration from the given flags and variables or, if there are none, from the installed service.
+    ///
+    /// - Parameter notes: receives lines that tell the user which configuration was checked. Nothing is added if flags are given.
     private func read(_ flags: [String], notes: inout [String]) throws(ConfigurationMistakes) -> NodeConfiguration {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         let variables: [String] = InstalledService.options(in: environment)
@@ -105,7 +107,8 @@ struct CheckConfig: ParsableCommand {
             if flags.isEmpty, !variables.contains("QUORUM_CONFIG_FILE"), InstalledService.exists {
                 notes.append("warning: the installed service was not checked, because this shell sets \(variables.joined(separator: ", "))")
             }
-            // A node that `ContainerNode` has not found may run below a shell, unless this command is the container's first process.
+            // Warn that a node with unknown flags may be running, because `ContainerNode` does not find a node that a shell has started. No
+            // warning is needed if this command is itself the container's first process.
             if flags.isEmpty, notes.isEmpty, !InstalledService.exists, ProcessInfo.processInfo.processIdentifier != 1 {
                 notes.append("warning: the node's flags are unknown, and were not checked. If it has any, pass them to this command")
             }

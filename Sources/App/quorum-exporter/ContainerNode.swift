@@ -4,17 +4,19 @@ import OperatorCommands
 
 /// Finds a container's node from a command that `docker exec` or `kubectl exec` has started in that container.
 enum ContainerNode {
-    /// Gives this process the node's variables and working directory, which an entrypoint script may have set.
+    /// Gives this process the node's environment variables and working directory, which an entrypoint script may have set.
+    ///
+    /// The node must be PID 1, or have been started by the init process of `docker run --init`. It must also run as the same user as this
+    /// command. The node is ignored if this command's variables set different options, because the node's flags would override those.
     ///
     /// - Parameter notes: gets a line that says whether the node is checked.
-    /// - Returns: the flags of `serve`. Nil unless the first process of this PID namespace is a node of the same user, or has started one
-    ///   for `docker run --init`. Also nil if this command was given other options in its variables, because the node's flags would
-    ///   override those.
+    /// - Returns: the node's flags for `serve`, or nil if no node is found or the node is ignored.
     static func enter(notes: inout [String]) -> [String]? {
         guard let arguments else { return nil }
         let own: [String: String] = ProcessInfo.processInfo.environment
         if let variables, InstalledService.options(in: own).contains(where: { variables[$0] != own[$0] }) { return nil }
-        // With CAP_SYS_ADMIN alone, another user may read the variables, but may not enter the directory.
+        // Either step can fail if the node runs as another user. With only CAP_SYS_ADMIN, this process can read the node's variables, but
+        // cannot enter its working directory.
         guard let variables, FileManager.default.changeCurrentDirectoryPath("/proc/1/cwd") else {
             notes.append("warning: this container's node was not checked, because it runs as another user")
             return nil
@@ -32,7 +34,7 @@ enum ContainerNode {
         return routed.first == "serve" ? Array(routed.dropFirst()) : nil
     }
 
-    /// Nil if this process may not read them.
+    /// The environment variables of PID 1, or nil if this process may not read them.
     private static var variables: [String: String]? {
         words(in: "environ")?.reduce(into: [:]) { variables, word in
             if let equals = word.firstIndex(of: "=") { variables[String(word[..<equals])] = String(word[equals...].dropFirst()) }
@@ -40,7 +42,7 @@ enum ContainerNode {
     }
 
     private static func words(in file: String) -> [String]? {
-        // A zero ends each word.
+        // Each entry in these files ends with a NUL byte.
         FileManager.default.contents(atPath: "/proc/1/\(file)")?.split(separator: 0, omittingEmptySubsequences: false).dropLast().map {
             String(decoding: $0, as: UTF8.self)
         }

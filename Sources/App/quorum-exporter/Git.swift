@@ -1,10 +1,12 @@
 import Foundation
 
-/// Asks git what it would take from a directory. Only git knows its index, and the rules of the directories above.
+/// Asks git which files of a directory it tracks or would add. Reading `.gitignore` is not enough, because the answer also depends on git's
+/// index and on the ignore rules of parent directories.
 struct Git: Sendable {
     let directory: String
 
-    /// A warning if git does not respond inside a repository. That happens in another user's repository, for example under sudo.
+    /// A warning if the directory is in a repository, but git fails there. That happens in another user's repository, for example under
+    /// sudo.
     var refusal: String? {
         guard isRepository, ask([".gitignore"]) == nil else { return nil }
         return "Warning: git does not say what it would take from \(directory), so a secret may go unnoticed. 'git status' there says why."

@@ -98,17 +98,17 @@ struct InitCommand: ParsableCommand {
             update
             ? try SetupChange(updating: directory, addsDocker: docker, version: BuildInfo.release, now: now, lookUp: Exporter.addresses)
             : try firstChange(directory, now: now)
-        // The record comes last, so that an interrupted run can be repeated.
+        // Write `change.record` after all other files, so that an interrupted run can be repeated.
         for file in change.written { try write(file) }
         for file in change.removed { try remove(file) }
-        // A filesystem without modes is no reason to stop.
+        // Ignore a failure of `chmod`, because some filesystems do not support permissions.
         for folder in change.openDirectories { _ = unsafe chmod(path + "/" + folder, 0o755) }
         try write(change.record)
         let lines: [String] = change.nextSteps.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
         print((lines + restore(change.lostModes) + change.outsideWarnings(in: path)).map(\.printable).joined(separator: "\n"))
     }
 
-    /// `--output` without a final slash. An update also works from inside the directory.
+    /// The set-up's directory: `--output` without a trailing slash, or `.` if `--update` is run from inside that directory.
     private var path: String {
         let manager: FileManager = FileManager.default
         let isInside: Bool = ["setup.yml", "ca/cluster"].contains { manager.fileExists(atPath: $0) }
@@ -137,7 +137,8 @@ struct InitCommand: ParsableCommand {
 
     private func write(_ file: SetupFile) throws { try PrivateFiles.write(file.bytes, to: path + "/" + file.path, mode: file.mode) }
 
-    /// - Returns: what to tell the user. A filesystem without modes is no reason to stop.
+    /// Restores the permissions of private files, and returns the lines to print. A failure is only a warning, because some filesystems do
+    /// not support permissions.
     private func restore(_ modes: [String: UInt32]) -> [String] {
         guard !modes.isEmpty else { return [] }
         let failed: [String] = modes.filter { unsafe chmod(path + "/" + $0.key, $0.value) != 0 }.keys.sorted()

@@ -27,7 +27,7 @@ enum StandardError {
         while !rest.isEmpty {
             var request = pollfd(fd: STDERR_FILENO, events: Int16(POLLOUT), revents: 0)
             guard unsafe poll(&request, 1, timeoutMilliseconds) == 1 else { return }
-            // A pipe that has room takes this much without blocking.
+            // Write at most `PIPE_BUF` bytes, which a writable pipe accepts without blocking.
             let part = rest.prefix(Int(PIPE_BUF))
             let count = unsafe part.withUnsafeBytes { unsafe Glibc.write(STDERR_FILENO, $0.baseAddress, $0.count) }
             guard count > 0 || errno == EINTR || errno == EAGAIN else { return }

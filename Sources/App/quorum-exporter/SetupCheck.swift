@@ -11,6 +11,8 @@ struct SetupCheck {
     private var errors: [String] = []
     private var notes: [String] = []
 
+    /// Checks the set-up in the directory `path`, and collects the errors and notes for `report`.
+    ///
     /// - Parameter now: seconds since 1970.
     init(path: String, now: Int64) {
         self.path = path

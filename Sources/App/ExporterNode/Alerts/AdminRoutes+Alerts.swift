@@ -22,7 +22,8 @@ extension AdminRoutes {
             let standing: AlertingDocument.Alertmanager = document.alertmanagers[position]
             var result: AlertingDocument.Alertmanager = found
             if result.error == nil {
-                // Peers with stale addresses still list each other, so one inspection does not show that they are cut off.
+                // Keep reporting the missing peers that this node already knows of, unless this inspection shows new gossip pings. A single
+                // inspection cannot detect missing peers, because Alertmanagers with stale addresses still list each other.
                 let isRepaired: Bool = alerts.board.with { delivery, _ in delivery.hasNewPings(before[position], at: position) }
                 result.missingPeers = isRepaired ? nil : standing.missingPeers
                 // The test alert may be delivered while other alerts are dropped, so report the known problems too.

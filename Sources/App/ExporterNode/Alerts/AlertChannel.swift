@@ -50,7 +50,8 @@ final class AlertChannel: Sendable {
         }
     }
 
-    /// Reloads an Alertmanager that has returned, to cancel its outdated notifications. There is no retry, because it would come too late.
+    /// Reloads an Alertmanager that is back after an outage, which cancels its outdated notifications. A failed reload is not retried,
+    /// because a retry would come too late to stop those notifications.
     private func reload(_ position: Int) async {
         var client: AlertmanagerClient = clients[position]
         do {

@@ -21,10 +21,10 @@ struct AlertService: Service {
     private let prefersStoredHost: Bool
     private let container: String?
 
-    /// How long a node is without a view before it may page.
+    /// How long this node must have had no current view before it may send `QuorumNoLeader`.
     private static let leaderTimeout: Duration = .seconds(20)
 
-    /// Returns nil if no Alertmanager is configured.
+    /// Creates the service, or returns nil if no Alertmanager is configured.
     init?(_ configuration: NodeConfiguration, driver: NodeDriver, documents: Documents, watcher: TargetWatcher, logger: Logger) {
         let settings: NodeConfiguration.Alerts = configuration.alerts
         guard !settings.alertmanagers.isEmpty else { return nil }

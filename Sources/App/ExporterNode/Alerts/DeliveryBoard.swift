@@ -7,7 +7,7 @@ import RaftCore
 import StatusDocuments
 import Synchronization
 
-/// Holds the node's `Delivery`, and shows it to the metrics, the status and the sample.
+/// Holds the state of alert delivery (`Delivery`) behind a lock, and summarises it for the metrics, the status and the `HealthSample`.
 final class DeliveryBoard: Sendable {
     private let urls: [String]
     private let delivery: Mutex<Delivery>
@@ -17,7 +17,8 @@ final class DeliveryBoard: Sendable {
         delivery = Mutex(Delivery(alertmanagers: urls.count, at: SystemClock.moment().monotonic))
     }
 
-    /// The clock is read under the lock, so that time never goes back between two calls.
+    /// Runs `body` with exclusive access to the `Delivery`, and passes it the current time. The clock is read under the lock, so that the
+    /// time never goes back between two calls.
     func with<Value: Sendable>(_ body: (inout Delivery, _ now: MonotonicInstant) -> Value) -> Value {
         delivery.withLock { body(&$0, SystemClock.moment().monotonic) }
     }

@@ -1,7 +1,7 @@
 import Logging
 import StatusDocuments
 
-/// Logs once when a receiver fails or returns, and when this node pages.
+/// Logs one line when an Alertmanager's receiver starts or stops failing, and when this node starts to post `QuorumNoLeader`.
 struct DeliveryLog {
     private let logger: Logger
     private var former: AlertingDocument?
@@ -9,6 +9,8 @@ struct DeliveryLog {
 
     init(_ logger: Logger) { self.logger = logger }
 
+    /// Logs what has changed since the previous call.
+    ///
     /// - Parameter alarmed: the positions of the Alertmanagers to which this node posts `QuorumNoLeader`.
     mutating func note(_ document: AlertingDocument, alarmed: [Int]) {
         for (position, one) in document.alertmanagers.enumerated() {

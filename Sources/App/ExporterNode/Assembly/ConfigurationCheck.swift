@@ -21,7 +21,8 @@ import WebSecurity
 
 /// What `check-config` has found.
 public struct CheckReport: Sendable {
-    /// How the node would start in a few words, then lines about its alerts and windows, and a line for each warning.
+    /// The text to print. Its first line says how the node would start. The other lines describe the alert settings, the maintenance
+    /// windows and the warnings.
     public var summary: String = ""
     /// What keeps a node from starting, or from using a file.
     public var errors: [String] = []
@@ -87,7 +88,7 @@ extension Exporter {
         return report
     }
 
-    /// Only the part of `report` about the target, module and maintenance files.
+    /// Checks only the target, module and maintenance files. `report(on:)` checks the rest of the configuration too.
     ///
     /// - Parameter voters: the names of all voters, if they are known.
     public static func reportOnFiles(of configuration: NodeConfiguration, voters: [String]? = nil) -> CheckReport {
@@ -107,13 +108,13 @@ extension Exporter {
         return report
     }
 
-    /// How a node with this configuration reads the names of modules in its lists.
+    /// Reads the module file, and returns the `ListModules` with which the node would resolve module names in its target lists.
     public static func listModules(_ configuration: NodeConfiguration) throws(ConfigurationMistakes) -> ListModules {
         ListModules(definedInFile: try ModuleSet(checking: configuration.moduleFile).definedNames)
     }
 
-    /// Finds the probers that targets name and that are not voters. The voters are not always known: the store of a running node is not
-    /// read, and a joining node knows no members yet.
+    /// Returns a finding if a target's `quorum_probers` label names a node that is not a voter. The voters are not always known: the store
+    /// of a running node is not read, and a joining node knows no members yet.
     private static func strangeProbers(of targets: [Target], _ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> Finding? {
         if case .found(let recovered) = store, let members = recovered.membership {
             return Finding(.proberUnknown, lines: targets.strangeProbers(besides: members.voterNames))
@@ -121,7 +122,7 @@ extension Exporter {
         let initial: [String] = cluster.initialMembers.map(\.name)
         // A running node that started alone may have been joined by others since.
         if case .inUse = store, initial.count == 1 { return nil }
-        // The cluster may have grown, so this is no more than advice.
+        // Report an unknown name only as advice, because that voter may have joined after the initial members.
         return initial.isEmpty ? nil : Finding(.advice, lines: targets.strangeProbers(besides: initial, noun: "initial voter"))
     }
 
@@ -224,7 +225,7 @@ extension Exporter {
 
     private static func checkConsensus(_ configuration: NodeConfiguration) throws { _ = try replicaConfiguration(configuration) }
 
-    /// Makes the transport as `run` does, which reads the certificates, and never starts it.
+    /// Checks the cluster transport's settings and certificates, by creating the transport without starting it.
     private static func checkTransport(_ configuration: NodeConfiguration) throws {
         let own = ownMember(configuration, id: NodeID(1))
         let transport = try transportConfiguration(configuration, own: own)

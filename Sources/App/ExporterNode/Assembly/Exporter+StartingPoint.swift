@@ -9,8 +9,8 @@ extension Exporter {
     /// Throws if a node that bootstrapped a cluster of its own is now given several `--cluster.initial-members`. The node cannot become
     /// part of another cluster, because the two logs would conflict.
     ///
-    /// A cluster that has shrunk to this one member may start with its old flags. Only an uncompacted log tells the two cases apart. After
-    /// a compaction, the node starts and logs a warning.
+    /// A larger cluster that has shrunk to this one member is different: it may start with its old flags. Only an uncompacted log shows
+    /// whether the node has always been alone. So if the log has been compacted, the node starts and logs a warning.
     static func refuseToOutgrow(_ cluster: NodeConfiguration.Cluster, _ recovered: RecoveredStore) throws {
         guard let last = recovered.membership, last.members.count == 1, cluster.initialMembers.count > 1 else { return }
         let wasAlwaysAlone = recovered.entries.allSatisfy { entry in

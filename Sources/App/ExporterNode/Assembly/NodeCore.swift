@@ -12,7 +12,7 @@ import RaftCore
 import TargetProbes
 import WireFormat
 
-/// What makes a node a member and a prober: its store, the driver of its replica, its connections and its probes.
+/// The core components of a node: its store, the driver of its replica, its connections to other nodes, and its probes.
 struct NodeCore {
     let own: Membership.Member
     let startedAt: Moment
@@ -22,7 +22,7 @@ struct NodeCore {
     let transport: ClusterTransport
     let watcher: TargetWatcher
     let modules: ActiveModules
-    /// The targets in the store at the start; nil without `/probe`.
+    /// The targets that were in the store at startup. Nil unless the node serves `/probe`.
     let storedTargets: StoredTargetSet?
     let listensForMembers: Bool
 
@@ -74,7 +74,7 @@ struct NodeCore {
         if listensForMembers { _ = try await transport.start() }
     }
 
-    /// Stops the core of a node whose services will never run. Otherwise the services stop it.
+    /// Stops all components after a failed startup. After a successful startup, the node's services stop them instead.
     func abandon() async throws {
         await driver.shutDown()
         await onOwnThread(watcher.stop)

@@ -1,7 +1,7 @@
 import ExporterConfiguration
 import Lifecycle
 
-/// The services that follow a node's files. Each is nil if its file is not configured.
+/// The services that watch a node's files for changes. A service is nil if its file is not configured.
 struct NodeFiles {
     let memberCertificates: FileFollower?
     let webSecurity: FileFollower?
@@ -9,7 +9,8 @@ struct NodeFiles {
     let maintenance: (any Service)?
     let targets: OwnListService?
 
-    /// Creates the services, and registers their files with the reloader in this order. Target files are only polled.
+    /// Creates the services, and registers their files with the `Reloader`, which reloads them in the order below. Target files are not
+    /// registered, because they are only polled.
     init(_ parts: NodeParts) throws {
         func follow(_ files: FollowedFiles) -> FileFollower {
             parts.reloader.add(ReloadStep(name: files.name) { _ = try files.reload() })

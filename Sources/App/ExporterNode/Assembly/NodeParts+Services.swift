@@ -4,7 +4,8 @@ import Lifecycle
 import MetricsServer
 
 extension NodeParts {
-    /// All that a node runs, in the order of the start. Services stop in reverse order, and nil stands for one that is not configured.
+    /// Returns the node's services in the order in which they start. They stop in reverse order. Services that are not configured are left
+    /// out.
     func services(ports: NodePorts, files: NodeFiles, reload: ReloadService) throws -> [any Service] {
         let driver = core.driver
         var all: [(any Service)?] = [

@@ -9,7 +9,7 @@ import TargetAudits
 import ViewDocuments
 import WebSecurity
 
-/// What the ports and the services of a node share.
+/// The components that a node's HTTP servers and background services share.
 struct NodeParts {
     let configuration: NodeConfiguration
     let core: NodeCore
@@ -29,7 +29,7 @@ struct NodeParts {
     let facts: NodeFactsSource
     let webRoutes: WebRoutes
     let thresholds: ThresholdCheck
-    /// Nil if the record of events is turned off.
+    /// Records events for the timeline. Nil if event recording is turned off.
     let record: EventRecorder?
     let timeline: TimelineExchange
 

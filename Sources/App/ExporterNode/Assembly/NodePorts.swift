@@ -6,7 +6,7 @@ import RaftCore
 
 /// Decides which routes each HTTP server of a node has. The node is ready once all of them listen.
 struct NodePorts {
-    /// Nil unless the web port serves `/probe`.
+    /// The handler of `/probe`. Nil without `--web.enable-probe`.
     let probeRoute: ProbeRoute?
     private let parts: NodeParts
     private let operations: AdminRoutes

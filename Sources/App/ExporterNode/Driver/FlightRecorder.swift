@@ -13,7 +13,7 @@ final class FlightRecorder: Sendable {
     private let logger: Logger
     let queue = DispatchQueue(label: "recording")
     private let waiting = Mutex(Waiting())
-    /// Only `queue` uses the file, so the lock is never contended.
+    /// The file that the recording is written to. Only `queue` uses it, so the lock is never contended.
     private let file: Mutex<RecordingFile>
 
     private struct Waiting {
@@ -25,7 +25,7 @@ final class FlightRecorder: Sendable {
         /// Whether the recording has ended, so that no more items are accepted.
         var isOver = false
 
-        /// Takes an item, or ends the recording when too many wait.
+        /// Appends an item to the backlog. If the backlog is full, ends the recording instead.
         mutating func add(_ item: RecordingFile.Item, bytes more: Int) {
             bytes += more
             let isFull = items.count >= maximumWaiting || bytes > maximumWaitingBytes
@@ -46,6 +46,8 @@ final class FlightRecorder: Sendable {
     /// How long an exiting process waits for the remaining items to be written.
     private static let finishTimeout = DispatchTimeInterval.seconds(2)
 
+    /// Creates the file, and starts the recording with `head`.
+    ///
     /// - Parameters:
     ///   - path: the file to write. An existing file is kept as `PATH.previous`, because after a crash it is the interesting one.
     ///   - maximumBytes: the size limit of the file.

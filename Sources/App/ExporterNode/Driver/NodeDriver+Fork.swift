@@ -11,8 +11,8 @@ import Synchronization
 extension NodeDriver {
     private static let backupPrefix: String = "replaced"
 
-    /// Restores `historyReplacedAt` from the date of the newest backup of a replaced history. Otherwise a restart could resolve the finding
-    /// before anybody has seen it.
+    /// Restores `historyReplacedAt` at startup, from the modification time of the newest backup that `keepReplacedHistory` has written.
+    /// Otherwise a restart could resolve the `historyReplaced` finding before anybody has seen it.
     nonisolated func recallReplacedHistory(in storagePath: String) {
         do {
             let names: [String] = try FileManager.default.contentsOfDirectory(atPath: storagePath)

@@ -69,7 +69,7 @@ extension NodeDriver {
 
     func logHeldLines() { for line in relapses.takeHeldLines(at: SystemClock.moment().monotonic) { logger.info(line) } }
 
-    /// In the log and in the timeline.
+    /// Reports an event about this node's store, both in the log and in the timeline.
     private func tellOfStore(_ news: String, _ detail: String, level: Logger.Level) {
         let summary: String = "the store of \(node.own.name) \(news)"
         logger.log(level: level, "\(summary)\(detail)")
@@ -176,7 +176,7 @@ extension NodeDriver {
         logger.warning("nothing was monitored for \(seconds) seconds, from \(from) to \(to): the quorum was lost, or all nodes were down")
     }
 
-    /// The name of a node, also of one that has only said hello so far.
+    /// Returns a node's name for a log line. This also works for a non-member that is known only from its handshake.
     private func words(_ node: NodeID?) -> String {
         guard let id = node else { return "no leader" }
         return self.node.name(of: id) ?? "node \(id)"

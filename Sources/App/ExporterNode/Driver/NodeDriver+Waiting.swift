@@ -9,13 +9,13 @@ import ViewDocuments
 extension NodeDriver {
     var emptiedMembers: [NodeID] { node.membersWithoutTheirStore }
 
-    /// Adds to a peer what is wrong with its store or its connections.
+    /// Returns the peers' documents with their known problems filled in: a lost store, a missing inbound connection, or a dial error.
     func diagnose(_ peers: [PeerDocument]) -> [PeerDocument] {
         let emptied: [String] = node.membersWithoutTheirStore.map(\.description)
         let links: [TransportStatistics.Peer] = transport?.statisticsOnEventLoop().peers ?? []
         return peers.map { known in
             var peer: PeerDocument = known
-            // A member that has moved is dialled at two addresses.
+            // A peer can have two links, because a member that has moved is dialled at both its old and its new address.
             let own: [TransportStatistics.Peer] = links.filter { $0.endpoint.id?.description == known.id }
             if emptied.contains(peer.id) { peer.hasLostStore = true }
             if let open = own.first(where: \.outboundOpen) {
@@ -27,7 +27,7 @@ extension NodeDriver {
         }
     }
 
-    /// The members that run, and that this node could not dial after its restart.
+    /// Returns the running members whose stored address no longer works. If this node restarted, it could not dial them.
     func membersWithStaleAddress() -> [Membership.Member] {
         node.membersWithAnotherAddress.filter { node.missesStoredAddress(of: $0.id) || transport?.isNameDenied(in: $0.address) == true }
     }
@@ -72,7 +72,8 @@ struct WaitingService: Service {
                 }
                 if driver.snapshot.status.leader != nil { log.ended() }
                 let healing: HealingDocument? = HealingDocument(driver.snapshot)
-                // Each healing passes through an election, in which the voters seem to be missing for a moment.
+                // Warn about missing voters only after more than three checks in a row. Healing a rolled-back store always involves an
+                // election, during which the voters seem to be missing for a moment.
                 looksWhileHealing = healing?.awaited.isEmpty == false ? looksWhileHealing + 1 : 0
                 if let healing, looksWhileHealing > 3, let line = log.line(healing, at: SystemClock.moment().monotonic) {
                     logger.warning("\(line)")

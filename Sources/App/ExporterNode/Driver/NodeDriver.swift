@@ -22,7 +22,7 @@ actor NodeDriver {
     private let recorder: FlightRecorder?
     let logger: Logger
     var relapses: RelapseLog = RelapseLog()
-    /// Nil on a node that keeps no record.
+    /// The inbox for timeline events. Nil if event recording is turned off.
     nonisolated let events: EventInbox?
     /// The received frames for the `TimelineExchange`, each with the member that sent it.
     nonisolated let timelineFrames:
@@ -35,7 +35,7 @@ actor NodeDriver {
     private var timer: IOLoop.Timer?
     private let snapshotQueue = DispatchQueue(label: "snapshot")
     private let jobQueue: DispatchQueue = DispatchQueue(label: "jobs")
-    /// Jobs that apply entries have a queue of their own, because the view waits for them.
+    /// The queue for jobs that apply log entries. It is separate from `jobQueue`, so that other jobs cannot delay the view.
     private let applyQueue: DispatchQueue = DispatchQueue(label: "apply")
     private var sleep: SleepWatch = SleepWatch()
     private(set) var askers = Askers()
@@ -46,6 +46,8 @@ actor NodeDriver {
     private(set) var failure: (any Error)?
     private let ended: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
 
+    /// Creates the driver. Call `start` to run the node.
+    ///
     /// - Parameter recorder: keeps the inputs of the replica and their effects; nil without `--debug.record`.
     init(executor: LoopExecutor, node: Node, store: LogStore, recorder: FlightRecorder?, events: EventInbox?, logger: Logger) {
         self.events = events
@@ -65,7 +67,7 @@ actor NodeDriver {
     /// Returns when the node has ended, or the task is cancelled. Only one task may wait.
     func waitForEnd() async { for await _ in ended.stream {} }
 
-    /// Starts with a transport that is bound already.
+    /// Attaches the transport and the prober, and starts the node.
     func start(transport: ClusterTransport, watcher: TargetWatcher) {
         self.transport = transport
         self.watcher = watcher

@@ -6,7 +6,8 @@ import StatusDocuments
 import ViewDocuments
 import WireFormat
 
-/// Turns the node's published states into events. Gives the `ViewStory` the view after each entry, and reports leader changes.
+/// Derives timeline events from the node's published snapshots. This type reports leader changes itself. For all other events, it passes
+/// the view after each log entry to `ViewStory`.
 struct AppliedEvents {
     private(set) var story: ViewStory
     /// The term of the last leader that this node has known.
@@ -14,7 +15,8 @@ struct AppliedEvents {
     private var hasLeader: Bool = false
     /// The last term whose election has been recorded, or needs no event.
     private var toldTerm: Term?
-    /// The term whose election event still waits for its cause, and the time of its first round. One of the first rounds brings the cause.
+    /// An election that is not recorded yet because its cause is still unknown: its term, and the time of the term's first health round.
+    /// The new leader reports the cause in one of its first rounds.
     private var untold: (term: Term, at: Int64)?
 
     /// How long an election event waits for its cause. A leader of an earlier version never reports one.

@@ -6,7 +6,8 @@ import NodeReplica
 import RaftCore
 import Synchronization
 
-/// Records each command that has changed something, or may have. Every route but a `GET` counts, so a new command cannot be forgotten.
+/// Records an event for each operator command that has changed something, or whose outcome is unknown. Every route except `GET` routes
+/// counts as a command, so a newly added command is recorded automatically.
 struct CommandEvents: Sendable {
     let admin: AdminRoutes
     let member: String
@@ -42,6 +43,8 @@ struct CommandEvents: Sendable {
         present.isNothing.withLock { $0 = true }
     }
 
+    /// Wraps a route so that its commands are recorded as events. A `GET` route is returned unchanged.
+    ///
     /// - Parameter isTrusted: whether only operators reach the route, so that the client may say who its user is.
     func recording(_ route: Route, isTrusted: Bool = true) -> Route {
         guard route.method != .get, let inbox = admin.driver.events else { return route }

@@ -5,7 +5,8 @@ import ProbeRuntime
 import RaftCore
 import Synchronization
 
-/// Where the event loops leave what is to be recorded. Each call only appends to a bounded list; `EventRecorder` does the work.
+/// Buffers events, probe results and snapshots until `EventRecorder` processes them. Adding an item only appends to a bounded list, so it
+/// is cheap enough for an event loop.
 final class EventInbox: Sendable {
     /// Whether the store had log entries at startup, in which case an event record should exist too.
     let hasRunBefore: Bool
@@ -18,11 +19,11 @@ final class EventInbox: Sendable {
         var dropped: Int = 0
     }
 
-    /// A published state, with the entries that lead to it from the step before.
+    /// A snapshot that the node has published, with the log entries that were applied since the previous `Step`.
     struct Step {
         let snapshot: ReplicaSnapshot
         let entries: [LogEntry]
-        /// Whether the node had not caught up since its start.
+        /// Whether the node was still catching up after its start, and so was replaying old entries.
         let isReplay: Bool
         let at: Int64 = SystemClock.wall().milliseconds
     }
@@ -53,7 +54,7 @@ final class EventInbox: Sendable {
         state.withLock { content in
             let replacesLast: Bool = content.steps.count >= Self.maximumSteps && content.steps.last?.isReplay == !old.caughtUp
             var entries: [LogEntry] = replacesLast ? content.steps.removeLast().entries : []
-            // Missing entries leave a gap in the record, as a snapshot does.
+            // Drop the new entries if too many are queued. That leaves a gap in the event record, as installing a Raft snapshot does.
             if entries.count < Self.maximumItems { entries += new.appliedEntries }
             content.steps.append(Step(snapshot: new, entries: entries, isReplay: !old.caughtUp))
         }

@@ -2,7 +2,8 @@ import EventRecord
 import Logging
 import StatusDocuments
 
-/// Writes events to the log. Each kind has a rate limit of its own, so that failing probes hide no command.
+/// Writes events to the log. Each kind of event has its own rate limit, so that a flood of failed probes cannot crowd out an operator's
+/// command.
 struct EventLog {
     private let logger: Logger
     private var limits: [RecordedEvent.Kind: RateLimit] = [:]
@@ -12,6 +13,8 @@ struct EventLog {
 
     init(_ logger: Logger) { self.logger = logger }
 
+    /// Logs an event. If its kind is over the rate limit, only counts the event for `reportOmitted`.
+    ///
     /// - Parameter now: milliseconds of a clock that never goes back.
     mutating func write(_ event: RecordedEvent, at now: Int64) {
         // `FindingBoard` and the node already log events of these two kinds.
@@ -23,8 +26,8 @@ struct EventLog {
         fields["event"] = event.kind.rawValue
         if event.count > 0 { fields["names"] = event.subjects.joined(separator: ",") }
         if event.count > 1 { fields["count"] = "\(event.count)" }
-        // Only events about a role name their subjects in the message.
-        // The node already logs a member's change of state, and the names of targets can be long.
+        // Only leader and membership events name their subjects in the message. Other events have the names only in a field, because the
+        // node already logs a member's change of state, and the names of targets can be long.
         let isAboutRole: Bool = event.kind == .leader || event.kind == .member
         let subject: String = isAboutRole ? "\(Words.list(event.subjects)) \(event.count == 1 ? "is" : "are") " : ""
         logger.info(subject + event.summary + event.detail, metadata: fields)

@@ -14,7 +14,8 @@ actor EventRecorder: Service {
     private let disk: RecordDisk
     private let problemChanged: @Sendable (String?) -> Void
     private var problem: String?
-    /// Makes events from applied entries. Nil until the record on disk has said which entries it covers; the inbox is not read until then.
+    /// Derives events from applied log entries. Nil until `run` has read from disk which entries are already recorded. The inbox is not
+    /// read until then.
     private var applied: AppliedEvents?
     private var missing: MissingVoters = MissingVoters()
     private var damper: FlapDamper = FlapDamper()
@@ -24,6 +25,8 @@ actor EventRecorder: Service {
     /// The interval at which the record's file is maintained, even without new events.
     private static let upkeepSeconds: Int = 10
 
+    /// Creates a recorder that stores its events in the node's storage path.
+    ///
     /// - Parameter problemChanged: called with the reason when recording fails, and with nil when it works again.
     init(
         _ configuration: NodeConfiguration, inbox: EventInbox, documents: Documents, logger: Logger,
@@ -48,7 +51,7 @@ actor EventRecorder: Service {
         await disk.flush { $0.close() }
     }
 
-    /// This node's part of a timeline, with the error responses.
+    /// Returns this node's own events that match the query, including the stored error responses of targets.
     func page(_ query: EventQuery, in targetSet: TargetSet) async -> EventPage {
         collect()
         let held: [RecordedEvent] = damper.pending

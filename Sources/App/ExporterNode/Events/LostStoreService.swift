@@ -5,7 +5,8 @@ import NodeReplica
 import RaftCore
 import ViewDocuments
 
-/// Records that a member runs with another store. The cluster refuses that node, so no verdict tells of it.
+/// Records an event when a member runs with an emptied or replaced store. The cluster refuses such a node, so no verdict shows that it is
+/// running.
 struct LostStoreService: Service {
     let driver: NodeDriver
     let inbox: EventInbox

@@ -5,7 +5,8 @@ import RaftCore
 import StatusDocuments
 import ViewDocuments
 
-/// Tells which voters a node does not reach while it lacks a majority. Without a quorum there is no verdict, so nothing else names them.
+/// Produces events that name the unreachable voters while this node reaches no majority. Without a quorum, the cluster cannot declare those
+/// voters down, so no other event names them.
 ///
 /// The events claim only what this node knows, because the node itself may be cut off. Times are milliseconds since 1970.
 struct MissingVoters {
@@ -19,7 +20,8 @@ struct MissingVoters {
         /// When the voter became unreachable, or nil if this process has never reached it.
         let since: Int64?
         var isTold: Bool = false
-        /// The voter was not yet down when the majority was lost, so an outage can cover only the end of its absence.
+        /// Whether the majority was lost before the voter had been declared down. An outage begins only with that verdict, so it then
+        /// covers only the last part of the absence.
         var precedesVerdict: Bool = false
 
         /// The length of the absence, in words. Empty if an outage covers the whole absence, because the outage's event has the length.

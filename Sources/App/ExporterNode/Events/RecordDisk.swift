@@ -6,11 +6,11 @@ import RaftCore
 import StatusDocuments
 import Synchronization
 
-/// Uses the record's file on a thread of its own, so that a hung disk holds up nobody for long.
+/// Reads and writes the file of recorded events on a separate thread, with a timeout, so that a hung disk blocks no caller for long.
 final class RecordDisk: Sendable {
     let member: String
     private let lane: BlockingLane = BlockingLane(name: "events", timeout: .milliseconds(1_500))
-    /// Only the lane takes this lock.
+    /// The file of recorded events. Only the thread of `lane` takes this lock.
     private let file: Mutex<RecordFile>
     private let state: Mutex<State> = Mutex(State())
 
@@ -25,7 +25,7 @@ final class RecordDisk: Sendable {
 
     private static let maximumQueuedBytes: Int = 8 << 20
     private static let hangsAfter: Duration = .seconds(30)
-    /// How often `flush` tries to get the lane, with 20 ms between the attempts.
+    /// The most attempts that `flush` makes while `lane` is busy with another call. The attempts are 20 ms apart.
     private static let maximumAttempts: Int = 40
 
     init(_ settings: NodeConfiguration.Events, directory: String, member: String, hasRunBefore: Bool) {
@@ -48,7 +48,8 @@ final class RecordDisk: Sendable {
         }
     }
 
-    /// Writes the queued rows, and then runs `body`. So readers see the latest events, and cannot keep them from being written.
+    /// Writes the queued rows, and then runs `body` on the file. Because every read writes first, a reader sees the latest events, and
+    /// frequent reads cannot starve the writes.
     ///
     /// - Returns: nil if the disk is too slow or too busy.
     @discardableResult

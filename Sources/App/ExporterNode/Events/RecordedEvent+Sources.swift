@@ -34,7 +34,10 @@ extension RecordedEvent {
         response = result.scene?.response?.lines.map(\.printable)
     }
 
-    /// - Parameter way: the other address, or gzip, that the probe tried; nil for a probe that counts towards the verdict.
+    /// Creates the event for a probe's result.
+    ///
+    /// - Parameter way: the alternative that an extra probe has tested: another address of the target, or gzip compression.
+    ///   Nil for a regular probe, which counts towards the verdict.
     init(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way?) {
         self.init(result, of: target)
         guard let way else { return }
@@ -46,7 +49,8 @@ extension RecordedEvent {
         response = probe.response
     }
 
-    /// The wording of a failure: its phase, unless the cause implies that, and the preposition before the address.
+    /// Returns two parts of the message about a failed probe. `step` names the phase, such as " while connecting", and is empty if the
+    /// cause implies the phase. `preposition` goes before the address.
     private static func words(for problem: TargetProblem, in phase: String?) -> (step: String, preposition: String) {
         if problem.kind == .status { return ("", "from") }
         if problem.kind == .refused { return ("", "by") }
@@ -69,8 +73,8 @@ extension RecordedEvent {
             fields: ["finding": finding.key, "brief": isBrief ? "true" : nil], at: SystemClock.wall().milliseconds)
     }
 
-    /// The event for a finding that has lasted long enough to alert.
-    /// After a restart of the node, the event for the finding's end could no longer show that.
+    /// Creates the event that says that a finding has lasted long enough to alert. This is a separate event, because the node may restart
+    /// before the finding ends, and would then no longer know that the finding was due.
     init(due finding: Finding) {
         self.init(
             .finding, of: finding.member.isEmpty ? [] : [finding.member], "due to alert: " + finding.phrase,

@@ -12,7 +12,7 @@ import WireFormat
 /// Timeline frames share the links with Raft, and anybody who reaches a web port can cause them. So their size and rate are capped.
 actor TimelineExchange: Service {
     private let driver: NodeDriver
-    /// Nil on a node that records nothing.
+    /// The source of this node's own events. Nil if event recording is turned off.
     private let recorder: EventRecorder?
     private let logger: Logger
     /// The requests that wait for a peer's reply, by sequence number.
@@ -20,7 +20,7 @@ actor TimelineExchange: Service {
     private var repliesInFlight: Int = 0
     /// The result of `latestView`, and the last entry applied to it. The result is cached, because any web client can ask for it.
     private var stored: (last: LogEntry, view: ClusterHealthView)?
-    /// Both limits count KiB, for all peers together. Each allows a burst of 32 KiB, and then 25 KiB a second.
+    /// The rate limits for outgoing requests and replies, for all peers together. Each allows a burst of 32 KiB, and then 25 KiB a second.
     private var requestLimit: RateLimit = RateLimit(burst: 32, thenEveryMilliseconds: 40)
     private var replyLimit: RateLimit = RateLimit(burst: 32, thenEveryMilliseconds: 40)
 
@@ -60,8 +60,8 @@ actor TimelineExchange: Service {
         }
     }
 
-    /// The view in which names and labels are looked up. A node that has started without a quorum applies none of its log, so this
-    /// applies the log to a copy.
+    /// Returns the view in which a query's names and labels are looked up. A node that has started without a quorum has not applied its log
+    /// yet. In that case, this method applies the stored entries to a copy of the view.
     func latestView() async -> ClusterHealthView {
         guard !driver.snapshot.caughtUp else {
             stored = nil
@@ -111,6 +111,9 @@ actor TimelineExchange: Service {
         return EventPage(absence: isOld ? .tooOld : .silent)
     }
 
+    /// Handles a received frame. A reply is passed to the request that waits for it. A request gets an empty reply, which means "busy", if
+    /// too many replies are in flight.
+    ///
     /// - Returns: whether the frame is a request that the caller must reply to. It then counts in `repliesInFlight`.
     private func takes(_ frame: TimelineFrame, from peer: NodeID) async -> Bool {
         if frame.isReply {
@@ -137,6 +140,8 @@ actor TimelineExchange: Service {
         }
     }
 
+    /// Charges a frame's content against a rate limit.
+    ///
     /// - Returns: how long these bytes have to wait; nil if they may not be sent.
     private static func reserve(_ content: [UInt8], in limit: inout RateLimit) -> Duration? {
         guard content.count <= TimelineFrame.maximumBytes else { return nil }

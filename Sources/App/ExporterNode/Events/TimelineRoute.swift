@@ -18,7 +18,7 @@ struct TimelineRoute: Sendable {
         let text: String
     }
 
-    /// The size of a query is limited, because the query is sent to every peer.
+    /// The size limit of a query. A limit is needed because the query is sent to every peer.
     private static let maximumQueryBytes: Int = 2_560
 
     var route: Route { Route(.get, "/api/v1/timeline") { try await respond(to: $0, withResponses: false) } }

@@ -2,7 +2,7 @@ import Findings
 import HealthProbes
 import Lifecycle
 
-/// Reads files at an interval until shutdown, on a thread that may hang with its disk.
+/// Reads files at an interval until shutdown. The reads run on a separate thread, so that a hung disk blocks only that thread.
 struct FilePoller {
     /// The name of the files in messages, such as `the target list`.
     let name: String
@@ -11,6 +11,8 @@ struct FilePoller {
     /// How long a read may wait for the disk before a finding is reported.
     var timeout: Duration = .seconds(5)
 
+    /// Calls `read` once per interval until shutdown, and reports a finding while the disk does not respond.
+    ///
     /// - Parameters:
     ///   - state: what `then` keeps from one poll to the next.
     ///   - then: called after each poll with the result of `read`, or with nil while the read is overdue.

@@ -6,7 +6,7 @@ import WebSecurity
 
 /// Files that a node polls while it runs, and the wording of the log lines about them.
 struct FollowedFiles: Sendable {
-    /// The files as a whole, such as `the members' certificates`.
+    /// The name of this group of files in messages, such as `the members' certificates`.
     let name: String
     /// The time between two polls.
     let interval: Duration
@@ -16,7 +16,8 @@ struct FollowedFiles: Sendable {
     let reload: @Sendable () throws -> Bool
     /// When the certificate in these files expires, in seconds since 1970; nil without a certificate.
     let expirySeconds: @Sendable () -> Int64?
-    /// Before this time, a short-lived certificate needs no reminder.
+    /// The earliest time for a reminder that the certificate expires, in seconds since 1970. It keeps a short-lived certificate from
+    /// causing reminders as soon as it is issued.
     var warningTime: @Sendable () -> Int64? = { nil }
     let words: Words
 
@@ -33,7 +34,7 @@ struct FollowedFiles: Sendable {
         var consequence: String
     }
 
-    /// - Returns: nil without TLS between members.
+    /// The certificate files for TLS between members, or nil if the members do not use TLS.
     static func memberCertificates(_ transport: ClusterTransport, _ configuration: TransportConfiguration) -> FollowedFiles? {
         guard case .mutualTLS = configuration.security else { return nil }
         return FollowedFiles(

@@ -6,7 +6,8 @@ import Lifecycle
 import Synchronization
 import WatchList
 
-/// Reports the node's files that are mounted alone and were replaced, so that the node no longer sees their edits.
+/// Reports a finding if one of the node's files is a single-file bind mount, and the file was replaced on the host. The mount still shows
+/// the old file, so the node no longer sees any edits.
 final class MountWatch: Service {
     private let configuration: NodeConfiguration
     private let modules: ActiveModules

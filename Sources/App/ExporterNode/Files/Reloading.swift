@@ -84,8 +84,10 @@ final class Reloader: Sendable {
     /// The interval between two checks whether the previous reload has finished.
     private static let pause = Duration.milliseconds(20)
 
-    /// Reports that a reload has timed out, so that neither a request nor a shutdown waits for a hung disk. The reload itself continues. If
-    /// it has finished just now, the metrics keep its result.
+    /// Reports that a reload has timed out, so that neither a request nor a shutdown waits for a hung disk. The reload itself continues.
+    ///
+    /// - Parameter count: the number of finished reloads when the caller began to wait.
+    ///   If a reload has finished since then, the metrics keep its result instead of showing a failure.
     private func hangs(since count: Int) -> Outcome {
         let outcome = Outcome(
             isSuccessful: false, message: "The configuration is not reloaded yet: the disk with one of its files does not respond")

@@ -38,11 +38,13 @@ final class SharedFile<Content: SharedContent>: Sendable {
     private let changed: @Sendable (Content) -> Void
     private let logger: Logger
     private let state: Mutex<(content: Content?, errors: [Remark], readings: Int)> = Mutex((nil, [], 0))
-    /// The stamps of the file and of the files that it names, at the last read and at the last poll. Unlike the lock of `state`, this lock
-    /// is held during disk access.
+    /// The `FileStamp`s that detect changes to the file and to the files that it refers to. `read` is from the last read, and `polled` from
+    /// the last poll. Unlike the lock of `state`, this lock is held during disk access.
     private let stamps: Mutex<(read: [FileStamp], polled: [FileStamp])> = Mutex(([], []))
 
-    /// - Parameter changed: gets the content of each good reading, in order.
+    /// Creates the holder without reading the file. Call `reload` for the first read.
+    ///
+    /// - Parameter changed: called with the content after each successful read, in order.
     init(path: String?, logger: Logger, changed: @escaping @Sendable (Content) -> Void) {
         (self.path, self.logger, self.changed) = (path, logger, changed)
     }
@@ -82,7 +84,8 @@ final class SharedFile<Content: SharedContent>: Sendable {
         if let errors = stamps.withLock({ read(&$0.read) }) { throw errors }
     }
 
-    /// Reads the files if they have changed and are the same as at the last poll, so that none is read half written. Waits for the disk.
+    /// Reads the files again if they have changed. A change must be stable for two polls in a row, so that no file is read while it is half
+    /// written. Blocks on the disk.
     func poll() {
         stamps.withLock { stamps in
             let now: [FileStamp] = stamps.read.map { FileStamp(path: $0.path) }

@@ -3,7 +3,7 @@
 /// Such a mount keeps the file that it began with. Most editors save by writing a new file, and delete or rename the old one. The kernel
 /// then shows the mount's source as `NAME//deleted`, or under its new name. Source: mountinfo in proc(5).
 struct StaleMounts {
-    /// The last part of each mount's source when it was first seen, by the mount's ID and mount point.
+    /// The file name that each mount's source had when the mount was first seen. The key is the mount's ID and its mount point.
     private var firstNames: [[String]: String] = [:]
 
     /// The mount points that are stale now.

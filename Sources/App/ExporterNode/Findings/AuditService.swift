@@ -9,7 +9,7 @@ import TargetAudits
 import TargetProbes
 import ViewDocuments
 
-/// Detects the findings about the active targets, from whichever source. That takes a pass over all of them.
+/// Checks all active targets for problems, whether they come from a list or from Prometheus, and reports those problems as findings.
 struct AuditService: Service {
     let driver: NodeDriver
     let modules: ActiveModules
@@ -18,8 +18,8 @@ struct AuditService: Service {
     let thresholds: ThresholdCheck
     let findings: FindingBoard
 
-    /// The interval between two checks. A finding of the audit is reported only at the second check, because a list and a file that change
-    /// together arrive one after the other.
+    /// The interval between two checks. A finding of `audit` is reported only if two checks in a row have it. When a user changes the
+    /// target list together with a file such as the module file, the changes arrive one after the other, and may not match for a moment.
     private static let interval: Duration = .seconds(2)
 
     func run() async throws {

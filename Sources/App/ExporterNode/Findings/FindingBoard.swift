@@ -6,7 +6,8 @@ import NodeReplica
 import RaftCore
 import Synchronization
 
-/// Takes the findings of this node's detectors, logs them, and holds those of the whole cluster for the status and the metrics.
+/// Collects and logs the findings (problems of the monitoring itself) that this node detects. Also holds the whole cluster's findings, for
+/// the status and the metrics.
 final class FindingBoard: Sendable {
     /// This node's name, which is the subject of most of its findings.
     let member: String
@@ -17,12 +18,15 @@ final class FindingBoard: Sendable {
     private struct State {
         var byDetector: [String: [Finding]] = [:]
         var tracker: FindingTracker
-        /// The keys of the other members' findings that have lasted since this process's first view. Nil before that view.
+        /// The keys of the other members' findings that already existed when this process caught up with the cluster, and that still exist.
+        /// Nil until the process has caught up.
         var inherited: [String]?
 
         var own: [Finding] { byDetector.sorted { $0.key < $1.key }.flatMap(\.value) }
     }
 
+    /// Creates a board without any findings.
+    ///
     /// - Parameter hold: the value of `--alert.for`.
     init(member: String, hold: Duration, logger: Logger, events: EventInbox?) {
         self.events = events

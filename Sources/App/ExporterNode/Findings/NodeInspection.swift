@@ -7,7 +7,8 @@ import RaftCore
 import StatusDocuments
 import Synchronization
 
-/// Detects the findings that the parts of this node show by their state. It runs for each sample and each status, so it must be cheap.
+/// Derives findings from the current state of this node's components. The inspection runs for each health sample and each status request,
+/// so it must be cheap.
 struct NodeInspection: Sendable {
     let driver: NodeDriver
     let facts: NodeFactsSource
@@ -15,7 +16,8 @@ struct NodeInspection: Sendable {
     /// The values of `--watch.prometheus`.
     let polledSources: [String]
 
-    /// After a start, the slowest detectors need this long to find again what the former process knew.
+    /// How long after startup this node marks its findings as incomplete. The slowest detectors need this long to rediscover the problems
+    /// that were known before a restart.
     private static let startMilliseconds: UInt64 = 30_000
     /// How long a diverged replica or a replaced history stays a finding. The time is the same as in `rules/quorum.rules.yml`.
     private static let divergenceMilliseconds: Int64 = 86_400_000

@@ -5,7 +5,8 @@ import NodeReplica
 import RaftCore
 import WireFormat
 
-// Measurements decide nothing, so they pass neither through `Node` nor into a recording.
+// Nodes exchange their latest probe results (measurements) only for display. No decision depends on them, so they bypass both `Node` and
+// the `FlightRecorder`.
 
 /// A request that waits for other probers' measurements.
 struct MeasurementPoll {
@@ -20,7 +21,7 @@ struct MeasurementPoll {
 }
 
 extension NodeDriver {
-    /// The latest probe of a target by this node, and by each other of its probers that responds in time.
+    /// Collects each prober's latest result for a target: this node's own, and those of the other probers that reply within `timeout`.
     func measurements(of target: TargetID, by probers: [NodeID], within timeout: Duration) async -> NodeMap<TargetMeasurement> {
         let snapshot = snapshot
         var own = NodeMap<TargetMeasurement>()

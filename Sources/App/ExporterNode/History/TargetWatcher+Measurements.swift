@@ -34,14 +34,15 @@ extension TargetWatcher {
 
     /// Returns a closure that says whether a target has a verdict, or this node has finished a probe of it.
     ///
-    /// The closure lives as long as a scrape. If it kept the measurements, the next probe would have to copy them all.
+    /// The closure lives as long as a scrape, so it captures only target IDs. If it captured the measurements, the next probe would have to
+    /// copy them all (copy on write).
     func isProbed(in targetSet: TargetSet) -> @Sendable (TargetID) -> Bool {
         let latest: ProbeMeasurements? = measurements
         let waiting: [TargetID] = targetSet.rows.compactMap { $0.isUp == nil && latest?.result(of: $0.id) == nil ? $0.id : nil }
         return { waiting.position(of: $0) == nil }
     }
 
-    /// The measurements as they are now, for the figures in alerts.
+    /// A lookup into a snapshot of this node's probe results. It supplies the figures that alert texts quote.
     var ownProbes: OwnProbes.Lookup {
         { [measurements, thresholds = settings.thresholds] id, target in
             guard let measurements, measurements.result(of: id) != nil else { return nil }
@@ -94,8 +95,8 @@ extension TargetMeasurement {
         show(result.certificates)
     }
 
-    /// Sets the earliest expiry of the certificates. Adds a note if that certificate is a CA's or follows a redirect, or if the warning is
-    /// about another certificate.
+    /// Sets `certificateExpiry` to the earliest expiry among the certificates. If the expiry warning is about a different certificate,
+    /// `certificateNote` names that one. Otherwise the note is set only for a CA certificate, or for one that was seen after a redirect.
     fileprivate mutating func show(_ certificates: ShownCertificates?) {
         guard let certificates else { return }
         certificateExpiry = WallTime(milliseconds: certificates.earliest.expiry * 1_000)

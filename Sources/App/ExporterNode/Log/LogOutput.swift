@@ -15,7 +15,7 @@ final class LogOutput: Sendable {
     private let queue = DispatchQueue(label: "log")
     private let waiting = Mutex(Waiting())
     private let dropped = Atomic<UInt64>(0)
-    /// Only `queue` uses the sink, so the lock is never contended.
+    /// The writer of the lines. Only `queue` uses it, so the lock is never contended.
     private let sink: Mutex<LogSink>
 
     private struct Waiting {
@@ -26,9 +26,9 @@ final class LogOutput: Sendable {
         /// Whether a block that will write all lines is already on the queue.
         var isScheduled = false
 
-        /// - Returns: whether there was room.
+        /// Appends a line to the backlog. Returns false if the backlog is full and the line was dropped.
         mutating func add(_ line: String) -> Bool {
-            // After one line was dropped, later ones are dropped too, even short ones: the loss stays in one place.
+            // Once a line has been dropped, drop later lines too, even if they would fit. The log then has a single gap.
             guard overflow == 0, lines.count < maximumLines, bytes + line.utf8.count <= maximumBytes else {
                 overflow += 1
                 return false
@@ -39,10 +39,12 @@ final class LogOutput: Sendable {
         }
     }
 
-    /// The limits on the lines and bytes that wait to be written. The queue may be writing as much again.
+    /// The limits on the lines and bytes that wait to be written. The batch that is being written does not count, and can be as large.
     static let maximumLines = 4_096
     static let maximumBytes = 1 << 20
 
+    /// Creates an output that writes to `descriptor`.
+    ///
     /// - Parameter notice: the line that tells how many lines were lost and why.
     init(descriptor: CInt, notice: @escaping @Sendable (_ lost: UInt64, _ reason: String) -> String) {
         sink = Mutex(LogSink(descriptor: descriptor, notice: notice))
@@ -51,7 +53,7 @@ final class LogOutput: Sendable {
     /// Lines that were dropped since the process started.
     var droppedLines: UInt64 { dropped.load(ordering: .relaxed) }
 
-    /// Takes a line that ends with a newline.
+    /// Queues a line for writing, without blocking. The line must end with a newline.
     func write(_ line: String) {
         let (hasRoom, mustSchedule) = waiting.withLock { waiting in
             defer { waiting.isScheduled = true }

@@ -12,6 +12,8 @@ final class NodeLog: Sendable {
     let format: NodeConfiguration.Log.Format
     private let threshold: Mutex<NodeConfiguration.Log.Level>
 
+    /// Creates the log with the configured format and level.
+    ///
     /// - Parameter descriptor: a file, pipe or terminal. Writing to it may fail or block without harm.
     init(_ log: NodeConfiguration.Log, descriptor: CInt = STDERR_FILENO) {
         let format = log.format
@@ -38,7 +40,7 @@ final class NodeLog: Sendable {
 }
 
 extension NodeConfiguration.Log.Level {
-    /// The log shows a notice as `info`.
+    /// Converts a logger's level to the level that the log shows. `notice` becomes `info`.
     init(_ level: Logger.Level) {
         switch level {
         case .debug: self = .debug

@@ -14,7 +14,7 @@ struct RelapseLog {
 
     private enum State {
         case present(isRelapse: Bool)
-        /// `heldLine` is nil if the end has been logged.
+        /// The problem has ended. `heldLine` is the postponed log line about its end, or nil if that line has been logged.
         case absent(since: MonotonicInstant, heldLine: String?)
     }
 
@@ -33,7 +33,8 @@ struct RelapseLog {
         }
     }
 
-    /// Returns `line` if it is to be logged now. After a relapse, `takeHeldLines` returns it later instead.
+    /// Records that the problem has ended, and returns `line` if it should be logged now. If the problem was a relapse, the line is
+    /// postponed, and `takeHeldLines` returns it later.
     mutating func ended(_ subject: Subject, line: String, at now: MonotonicInstant) -> String? {
         guard case .present(let isRelapse) = states[subject] else { return nil }
         states[subject] = .absent(since: now, heldLine: isRelapse ? line : nil)
@@ -43,7 +44,8 @@ struct RelapseLog {
     /// Whether the problem is present, or has been within the last minute.
     func knows(_ subject: Subject) -> Bool { states[subject] != nil }
 
-    /// Call this when another line has superseded those about the problem, such as that the member is down.
+    /// Forgets a problem and its postponed line. Call this when a newer log line makes the problem obsolete, for example when a degraded
+    /// member goes down.
     mutating func forget(_ subject: Subject) { states[subject] = nil }
 
     /// Forgets the problems that have stayed away for a minute, and returns the lines that were held back about their ends.

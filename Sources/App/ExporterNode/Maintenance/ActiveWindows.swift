@@ -8,7 +8,7 @@ import ProbeOptions
 import StatusDocuments
 import ViewDocuments
 
-/// The node's recurring windows: those of the last good reading of `--maintenance.file`.
+/// The node's recurring maintenance windows, as of the last successful read of `--maintenance.file`.
 typealias ActiveWindows = SharedFile<WindowFile>
 
 extension SharedFile<WindowFile> {
@@ -37,7 +37,7 @@ extension WindowFile: SharedContent {
 
     static func digest(in sample: HealthSample) -> UInt64? { sample.windowsDigest }
 
-    /// What `check-config` prints.
+    /// The lines that `check-config` prints for each window: its reason, the targets that it selects, and its next occurrences.
     ///
     /// - Parameter targets: all targets, or nil if the files do not list all of them.
     func summary(targets: [Target]?) -> [String] {

@@ -7,7 +7,8 @@ import ViewDocuments
 import WireFormat
 
 extension AdminRoutes {
-    /// Asks the leader to end a running maintenance, or else to cancel the planned ones. This node's view only supplies names and advice.
+    /// Asks the leader to end a running maintenance or, if none is running, to cancel the planned ones. The leader decides which applies.
+    /// This node uses its own view only to resolve names and to word the response.
     func endMaintenance(_ request: WebRequest, onlyPlans: Bool) async throws -> WebResponse {
         let found: Result<Maintained, HTTPError> = maintained(request)
         let subject: MaintenancePlan.Subject
@@ -65,6 +66,8 @@ extension AdminRoutes {
         return .ended(last, ending.summary)
     }
 
+    /// Returns the message that tells the operator which maintenance was ended or cancelled.
+    ///
     /// - Parameter name: what the message calls the member or target, if only one has left maintenance.
     private static func words(_ summary: MaintenanceEnding.Summary, _ name: String) -> String {
         func text(_ time: WallTime) -> String { Timestamp(milliseconds: time.milliseconds).description }
@@ -79,7 +82,8 @@ extension AdminRoutes {
         }
     }
 
-    /// A hint to append to a refusal: how to cancel the maintenance that is planned for a group which includes the first chosen target.
+    /// Returns a hint to append to a refusal. If the first chosen target is covered by a maintenance that was planned by labels, the hint
+    /// says how to cancel that plan. Otherwise the hint is empty.
     private func hint(about chosen: Maintained) -> String {
         let targetSet: TargetSet = driver.snapshot.view.targetSet
         guard case .targets(let names, _) = chosen, let target = targetSet.targets.first(where: { $0.name == names[0] }),

@@ -38,8 +38,8 @@ struct WindowService: Service {
         }
     }
 
-    /// Whether this node should send its windows. The leader would ignore those of any node but their owner. A node that has lost its file
-    /// waits until the view shows that no member has one.
+    /// Whether this node should send its maintenance windows to the leader. The leader accepts windows from only one node, the view's
+    /// `windowsOwner`. If that node has no maintenance file, it would withdraw all windows, so it waits until no member has such a file.
     private func isAsked(_ snapshot: ReplicaSnapshot) -> Bool {
         snapshot.caughtUp && snapshot.status.leader.flatMap(snapshot.view.windowsOwner) == snapshot.status.id
             && (file.content != nil || snapshot.view.windowHolders.isEmpty)
@@ -53,6 +53,8 @@ struct WindowService: Service {
         return Occurrences(plans: plans, reading: reading, period: now..<max(now, end))
     }
 
+    /// Asks the leader to replace the schedule's recurring windows by `plans`, unless that would change nothing.
+    ///
     /// - Returns: why the cluster refuses the plans, or nil if it does not.
     private func send(_ plans: [MaintenancePlan], to schedule: MaintenanceSchedule, at now: WallTime) async -> String? {
         guard schedule.replacingWindows(by: plans, at: now) != schedule,

@@ -10,7 +10,7 @@ import RaftCore
 import StatusDocuments
 import TargetAudits
 
-/// The node's probe modules: those of the last good reading of `--probe.config-file`.
+/// The node's probe modules, as of the last successful read of `--probe.config-file`.
 typealias ActiveModules = SharedFile<ModuleSet>
 
 extension SharedFile<ModuleSet> {

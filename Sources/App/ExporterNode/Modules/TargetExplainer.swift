@@ -34,7 +34,7 @@ struct TargetExplainer: OwnResults {
             document.detail = reason.description
             return
         }
-        // This node may be in the minority. Then its result does not explain the verdict.
+        // Use this node's own probe result only if it agrees with the verdict, because the other probers may have outvoted this node.
         guard let result = watcher.measurements?.result(of: id), document.isUp == nil ? result.obstacle != nil : result.problem != nil
         else { return }
         document.detail = result.detail.isEmpty ? nil : result.detail

@@ -9,7 +9,7 @@ import ViewDocuments
 import WatchList
 import WireFormat
 
-/// All that the command `probe` prints, whether it has probed by itself or has asked a node to.
+/// The output of the `probe` command. The same type is used whether the command runs the probe itself or asks a node to run it.
 package struct ProbeReport: Codable, Sendable {
     /// The result in the API's format for a prober, with the target's address as the name.
     package private(set) var document: ProberDocument

@@ -28,7 +28,8 @@ struct ProbeRoute: Service {
     init(driver: NodeDriver, documents: Documents, watcher: TargetWatcher, modules: ActiveModules, stored: StoredTargetSet?) {
         (self.driver, self.documents, self.watcher, self.modules, self.stored) = (driver, documents, watcher, modules, stored)
         var settings: ProbeSettings = watcher.settings.probes
-        // Compression can hold back a streamed response. That would need a second probe, for which a scrape has no time.
+        // Do not ask for compression, because a server that compresses may buffer a streamed response. The probe would then have to be
+        // repeated without compression, and a scrape has no time for that.
         settings.allowsCompression = false
         probes = OneOffProbes(settings, maximumInFlight: Self.maximumProbes)
     }

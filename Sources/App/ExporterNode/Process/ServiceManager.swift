@@ -4,7 +4,8 @@ import Logging
 
 /// Notifies systemd if it runs the node with `Type=notify`. `systemctl start` then waits for the node, and fails if it cannot start.
 enum ServiceManager {
-    /// `EX_TEMPFAIL`. The unit gives up after a configuration error, but must try again for an address that a VPN or DHCP brings up late.
+    /// The exit status (`EX_TEMPFAIL`) for a listen address that this machine does not have yet. systemd does not restart the node after
+    /// other configuration errors. Here it must, because a VPN or DHCP may bring the address up late.
     static let retryExitStatus: Int32 = 75
 
     static var isPresent: Bool { socketPath != nil }
@@ -21,7 +22,7 @@ enum ServiceManager {
         }
     }
 
-    /// Source: sd_notify(3).
+    /// Sends a notification to systemd's socket. Source: sd_notify(3).
     private static func send(_ message: String, to path: String) throws(SystemError) {
         let name = path.hasPrefix("@") ? [0] + Array(path.utf8.dropFirst()) : Array(path.utf8)
         var address = sockaddr_un()

@@ -11,7 +11,7 @@ import ProbeKinds
 import ProbeRuntime
 import Synchronization
 
-/// Runs until shutdown, or throws when the node cannot go on; stops last.
+/// Keeps the `NodeDriver` running until shutdown, and throws if the driver fails. This service stops last.
 struct DriverService: Service {
     let driver: NodeDriver
     let store: LogStore
@@ -120,8 +120,8 @@ struct HandoverService: Service {
         try await gracefulShutdown()
         isStopping.set()
         logger.info("stopping")
-        // Do not announce the stop after a failure. The exit would count as a clean shutdown, whose page is held longer. The other nodes
-        // elect a leader as soon as the process is gone.
+        // If the node stops because of a failure, do not announce the stop. The others would take it for a clean shutdown, and wait longer
+        // before they alert. They elect a leader anyway as soon as this process is gone.
         guard !isStoppingAfterFailure else { return }
         await driver.stop(within: HandoverService.budget)
     }

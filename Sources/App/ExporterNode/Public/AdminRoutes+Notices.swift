@@ -70,7 +70,7 @@ extension AdminRoutes {
         return seconds
     }
 
-    /// The title of a public target; empty when the request has none.
+    /// Returns the public title of the target that the request names, or an empty string if it names no target.
     private func noticeTarget(_ request: WebRequest, in targetSet: TargetSet) throws(HTTPError) -> String {
         guard let name = request.queryValue("target") else { return "" }
         let (titles, selection): (TargetTitles, PublicSelection) = (TargetTitles(targetSet.targets), PublicSelection(targetSet.targets))

@@ -39,8 +39,8 @@ actor PublicSite {
 
     nonisolated func server(at address: String, onListening: @escaping @Sendable () -> Void) throws -> MetricsServer {
         var limits: WebLimits = WebLimits()
-        // Anonymous clients can use up these limits. The connections of this port and of the web port together fit into the file
-        // descriptors that the probes leave free.
+        // Keep the limits low, because anonymous clients can exhaust them. Even then, the connections of this port and the web port
+        // together need no more file descriptors than the probes leave free.
         (limits.connections, limits.unreadBytes, limits.requestBodyBytes, limits.idleTimeout) = (128, 16 << 20, 0, .seconds(60))
         var portLogger: Logger = logger
         portLogger.metadata["port"] = "public"

@@ -10,8 +10,8 @@ extension AdminRoutes {
     func backup(_ request: WebRequest) async throws -> WebResponse {
         let (published, unapplied): (ReplicaSnapshot, [LogEntry]) = await driver.snapshotAndUnappliedEntries
         var snapshot: ReplicaSnapshot = published
-        // After a start, the view lacks the log's entries until a leader says that they are committed. Without a leader, `stored=true`
-        // includes them anyway, as `watch export` and `backup --stored` request.
+        // After a restart, the stored log entries are not applied until a leader confirms that they are committed. If there is no leader,
+        // `stored=true` includes them in the backup anyway. `watch export` and `backup --stored` send that parameter.
         let takesStored: Bool = !snapshot.caughtUp && snapshot.status.leader == nil && request.queryValue("stored") == "true"
         for entry in takesStored ? unapplied : [] {
             try snapshot.view.apply(entry)

@@ -76,7 +76,8 @@ struct AdminRoutes: Sendable {
         case .failure(let refusal): return try refused(refusal)
         case .success(let found): old = found
         }
-        // A node with a new name joins by itself, before the command or as soon as the lookup has dialled it.
+        // The replacement may be a member already. A node with a new name joins by itself, either before this command or as soon as the
+        // lookup below has dialled it.
         var joined: Membership.Member? { name == old.name ? nil : listed }
         let successor: Membership.Member
         do {
@@ -166,7 +167,7 @@ struct AdminRoutes: Sendable {
         return .failure(refusal(409, "no_such_member", "no member is named \(name); the members are \(known)"))
     }
 
-    /// Why the other nodes could not read a command; nil when they can.
+    /// Encodes and decodes a command, to check that other nodes could read it. Returns the error, or nil if the command is valid.
     func flaw(in command: OperatorRequest.Command) -> WireFormatError? {
         do throws(WireFormatError) {
             _ = try FrameCoding.decode(FrameCoding.encode(.operatorRequest(OperatorRequest(sequence: 1, command: command))))

@@ -5,10 +5,10 @@ import ProbeHTTP
 import StatusDocuments
 
 extension NodeConfiguration.Web {
-    /// A warning if links to this node would fail the certificate check, or else nil.
+    /// A warning if the web certificate is not valid for the host in this node's automatically derived URL. Otherwise nil.
     ///
-    /// A derived URL is not corrected, because service discovery makes it the label `instance`. An explicit `--web.external-url` is not
-    /// checked, because it may belong to a proxy.
+    /// The node only warns and does not change the URL, because service discovery turns the URL into the `instance` label. An explicit
+    /// `--web.external-url` is not checked, because it may belong to a proxy.
     var certificateWarning: String? {
         guard isExternalURLDerived, let pem = file?.tls?.certificate.bytes, let url = HTTPURL(externalURL) else { return nil }
         let names: [String]

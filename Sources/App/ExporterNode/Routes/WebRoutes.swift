@@ -101,7 +101,7 @@ struct WebRoutes: Sendable {
         return outcome
     }
 
-    /// Counts a failed leadership check. Following a known leader is no failure, because that leader serves the view.
+    /// Counts a failed leadership check. A follower that knows its leader counts nothing, because the leader serves the view instead.
     private func countFailure(_ reason: ProofFailure) {
         if reason == .notLeader, driver.snapshot.status.leader != nil { return }
         telemetry.proofFailed(reason)
@@ -159,7 +159,7 @@ struct WebRoutes: Sendable {
             response.headers.append(("Retry-After", "1"))
             return response
         }
-        // A peer that has announced no path most likely has the same flags as this node.
+        // If a peer has not announced its metrics path, use this node's path, because nodes usually have the same flags.
         let paths = await facts.peerTelemetryPaths()
         return try json(DiscoveryTarget.all(membership.members, clusterName: documents.clusterName) { paths[$0] ?? telemetryPath })
     }
@@ -275,10 +275,11 @@ struct DiscoveryTarget: Encodable, Equatable {
                 "__scheme__": url.scheme, "__meta_quorum_member": member.name, "__meta_quorum_role": member.role.label,
                 "__meta_quorum_cluster": clusterName,
             ]
-            // Prometheus encodes the path itself. The default is left out, because the label overrides the job's `metrics_path`.
+            // Decode the path, because Prometheus percent-encodes it again. Set no label for the default `/metrics`, because the label
+            // would override the job's `metrics_path`.
             let path = (url.path.removingPercentEncoding ?? url.path) + telemetryPath(member.id)
             if path != "/metrics" { labels["__metrics_path__"] = path }
-            // Nodes behind one proxy would otherwise write to the same series.
+            // Nodes behind one proxy share a host and port. Add the path to `instance`, so that their series do not collide.
             if urls.contains(where: { $0.authority == url.authority && $0.path != url.path }) {
                 labels["instance"] = url.authority + url.path
             }

@@ -10,7 +10,8 @@ import StatusDocuments
 import Synchronization
 import WebSecurity
 
-/// Follows this machine's set-up, reports it to the cluster, and compares it with the others'.
+/// Tracks this machine's set-up, such as the version of its files and the expiry of its certificates. Reports the set-up to the cluster,
+/// and compares it with that of the other members.
 final class SetupWatch: Service {
     private let configuration: NodeConfiguration
     private let driver: NodeDriver
@@ -20,7 +21,8 @@ final class SetupWatch: Service {
     private let board: FindingBoard
     private let certificates: Mutex<WatchedCertificates>
 
-    /// Reads the certificates, so that the first report after a restart does not resolve their warning.
+    /// Creates the service, and reads the certificates at once. Otherwise the first report after a restart would lack them, which would
+    /// wrongly resolve a warning about their expiry.
     init(
         _ configuration: NodeConfiguration, driver: NodeDriver, ownList: OwnListFiles, transport: ClusterTransport, security: WebSecurity?,
         findings: FindingBoard
@@ -60,7 +62,7 @@ final class SetupWatch: Service {
 
     var findings: [Finding?] {
         let (all, now): ([(name: String, seconds: Int64)], Timestamp) = (expiring, Timestamp(milliseconds: SystemClock.wall().milliseconds))
-        // One certificate may serve both ports.
+        // Skip the web certificate if it expires together with the member certificate, because one certificate may serve both ports.
         let distinct: [(name: String, seconds: Int64)] = all.filter {
             $0.name != MemberSetup.webCertificate || $0.seconds != transport.certificateTerm?.expiring(at: now.milliseconds / 1_000)
         }

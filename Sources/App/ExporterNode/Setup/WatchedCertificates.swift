@@ -3,7 +3,8 @@ import Certificates
 import ExporterConfiguration
 import ProbeOptions
 
-/// The certificates that no part of the node loads for itself: those for the Alertmanagers, and those of `--setup.certificate`.
+/// The certificates that are read here only to monitor their expiry: those for the Alertmanagers, and those of `--setup.certificate`. The
+/// transport and the web server track their own certificates.
 struct WatchedCertificates: Sendable {
     /// The validity period of each certificate, with the certificate's name in messages.
     private(set) var terms: [(name: String, term: CertificateTerm)] = []

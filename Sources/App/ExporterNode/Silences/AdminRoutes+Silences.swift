@@ -37,7 +37,8 @@ extension AdminRoutes {
         ]
     }
 
-    /// A note that suggests a silence to an operator who uses maintenance to stop the pager. Nil unless the maintenance hides an outage.
+    /// Returns a note that suggests a silence instead of maintenance, because the operator may only want to stop the notifications. Nil
+    /// unless the chosen member, or one of the chosen targets, is down.
     func note(onMaintaining chosen: Maintained, in view: ClusterHealthView) -> String? {
         let down: Int
         switch chosen {
@@ -118,8 +119,10 @@ extension AdminRoutes {
             + (lasting.isEmpty ? [] : [quiet])
     }
 
-    /// Says when the next notification comes after a silence. Alertmanager times a repeat from the group's last notification, not from the
-    /// end of the silence. Its API shows neither that time nor whether the notification had this alert, so the text names no time of day.
+    /// Returns the text that says when the next notification comes after a silence ends.
+    ///
+    /// The text cannot give an exact time. Alertmanager counts `repeat_interval` from the group's last notification, not from the end of
+    /// the silence. Its API does not show when that notification was sent, or whether it included this alert.
     private static func reminder(afterSeconds seconds: Int64, repeatInterval: Duration?) -> String {
         let interval: Int64? = repeatInterval?.components.seconds
         if let interval, interval <= seconds { return "next notification comes within the route's group_interval." }

@@ -9,9 +9,9 @@ actor SilenceBoard {
     private let urls: [String]
     /// The silences of each Alertmanager, or nil for one that does not respond.
     private var listings: [[Silence]?]
-    /// The revision of the targets and the time of the last match; nil after a listing has changed.
+    /// The target set's revision and the time when `match` last computed the summary. Nil if the silences have changed since.
     private var matched: (revision: UInt64, at: ContinuousClock.Instant)?
-    /// The summary is kept outside the actor's isolation, so that no request waits for `match`.
+    /// The latest result of `match`. It is kept outside the actor's isolation, so that no request has to wait while `match` runs.
     private nonisolated let latest: Mutex<SilenceSummary> = Mutex(SilenceSummary())
 
     /// How long the result of `match` is reused. It has to expire, because members change without a new revision of the targets.

@@ -8,7 +8,8 @@ import ViewDocuments
 
 /// Reads the silences of each Alertmanager. Runs on every node, independently of the posting of alerts.
 ///
-/// The service matches silences against the view, because listing alerts costs an old Alertmanager far more than listing silences.
+/// To find out what a silence covers, the service matches it against the view instead of asking for the silenced alerts. Listing alerts
+/// costs an old Alertmanager far more than listing silences.
 struct SilenceService: Service {
     let board: SilenceBoard
     let alerts: AlertService

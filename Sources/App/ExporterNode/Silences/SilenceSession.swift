@@ -5,7 +5,7 @@ import ExporterConfiguration
 import RaftCore
 import StatusDocuments
 
-/// One command's requests to all Alertmanagers.
+/// Reads and changes the silences of all Alertmanagers, for one `alerts silence` or `alerts unsilence` command.
 ///
 /// Alertmanager peers share silences by gossip, so only the first peer is changed.
 /// Another peer is changed directly only if the gossip does not reach it in time.
@@ -28,7 +28,7 @@ struct SilenceSession {
     }
 
     private static let timeout: Duration = .seconds(4)
-    /// Up to 0.29, Alertmanager needs many seconds to list thousands of alerts.
+    /// The timeout for listing alerts. Up to version 0.29, Alertmanager needs many seconds to list thousands of them.
     private static let alertsTimeout: Duration = .seconds(30)
     private static let gossipTimeout: Duration = .seconds(3)
 
@@ -43,7 +43,7 @@ struct SilenceSession {
 
     var hasFailedEverywhere: Bool { alertmanagers.allSatisfy { $0.error != nil } }
 
-    /// Carries out each Alertmanager's plan, and tells the board the result.
+    /// Creates and expires the silences that `plan` returns for each Alertmanager, and stores the resulting silences in `board`.
     mutating func change(_ board: SilenceBoard, _ plan: (Alertmanager, [Silence]) -> SilencePlan) async {
         var changed: [Gossip] = []
         for position in alertmanagers.indices {

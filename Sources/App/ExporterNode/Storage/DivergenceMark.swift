@@ -5,7 +5,8 @@ import Logging
 import NodeReplica
 import StatusDocuments
 
-/// A file in the storage path that tells the next process that this node's replica stopped because it differed from the cluster.
+/// A marker file in the storage path. A node writes it when it exits because its replica has diverged from the cluster, so that it can
+/// report the divergence after a restart.
 ///
 /// The file stays until the storage path is emptied, which is also the way to make the replica trustworthy again.
 struct DivergenceMark: Equatable {

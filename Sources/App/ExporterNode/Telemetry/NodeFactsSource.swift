@@ -49,6 +49,8 @@ struct NodeFactsSource: Sendable {
 
     func ownURL(_ snapshot: ReplicaSnapshot) -> String { snapshot.status.ownURL(configured: webURL, prefersStoredHost: prefersStoredHost) }
 
+    /// Collects the current values of this node's own metrics.
+    ///
     /// - Parameter isStale: whether the snapshot's view is too old to tell the other nodes' findings.
     func facts(_ snapshot: ReplicaSnapshot, servesView: Bool, isStale: Bool = false) async -> NodeFacts {
         var facts = NodeFacts(
@@ -118,7 +120,7 @@ struct NodeFactsSource: Sendable {
         var links = NodeMap<NodeFacts.LinkFacts>()
         for member in snapshot.status.membership?.members ?? [] where member.id != snapshot.status.id {
             let link = snapshot.peers[member.id]
-            // A member that has moved is dialled at two addresses.
+            // A member that has moved is dialled at two addresses. Prefer the statistics of the link that is open.
             let dialled: [TransportStatistics.Peer] = statistics.peers.filter { $0.endpoint.id == member.id }
             let traffic: TransportStatistics.Peer? = dialled.first(where: \.outboundOpen) ?? dialled.first
             links[member.id] = NodeFacts.LinkFacts(

@@ -138,6 +138,8 @@ extension AdminRoutes {
 }
 
 extension TargetChangesDocument {
+    /// Summarises which targets a change adds, removes, edits and renames.
+    ///
     /// - Parameter change: the change to the target set, or nil if nothing changes.
     init(_ change: TargetSetChange?, of targetSet: TargetSet) {
         func names(_ ids: [TargetID]?) -> Set<String> {
@@ -145,7 +147,7 @@ extension TargetChangesDocument {
         }
         let (removed, added): (Set<String>, Set<String>) = (names(change?.removed), Set(change?.added.map(\.name) ?? []))
         let edited: Set<String> = names(change?.relabelled.map(\.target)).union(names(change?.updated.map(\.id)))
-        // A target with another address or probe is removed and added.
+        // A target whose address or probe has changed appears as both removed and added. Report it as changed.
         let all: Names = Names(
             added: added.subtracting(removed).sorted(), removed: removed.subtracting(added).sorted(),
             changed: edited.union(added.intersection(removed)).sorted())

@@ -5,12 +5,14 @@ import ProbeRuntime
 import StatusDocuments
 import TargetProbes
 
-/// Turns resets on while probes that close in order would take more than half of this machine's connection table.
+/// Keeps the probes from filling Linux's connection tracking (conntrack) table. A connection that closes normally stays in that table for
+/// two minutes. While such connections would take more than half of the table, this service makes the probes close with a TCP reset.
 struct ConnectionTableWatch: Service {
     let watcher: TargetWatcher
     let findings: FindingBoard
 
-    /// The file appears when the kernel loads its module for connection tracking, which can happen after the node's start.
+    /// The file with the size limit of the conntrack table. It appears when the kernel loads the conntrack module, which can happen after
+    /// the node has started.
     private static let limitPath: String = "/proc/sys/net/netfilter/nf_conntrack_max"
     /// For how long Linux tracks a connection after an orderly close.
     private static let trackedSeconds: Double = 120
@@ -18,7 +20,7 @@ struct ConnectionTableWatch: Service {
     func run() async throws {
         let poller = FilePoller(name: Self.limitPath, findings: findings, interval: .seconds(2))
         await poller.run((), read: Self.readLimit) { reading, _ in
-            // While a reading is overdue, the former decision holds.
+            // If reading the limit has timed out, leave the setting for resets as it is.
             guard let reading else { return }
             let shortage: Finding? = reading.flatMap(finding(limit:))
             watcher.settings.probes.resets.isOn = shortage != nil
@@ -26,6 +28,8 @@ struct ConnectionTableWatch: Service {
         }
     }
 
+    /// Reads the maximum number of entries in the conntrack table.
+    ///
     /// - Returns: nil if the limit cannot be read, or if it is 0, which means that the table has no limit.
     private static func readLimit() -> Int? {
         guard case .success(let bytes) = Result(catching: { try ListFile.bytes(limitPath) }) else { return nil }
@@ -35,7 +39,8 @@ struct ConnectionTableWatch: Service {
     private func finding(limit: Int) -> Finding? {
         let entries = Int(((watcher.connectionsPerSecond ?? 0) * Self.trackedSeconds).rounded())
         guard entries > limit / 2 else { return nil }
-        // A probe that times out opens two connections. This size leaves half of the table free if all probes do.
+        // Advise at least four times the present need. A probe that times out opens two connections, so half of such a table stays free
+        // even if all probes time out.
         var advised: Int = 65_536
         while advised < 4 * entries { advised *= 2 }
         let cause = "The probes open \(Words.number(entries)) connections in two minutes, and nf_conntrack_max is \(Words.number(limit))"

@@ -13,12 +13,13 @@ struct ListWitness {
 
     private static let pause: Duration = .milliseconds(100)
 
-    /// The outcome, or nil while the list may still be in flight.
-    /// A round from after `lostAt` ends the wait, because it would follow the list in the log.
+    /// Returns the outcome of applying the list, or nil while the list may still be in flight. The wait ends once this node has applied a
+    /// health round from after `lostAt`, because a committed list would precede that round in the log.
     func outcome(active: ListDigest?, appliedIndex: LogIndex, lastRoundAt: MonotonicInstant?, unknown: OperatorOutcome) -> OperatorOutcome?
     {
         if active == digest, !wasActive { return .done(appliedIndex) }
-        // If the list was active here before, this node's view may just be behind, as when an operator undoes an edit.
+        // Otherwise wait for a newer round. A matching digest proves nothing if the list was already active here: the operator may be
+        // undoing an edit that this node has not applied yet.
         guard let lastRoundAt, lastRoundAt > lostAt else { return nil }
         return active == digest ? .done(nil) : unknown
     }

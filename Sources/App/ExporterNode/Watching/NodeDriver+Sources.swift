@@ -5,7 +5,8 @@ import RaftCore
 import StatusDocuments
 
 extension NodeDriver {
-    /// The cluster's sources, and those of this node that the cluster refuses.
+    /// Describes the Prometheus servers from which the cluster imports targets. Servers that this node polls but the cluster has refused
+    /// are included, with the refusal as their error.
     ///
     /// - Parameter polled: the Prometheus servers that this node polls.
     func sources(polled: [String]) -> [TargetSourceDocument] {

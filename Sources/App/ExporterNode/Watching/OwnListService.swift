@@ -23,8 +23,9 @@ struct OwnListService: Service {
     /// How long a read may take before the disk is reported as not responding.
     var timeout: Duration = .seconds(5)
 
-    /// How often the service checks whether the node has caught up, within one interval before the first poll of the files. Otherwise the
-    /// list would have to wait for the second poll.
+    /// The number of times that `run` checks whether the node has caught up, before it first polls the files. The checks take at most one
+    /// `interval` in total. Only a node that has caught up offers its list, so without this wait the list would be delayed until the second
+    /// poll.
     private static let firstLooks: Int = 50
 
     func run() async throws {
@@ -75,7 +76,7 @@ extension NodeDriver {
     }
 }
 
-/// The files with this node's own list.
+/// Reads this node's target files (`--watch.file`), and keeps the latest list and its errors.
 final class OwnListFiles: Sendable {
     /// Whether `--watch.protect` is on and target files are configured.
     let isProtected: Bool
@@ -97,13 +98,15 @@ final class OwnListFiles: Sendable {
         var paths: [String] = []
         /// The errors that the last read has found.
         var errors: [Remark] = []
-        /// The result of the last reading, until somebody takes it.
+        /// The result of the last read, until `takeNewest` removes it.
         var newest: Result<LoadedTargets, WatchMistakes>?
-        /// The last valid read, until `settle` turns it into `content`. `takeContent` then takes that.
+        /// The targets of the last successful read, while they wait for `settle`. That method moves their list to `content`.
         var unsettled: LoadedTargets?
         var content: Content?
     }
 
+    /// Creates the reader. The target files are first read by `poll`.
+    ///
     /// - Parameter patterns: paths of files, in which `*` stands for any part of a name.
     init(patterns: [String], isProtected: Bool, storagePath: String?) {
         self.storagePath = storagePath
@@ -122,7 +125,8 @@ final class OwnListFiles: Sendable {
         state.withLock { state in state.errors.isEmpty ? state.digest.map { digest?.differs(from: $0) ?? true } : true }
     }
 
-    /// Why the reader or the cluster refuses the files; empty when neither does. Nil before the first reading.
+    /// Returns the errors in the target files or, if they have none, the reason why the cluster refuses their list. The result is empty if
+    /// all is well, and nil before the first read.
     ///
     /// - Parameters:
     ///   - refusal: the cluster's reason, which names no file.
@@ -152,7 +156,8 @@ final class OwnListFiles: Sendable {
         }
     }
 
-    /// Finds out whether the cluster already knows the content of the last valid read, and prepares `takeContent`. May block on the disk.
+    /// Makes the last valid list available to `takeContent`. First records the files' content in `KnownContents`, which tells whether the
+    /// cluster already knows that content, so that unchanged files do not count as edited. May block on the disk.
     ///
     /// - Throws: if the digest of the content cannot be stored. The list is used anyway.
     func settle(accepted: ListDigest?) throws {
@@ -160,7 +165,7 @@ final class OwnListFiles: Sendable {
         try known.withLock { known in
             let before: KnownContents = known
             let former: [ListDigest] = known.record(reading, accepted: accepted)
-            // The cluster hears of a list only after its digest is stored.
+            // Publish the list last, so that its digest is written to disk before the list is offered to the cluster.
             defer { state.withLock { $0.content = (reading.list, former) } }
             if let storagePath, known != before { try known.write(storagePath: storagePath) }
         }

@@ -27,8 +27,8 @@ struct PrometheusService: Service {
 
     private static let requestTimeout = Duration.seconds(30)
     private static let maximumRemembered = 256
-    /// For this many failed polls in a row, the finding about skipped targets is kept, because a failed poll says nothing about them. After
-    /// that, this node withdraws its finding, and only the other nodes' reports count.
+    /// The number of failed polls in a row for which this node keeps its finding about skipped targets. A failed poll does not show whether
+    /// they are still skipped. After more failures, this node withdraws the finding, and only the other nodes' reports count.
     private static let toleratedFailures: Int = 5
 
     init(
@@ -118,8 +118,8 @@ struct PrometheusService: Service {
         return failed
     }
 
-    /// Downloads a path, and retries if memory is short. In each shortage, one of the competing downloads continues. So there are as many
-    /// attempts as there may be sources.
+    /// Downloads a path from Prometheus, and retries if concurrent downloads have used up the memory for responses. Each time that happens,
+    /// one of those downloads continues. So the number of attempts is the maximum number of Prometheus servers.
     private func download(_ path: String, _ client: HTTPClientOptions, limit: Int) async throws -> FetchedResponse {
         var attempts = TargetSource.maximumCount
         while true {
@@ -155,9 +155,10 @@ struct PrometheusService: Service {
             [Finding(.importIncomplete, of: server, lines: lines, count: found.ignored.count, names: [findings.member])], from: server)
     }
 
-    /// Logs only what differs from the poll before.
+    /// Logs the warnings of a poll, except those in `former`, which have been logged already.
     ///
-    /// - Returns: the warnings of this poll. If it found no targets, the former warnings too, so that alternating errors are logged once.
+    /// - Returns: the warnings to pass as `former` next time. If the poll found no targets, they include the old `former`, so that two
+    ///   alternating errors are each logged only once.
     private func log(_ found: TargetImport, after former: [String]?) -> [String] {
         var warnings = found.warnings.filter { !found.ignored.lines.contains($0) }
         switch found.result {

@@ -22,7 +22,7 @@ final class TargetWatcher: Sendable {
         var loop: ProbeLoop?
         var modules = ModuleSet.builtIn
         var isStopped = false
-        /// The order to retry, because the probing thread could not be started.
+        /// The `WatchOrder` that `tryAgain` will retry, because the probing thread could not be started. Otherwise nil.
         var waiting: WatchOrder?
         var requests: ProbeWishes = ProbeWishes()
         /// Whether this prober is ready, and when it last reported. Nil before the first report.
@@ -34,6 +34,8 @@ final class TargetWatcher: Sendable {
     /// A prober reports once a second. If it has not reported for this long, it hangs and counts as not ready.
     private static let longestSilence = Duration.seconds(5)
 
+    /// Creates the watcher, which probes nothing until `watch` is called.
+    ///
     /// - Parameters:
     ///   - start: starts the thread of the probes.
     ///   - report: gets each report, on that thread. It must not block.
@@ -56,7 +58,7 @@ final class TargetWatcher: Sendable {
         }
     }
 
-    /// Makes this prober probe exactly its share of the order's target set.
+    /// Replaces the probed targets by those that `order` assigns to this node.
     func watch(_ order: WatchOrder) { state.withLock { begin(order, &$0) } }
 
     private func begin(_ order: WatchOrder, _ state: inout State) {
@@ -92,7 +94,7 @@ final class TargetWatcher: Sendable {
         loop?.stop()
     }
 
-    /// The next four properties describe the scheduled probes, and are nil until those have started.
+    /// The latest results of the scheduled probes. This property and the next four are nil until probing has started.
     var measurements: ProbeMeasurements? { state.withLock { $0.loop }?.measurements }
     var statistics: ProbeStatistics? { state.withLock { $0.loop }?.statistics }
     var connectionsPerSecond: Double? { state.withLock { $0.loop }?.connectionsPerSecond }
@@ -138,7 +140,8 @@ final class TargetWatcher: Sendable {
         if notice.impossible != nil { state.withLock { $0.obstacles.append(notice) } }
     }
 
-    /// Why this node cannot probe some of the targets that have no verdict or no data. Nil if it knows no reason.
+    /// Returns the reason why this machine cannot run a kind of probe, if one of its targets of that kind lacks a verdict or data.
+    /// Otherwise returns nil.
     ///
     /// The obstacle may be gone by now. In that case, those targets get a verdict soon.
     func obstacle(in targetSet: TargetSet, of member: String) -> String? {
@@ -169,6 +172,8 @@ final class TargetWatcher: Sendable {
         }
     }()
 
+    /// Returns the probe loop, and starts it on first use.
+    ///
     /// - Returns: nil while there is nothing to probe, or no thread to probe it.
     private func loop(for order: WatchOrder, _ state: inout State) -> ProbeLoop? {
         guard !state.isStopped else { return nil }
