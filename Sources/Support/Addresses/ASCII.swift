@@ -24,7 +24,7 @@ extension ArraySlice<UInt8> {
         return self[...last].drop { $0.isWhitespace }
     }
 
-    /// Compares without regard to case.
+    /// Whether the bytes equal `other`, ignoring ASCII case. `other` must be in lower case.
     public func equals(lowercase other: String) -> Bool {
         count == other.utf8.count && elementsEqual(other.utf8) { ($0.isLetter ? $0 | 0x20 : $0) == $1 }
     }

@@ -6,7 +6,7 @@ extension Address {
         return "http" + bytes.dropFirst(2).text
     }
 
-    /// The address in the parameter `target` of `/probe`, which some clients encode twice, as in `https%3A%2F%2Fshop.example`.
+    /// Decodes the parameter `target` of `/probe` again, because some clients encode it twice, which leaves `https%3A%2F%2Fshop.example`.
     ///
     /// Only an address without a colon or slash of its own is decoded, because the escapes in a URL's path are part of it.
     public static func decoded(parameter text: String) -> String {

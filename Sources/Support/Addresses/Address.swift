@@ -1,6 +1,6 @@
 import Glibc
 
-/// `host`, `host:port`, `[address]:port`, an IPv6 address alone, or a URL, taken apart.
+/// A parsed target address. Its text can be `host`, `host:port`, `[address]:port`, a bare IPv6 address, or a URL.
 ///
 /// Target lists, imports and probes all parse an address with this type, so that they agree on what it means.
 public struct Address: Equatable, Sendable {
@@ -21,6 +21,8 @@ public struct Address: Equatable, Sendable {
         "https": 443, "submissions": 465, "ftps": 990, "imaps": 993, "pop3s": 995,
     ]
 
+    /// Parses an address.
+    ///
     /// - Parameter defaultScheme: if set, a text without a scheme is parsed as a URL with this scheme.
     public init(_ text: String, defaultScheme: String? = nil) throws(AddressError) {
         guard !text.isEmpty else { throw AddressError("is empty") }
@@ -48,7 +50,7 @@ public struct Address: Equatable, Sendable {
         hasBrackets = authority.first == UInt8(ascii: "[")
         let (name, digits): (ArraySlice<UInt8>, ArraySlice<UInt8>?) = try Self.split(authority)
         guard !name.isEmpty else { throw AddressError("has no host") }
-        // Reject spaces and control characters, which could terminate a header, or the name in a query.
+        // Reject spaces and control characters in the host, because they could end an HTTP header or the name in a DNS query.
         guard name.allSatisfy({ $0 > .space && $0 != 127 }) else { throw .host }
         host = InternationalHost.encoded(name.text[...]) ?? name.text
         guard host.utf8.count <= 255 else { throw .host }
@@ -61,7 +63,7 @@ public struct Address: Equatable, Sendable {
     /// Whether the host is an IPv6 address, with or without a zone.
     public var isIPv6: Bool { Self.isIPv6(host) }
 
-    /// The scheme with which a URL or a reference begins.
+    /// The scheme at the start of a URL, without its colon; nil if the bytes begin with no scheme.
     public static func scheme(of bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
         let name: ArraySlice<UInt8> = bytes.prefix { $0.isLetter || $0.isDigit || "+-.".utf8.contains($0) }
         return name.first?.isLetter == true && bytes[name.endIndex...].first == .colon ? name : nil

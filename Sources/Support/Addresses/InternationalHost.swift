@@ -2,8 +2,8 @@ import Foundation
 
 /// Encodes host names such as `bücher.test` for DNS.
 public enum InternationalHost {
-    /// Returns the host's ASCII (Punycode) form. Returns nil for a name that would need more mapping than lower case and composition,
-    /// because a guess could name another host.
+    /// Returns the host's ASCII (Punycode) form, after lower-casing and Unicode composition. Returns nil for a name that needs any other
+    /// IDNA mapping, because a guessed mapping could name another host.
     static func encoded(_ host: Substring) -> String? {
         guard host.utf8.contains(where: { $0 >= 0x80 }) else { return String(host) }
         var labels: [String] = []
@@ -16,7 +16,7 @@ public enum InternationalHost {
         return labels.allSatisfy { $0.utf8.count <= 63 } ? labels.joined(separator: ".") : nil
     }
 
-    /// Replaces only the host of a URL or of `host:port`.
+    /// Converts the host in a URL or in `host:port` to Punycode, and leaves the rest of the text unchanged.
     public static func encoded(inAddress text: String) -> String {
         guard text.utf8.contains(where: { $0 >= 0x80 }) else { return text }
         let scheme = text.prefix { $0.isASCII && $0.isLetter }
@@ -30,7 +30,7 @@ public enum InternationalHost {
         return scalar.properties.isXIDContinue && !scalar.properties.changesWhenNFKCCaseFolded
     }
 
-    /// Source: RFC 3492, §6.3, with the parameters of §5.
+    /// Encodes the code points of one DNS label as Punycode. Source: RFC 3492, §6.3, with the parameters of §5.
     private static func punycode(_ points: [Int]) -> String {
         let digits = Array("abcdefghijklmnopqrstuvwxyz0123456789".utf8)
         var output = points.filter { $0 < 128 }.map { UInt8($0) }

@@ -1,6 +1,6 @@
 import CCertificates
 
-/// One of a certificate's subject alternative names. Its text is whole, including any NUL.
+/// One of a certificate's subject alternative names. The text is not cut off at a NUL byte.
 public enum AlternativeName: Equatable, Sendable {
     case host(String)
     case email(String)
@@ -14,9 +14,10 @@ public enum AlternativeName: Equatable, Sendable {
         }
     }
 
-    /// The names in the certificate's order; none for a malformed certificate.
+    /// Returns a certificate's subject alternative names in order, or an empty list if the certificate is malformed.
     ///
-    /// A name outside ASCII is malformed. That matters because `String` finds the Kelvin sign equal to K.
+    /// A name with non-ASCII bytes makes the certificate malformed. Such a name could otherwise pass for another one, because `String`
+    /// considers the Kelvin sign equal to the letter K.
     public static func all(inDER der: [UInt8]) -> [AlternativeName] {
         let parts: [CertificatePart] = unsafe CertificatePart.collect { unsafe quorum_certificate_names(der, der.count, $0, $1) }
         guard parts.allSatisfy({ $0.bytes.allSatisfy { $0 < 0x80 } }) else { return [] }

@@ -8,6 +8,8 @@ public enum CertificateAcceptance: Equatable, Sendable {
     /// The certificate is refused for another reason, which the text gives.
     case refused(String)
 
+    /// Verifies a member's certificate against the cluster's CAs.
+    ///
     /// - Parameters:
     ///   - chain: the certificate and any intermediate ones, as a PEM text.
     ///   - authorities: the CAs that all members trust, as a PEM text. The check ignores whether they or the certificate have expired.

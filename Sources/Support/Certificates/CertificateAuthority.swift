@@ -64,15 +64,16 @@ public struct CertificateAuthority: Sendable {
         expirySeconds = own.notAfterSeconds
     }
 
-    /// A member's certificate, for its connections to other members and for its web port.
+    /// Issues a member's certificate, for its connections to other members and for its web port.
     ///
-    /// - Parameter hosts: names and IP addresses under which browsers and Prometheus reach the member. When there are none, its own name.
+    /// - Parameter hosts: the names and IP addresses under which browsers and Prometheus reach the member. If the list is empty, the
+    ///   member's name is used.
     public func issueMember(_ name: String, hosts: [String], days: Int, now: Int64) throws(CertificateError) -> IssuedCertificate {
         let reached = hosts.isEmpty ? [name].filter(CertificateHost.isName) : hosts
         return try issue(name, CertificateNames.node(name, cluster: cluster), reached, "serverAuth,clientAuth", days, now)
     }
 
-    /// The certificate of a server that must not pass as a client, such as Alertmanager's API.
+    /// Issues a certificate for a server such as Alertmanager's API. The certificate is not valid for client authentication.
     public func issueServer(_ name: String, hosts: [String], days: Int, now: Int64) throws(CertificateError) -> IssuedCertificate {
         try issue(name, CertificateNames.node(name, cluster: cluster), hosts, "serverAuth", days, now)
     }
@@ -119,7 +120,7 @@ public struct CertificateAuthority: Sendable {
     }
 }
 
-/// A host as a certificate names it.
+/// Validates hosts, and formats them as subject alternative names.
 enum CertificateHost {
     /// Returns the host as a subject alternative name: `DNS:…` or `IP:…`.
     static func alternativeName(_ host: String) throws(CertificateError) -> String {

@@ -1,6 +1,6 @@
 import CCertificates
 
-/// A certificate as people read it.
+/// The parsed fields of a certificate.
 public struct CertificateDescription: Equatable, Sendable {
     public var name = ""
     public var issuer = ""

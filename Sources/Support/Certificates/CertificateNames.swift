@@ -5,7 +5,7 @@ public enum CertificateNames {
     /// The URI that a node's certificate must carry.
     public static func node(_ name: String, cluster: String) -> String { "\(authority(of: cluster))/node/\(encoded(name))" }
 
-    /// The URI of a client of the web port, such as Prometheus. It lets nobody speak as a member.
+    /// The URI in the certificate of a web client, such as Prometheus. This URI does not authenticate a member.
     public static func client(_ name: String, cluster: String) -> String { "\(authority(of: cluster))/client/\(encoded(name))" }
 
     /// The URI of a cluster's CA.

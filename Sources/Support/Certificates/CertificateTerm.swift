@@ -7,7 +7,8 @@ public struct CertificateTerm: Equatable, Sendable {
     public let warningTime: Int64
     private let warnedExpiry: Int64
 
-    /// A chain lasts as long as its shortest certificate, and a bundle of CAs as long as its longest.
+    /// Computes the expiry and the warning time. A chain expires as soon as one of its certificates does, whereas a bundle of CAs expires
+    /// only when all of them have.
     ///
     /// - Parameter warningDays: how many days before a certificate's expiry the warning begins, unless the certificate is short-lived.
     public init(chain: [CertificateDescription] = [], authorities: [CertificateDescription] = [], warningDays: Int64 = 30) {
@@ -23,6 +24,6 @@ public struct CertificateTerm: Equatable, Sendable {
         (warningTime, warnedExpiry) = warnings.min { $0 < $1 } ?? (0, 0)
     }
 
-    /// The expiry to warn of, if any.
+    /// Returns the expiry time to show in a warning, or nil if no warning is due at `now`.
     public func expiring(at now: Int64) -> Int64? { expiry <= now ? expiry : warningTime < now ? warnedExpiry : nil }
 }

@@ -1,10 +1,16 @@
 import DocumentFiles
 
-/// Gives one command's properties their values.
+/// Parses the command line into one command's properties.
 ///
-/// Parsing stops at the first of these conditions, checked in this order: an option without a valid value; a request for help or the
-/// version; a text that begins with a dash; an invalid argument; a missing value or an invalid group, in the order of the properties; an
-/// invalid command; a word too many.
+/// Parsing stops at the first of these conditions, which are checked in this order:
+///
+/// 1. An option has no valid value.
+/// 2. Help or the version is requested.
+/// 3. A positional argument begins with a dash.
+/// 4. An argument is invalid.
+/// 5. A required value is missing, or an option group is invalid. The properties are checked in their order.
+/// 6. The command's own validation fails.
+/// 7. A word is left over.
 struct ArgumentReader {
     private let path: CommandPath
     private let options: [Parameter]
@@ -15,6 +21,8 @@ struct ArgumentReader {
 
     private static let dashAdvice: String = "To give a text that begins with a dash, put '--' before it, after all options"
 
+    /// Parses the words into the command's properties, and validates the command.
+    ///
     /// - Parameter words: the words after the command's name.
     static func read(_ words: ArraySlice<String>, into command: any ParsableCommand, at path: CommandPath) throws(CommandExit) {
         let all: [Parameter] = command.parameters

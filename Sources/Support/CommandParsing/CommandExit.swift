@@ -22,6 +22,8 @@ public struct CommandExit: Error, Equatable {
 
     static func printing(_ text: String) -> CommandExit { CommandExit(status: 0, message: text) }
 
+    /// Creates the exit for a usage error, with status 2.
+    ///
     /// - Parameter advice: lines that follow the message.
     static func usage(_ message: String, advice: [String] = []) -> CommandExit {
         var exit: CommandExit = CommandExit(status: 2, message: message)

@@ -1,6 +1,6 @@
 import Glibc
 
-/// A command's help. `packaging/manual` reads its headings, and the names that are indented by two spaces.
+/// A command's help page. `packaging/manual` parses this layout: the headings, and the names that are indented by two spaces.
 struct HelpPage {
     let path: CommandPath
     var showsHidden: Bool = false

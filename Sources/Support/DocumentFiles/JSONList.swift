@@ -9,7 +9,7 @@ public struct JSONList {
     private var budget = ListBudget()
     private var stream: (key: String, element: (ListNode) throws(ListProblem) -> Void)?
 
-    /// - Parameter bytes: valid UTF-8.
+    /// Creates a parser for `bytes`, which must be valid UTF-8.
     private init(_ bytes: [UInt8]) { self.bytes = bytes }
 
     /// Parses a JSON document. An empty file gives `.nothing`.
@@ -105,7 +105,7 @@ public struct JSONList {
         return true
     }
 
-    /// A number, `true`, `false` or `null`, as written.
+    /// Reads a number, `true`, `false` or `null`. Numbers and booleans are kept as text.
     private mutating func readWord() throws(ListProblem) -> ListNode.Content {
         let start = position
         while position < bytes.count, Self.isWordByte(bytes[position]) { position += 1 }
@@ -169,7 +169,7 @@ public struct JSONList {
         text += Array(String(decoding: units, as: UTF16.self).utf8)
     }
 
-    /// The value of `\u` and four digits.
+    /// Parses the `\uXXXX` escape at `start`, or returns nil if there is none.
     private func hexadecimal(at start: Int) -> UInt16? {
         guard start + 6 <= bytes.count, bytes[start] == UInt8(ascii: "\\"), bytes[start + 1] == UInt8(ascii: "u"),
             bytes[start + 2] != UInt8(ascii: "+")

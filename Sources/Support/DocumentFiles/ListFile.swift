@@ -18,7 +18,7 @@ public struct FileStamp: Equatable, Sendable {
         self.init(path: path, problem: found ? 0 : errno, status)
     }
 
-    /// The state of an open file.
+    /// Reads the metadata of an open file.
     init(path: String, descriptor: Int32) {
         var status = stat()
         let found = unsafe fstat(descriptor, &status) == 0
@@ -98,6 +98,8 @@ public enum ListFile {
         return text
     }
 
+    /// Converts UTF-16 to UTF-8.
+    ///
     /// - Parameter low: the index of the low byte in each pair.
     private static func decodedUTF16(_ bytes: ArraySlice<UInt8>, low: Int) throws(ListProblem) -> [UInt8] {
         let pairs = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2)
@@ -123,7 +125,7 @@ public enum FilePattern {
         }
     }
 
-    /// For a pattern without a match: why its files may be hidden from this process. Nil if no directory on their path denies access.
+    /// Explains a pattern without matches, if a directory on its path denies access to this process. Otherwise returns nil.
     public static func denial(of pattern: String) -> String? {
         var directory: String = pattern.hasPrefix("/") ? "/" : "./"
         for name in pattern.split(separator: "/") {

@@ -1,4 +1,4 @@
-/// A value in a YAML or JSON file, as its writer wrote it: numbers, dates and booleans are texts.
+/// A value in a YAML or JSON file. Numbers, dates and booleans are not converted, but kept as text.
 public struct ListNode: Sendable {
     public let content: Content
     public let tag: Tag

@@ -1,6 +1,7 @@
 /// Finds the known name that is closest to a misspelt one.
 public enum NearestName {
-    /// The candidate with the fewest edits from `name`, nil when all are too far for a useful guess or have no letter in common with it.
+    /// Returns the candidate with the smallest edit distance from `name`. Returns nil if that candidate is too different for a useful
+    /// guess, such as one without a letter in common.
     public static func of(_ name: String, among candidates: [String]) -> String? {
         let limit = max(2, name.count / 3)
         let byTail = candidates.filter { $0.hasSuffix("." + name) || $0.hasSuffix("-" + name) }
@@ -9,7 +10,7 @@ public enum NearestName {
         return nearest.flatMap { $0.edits <= limit && $0.edits < $0.candidate.count ? $0.candidate : nil }
     }
 
-    /// `; did you mean X?`, or nothing.
+    /// Returns `; did you mean X?` for the end of an error message, or an empty string if no candidate is close.
     public static func suggestion(_ name: String, among candidates: [String]) -> String {
         of(name, among: candidates).map { "; did you mean \($0)?" } ?? ""
     }

@@ -1,7 +1,7 @@
 import Redaction
 
 extension String {
-    /// The string without one pair of surrounding quotes. People copy such quotes from PromQL to where no shell removes them.
+    /// The string without one pair of surrounding quotes. People copy quoted values from PromQL into settings that no shell unquotes.
     public var unquoted: String {
         guard let mark = first, "\"'".contains(mark), dropFirst().firstIndex(of: mark) == indices.last else { return self }
         return String(dropFirst().dropLast())

@@ -20,6 +20,8 @@ import CYaml
     /// The root of the first document, and the position of a second document if there is one. The second is not read.
     public typealias Document = (root: ListNode, second: TextPlace?)
 
+    /// Parses the first YAML document in `bytes`.
+    ///
     /// - Parameters:
     ///   - bytes: valid UTF-8. Input without any value gives `.nothing`.
     ///   - maximumBytes: the maximum total size of all keys and texts, with each alias counted as what it repeats.
@@ -47,7 +49,7 @@ import CYaml
         return found.map { "line \(number - 1 + $0) has a no-break space, perhaps from a web page; allowed: ordinary spaces" }
     }
 
-    /// - Parameter buffer: must outlive the reader.
+    /// Sets up libyaml to parse `buffer`, which must outlive this reader.
     private init(_ buffer: UnsafeBufferPointer<UInt8>, maximumBytes: Int) {
         unsafe input = buffer
         budget = ListBudget(maximumBytes: maximumBytes)
@@ -138,7 +140,7 @@ import CYaml
             }
             entries.append(ListEntry(key: name, place: key.place, value: value))
         }
-        // The map's own entries win.
+        // The map's own entries override those merged in with `<<`.
         return merged.isEmpty ? entries : merged.reversed().filter { names.insert($0.key).inserted }.reversed() + entries
     }
 
@@ -223,7 +225,7 @@ extension YAMLList {
         return TextPlace(line: line, column: column)
     }
 
-    /// Likely causes, for messages of the parser that do not tell them.
+    /// Hints at the likely cause of a syntax error, keyed by libyaml's message.
     private static let hints = [
         "mapping values are not allowed in this context": "; is the line indented as the one above, and a value with a colon in quotes?",
         "did not find expected key": "; is the line indented as those above, and a value with quotes or brackets quoted as a whole?",

@@ -6,7 +6,7 @@ import CEmbeddedFiles
 public struct EmbeddedFile: Sendable {
     public let bytes: [UInt8]
 
-    /// - Parameter name: a base name that `embedded_files.c` lists. Any other stops the process, so never pass input.
+    /// Loads an embedded file by its base name. A name that `embedded_files.c` does not list traps, so never pass user input.
     public init(_ name: String) {
         var count: Int = 0
         guard let start = unsafe quorum_embedded_file(name, &count) else { fatalError("embedded_files.c does not list \(name)") }

@@ -2,7 +2,7 @@ public import Glibc
 
 /// Keeps sockets from using up the file descriptors. The store needs some for each write, and Dispatch traps when it cannot open a file.
 ///
-/// The kernel always gives out the lowest free number. So the highest numbers stay free if no socket may have one.
+/// The kernel always gives out the lowest free number. So refusing sockets with the highest numbers reserves those numbers for files.
 public enum Descriptors {
     /// The lowest usable limit of open files. A node needs about half of these descriptors for itself.
     public static let minimumLimit: Int = 64
@@ -10,7 +10,7 @@ public enum Descriptors {
     public enum Use: Sendable {
         /// A client of a web port. Such sockets must leave descriptors free for the node's own connections.
         case client
-        /// A member, a probe or an operator's command.
+        /// A socket for another member, a probe or an operator's command.
         case own
     }
 

@@ -20,10 +20,10 @@ public final class IOLoop {
     private var deferred: [() -> Void] = []
     private var ready = [quorum_poll_event](repeating: quorum_poll_event(), count: Int(QUORUM_POLL_EVENTS))
     private var wokeAt = MonotonicClock.now
-    /// The earliest time at which an event of this turn may have happened.
+    /// The earliest time at which an event of the current loop iteration may have happened.
     private var readySince = MonotonicClock.now
 
-    /// Delays below this are ordinary scheduling.
+    /// A delay below this threshold is ordinary scheduling jitter, and does not count as lag.
     private static let negligibleLag = 25 * MonotonicClock.millisecond
 
     /// What a descriptor is ready for.
@@ -58,6 +58,8 @@ public final class IOLoop {
         var handler: ((Events) -> Void)?
     }
 
+    /// Creates a loop with its own epoll instance.
+    ///
     /// - Throws: when the process has no descriptor left.
     public convenience init() throws(SystemError) {
         let poll = quorum_poll_open()
@@ -125,19 +127,19 @@ public final class IOLoop {
         schedule(at: now + MonotonicClock.nanoseconds(delay), body)
     }
 
-    /// Does nothing for a timer that has fired.
+    /// Cancels a timer. Does nothing if the timer has already fired.
     public func cancel(_ timer: Timer?) {
         guard let timer else { return }
         timers.remove(timer)
         timer.body = nil
     }
 
-    /// Runs `body` in the next turn, after the handlers of the ready descriptors.
+    /// Runs `body` in the next loop iteration, after the handlers of the ready descriptors.
     public func later(_ body: @escaping () -> Void) { deferred.append(body) }
 
     // MARK: Running
 
-    /// Waits until there is something to do, and does it.
+    /// Runs one loop iteration: waits for events, and then calls their handlers, the deferred closures and the due timers.
     public func turn() {
         let due = deferred
         deferred = []
@@ -148,14 +150,15 @@ public final class IOLoop {
         let wasInterrupted = count < 0
         if wasInterrupted { count = unsafe quorum_poll_wait(poll, &ready, 0) }
         let (after, wanted) = (now, Int64(timeout) * MonotonicClock.millisecond)
-        // After a long turn, even a slow return from the wait may bring events that are as old as that turn.
+        // Events count as new only if the loop has slept while waiting for them. A wait that was shorter than the previous iteration may
+        // just be a slow system call, and its events may have been ready since that iteration began.
         let hasSlept = timeout != 0 && after - before > max(MonotonicClock.millisecond, before - wokeAt)
         let hasOverslept = wasInterrupted || (timeout >= 0 && after - before > wanted + IOLoop.negligibleLag)
         readySince = hasSlept && !hasOverslept ? after : wokeAt
         wokeAt = after
         let seenThrough = count == 0 && !wasInterrupted ? before + wanted : before
         dispatch(Int(count))
-        // epoll reports ready descriptors round-robin, so this many waits reach every descriptor that was ready.
+        // A full batch means that more descriptors may be ready. epoll reports them round-robin, so this many further calls reach them all.
         for _ in 0..<watches.count / ready.count where count == ready.count {
             count = unsafe quorum_poll_wait(poll, &ready, 0)
             dispatch(Int(count))
@@ -167,7 +170,7 @@ public final class IOLoop {
         }
     }
 
-    /// Drops all handlers and timers, which may hold the loop.
+    /// Drops all handlers and timers, to break their reference cycles with the loop.
     public func removeAll() {
         while let timer = timers.first { cancel(timer) }
         withExtendedLifetime((watches, deferred)) { (watches, deferred) = ([], []) }

@@ -17,6 +17,8 @@ import Synchronization
     /// Only the loop's thread touches `ownLoop`: the thread's first job writes it, and `loop` checks the thread before it reads.
     private nonisolated(unsafe) var ownLoop: IOLoop?
 
+    /// Starts the executor's thread and loop.
+    ///
     /// - Throws: when the process has no descriptor left.
     public init(name: String) throws(SystemError) {
         thread = try LoopThread(name: name, makeState: { $0 }, shutDown: { _ in })
@@ -35,7 +37,7 @@ import Synchronization
         return loop
     }
 
-    /// Runs `body` between two turns of the loop. It keeps the order of calls, which new tasks do not promise.
+    /// Runs `body` on the loop's thread, between two iterations. Unlike new tasks, the closures run in the order of the calls.
     public func execute(_ body: @escaping @Sendable () -> Void) { thread.execute { _ in body() } }
 
     /// Runs `body` as `execute` does, and waits for it.
@@ -52,6 +54,7 @@ import Synchronization
         thread.execute { [self] _ in unsafe job.runSynchronously(on: asUnownedSerialExecutor()) }
     }
 
-    /// The loop's callbacks run outside any job, so `assumeIsolated` would trap there without this method.
+    /// Traps unless the caller is on the loop's thread. `assumeIsolated` needs this method in the loop's callbacks, because they run
+    /// outside any executor job.
     public func checkIsolated() { precondition(isCurrent, "not on the loop") }
 }

@@ -25,7 +25,7 @@ public final class LoopThread<State: SendableMetatype>: Sendable {
         name: String, makeState: @escaping @Sendable (IOLoop) -> State, shutDown: @escaping @Sendable (State) -> Void
     ) throws(SystemError) {
         let (poll, wakeup) = (quorum_poll_open(), quorum_wakeup_open())
-        // Register the wakeup with the word `.max`, which matches no watch, because its event only has to end the wait.
+        // Register the wakeup descriptor with the epoll user data `.max`, which matches no handler. Its event only has to end the wait.
         guard poll >= 0, wakeup >= 0, quorum_poll_set(poll, wakeup, 1, IOLoop.Events.read.rawValue, 1, .max) == 0 else {
             let error = SystemError(errno)
             for descriptor in [poll, wakeup] where descriptor >= 0 { close(descriptor) }
@@ -74,7 +74,7 @@ public final class LoopThread<State: SendableMetatype>: Sendable {
         loop.removeAll()
     }
 
-    /// - Returns: whether the thread goes on.
+    /// Runs the queued jobs. Returns false once `stop` has been called.
     private func runJobs(on state: State) -> Bool {
         let taken = inbox.withLock { inbox in
             defer { inbox.jobs = [] }

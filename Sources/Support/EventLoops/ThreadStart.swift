@@ -1,7 +1,7 @@
 import CEpoll
 import Glibc
 
-/// Starts a thread outside Dispatch, whose serial queues share a limited pool. A loop would hold one of those threads for good.
+/// Starts a POSIX thread for an event loop. Dispatch's queues share a limited pool, and a loop would occupy one of its threads forever.
 final class ThreadStart {
     private let name: String
     private let body: @Sendable () -> Void

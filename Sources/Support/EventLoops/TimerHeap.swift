@@ -1,4 +1,5 @@
-/// Timers by deadline. Adding and removing any of them is O(log n), so a cancelled timer holds no memory and wakes nobody.
+/// A min-heap of timers by deadline. Adding or removing any timer is O(log n), so a cancelled timer is removed at once, and neither holds
+/// memory nor wakes the loop.
 struct TimerHeap {
     private var timers: [IOLoop.Timer] = []
 

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Returns when it is the current service's turn to stop. Outside a `ServiceGroup` that never happens.
+/// Waits until the `ServiceGroup` asks the current service to stop. Outside a group, that never happens.
 ///
 /// - Throws: when the task is cancelled.
 public func gracefulShutdown() async throws(CancellationError) {
@@ -11,7 +11,7 @@ public func gracefulShutdown() async throws(CancellationError) {
 /// Whether the current service has to stop because another one has failed, and not because of a signal.
 public var isStoppingAfterFailure: Bool { ShutdownRequest.current?.followsFailure ?? false }
 
-/// Runs `work`, and cancels it when it is the current service's turn to stop. The caller's own task goes on.
+/// Runs `work`, and cancels it when the current service is asked to stop. The caller's own task is not cancelled.
 public func cancelWhenGracefulShutdown(_ work: @escaping @Sendable () async -> Void) async {
     guard let request: ShutdownRequest = ShutdownRequest.current else { return await work() }
     await withTaskGroup(of: Void.self) { tasks in
@@ -22,7 +22,7 @@ public func cancelWhenGracefulShutdown(_ work: @escaping @Sendable () async -> V
     }
 }
 
-/// Tells all tasks of one service that it should stop, also those that ask later.
+/// Tells all tasks of one service to stop, including tasks that begin to wait only after the request.
 final class ShutdownRequest: Sendable {
     @TaskLocal static var current: ShutdownRequest?
 

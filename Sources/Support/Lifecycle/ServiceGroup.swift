@@ -31,6 +31,8 @@ public struct ServiceGroup: Sendable {
         case failed(position: Int, any Error)
     }
 
+    /// Creates a group without starting its services.
+    ///
     /// - Parameters:
     ///   - signals: the signals that begin the graceful shutdown. A second signal has no effect.
     ///   - stopLimit: the timeout for stopping all services together; nil for no timeout.
@@ -81,7 +83,7 @@ public struct ServiceGroup: Sendable {
         return .limitReached
     }
 
-    /// - Returns: the first error.
+    /// Waits until all services have returned, and stops or cancels them after a shutdown request or a failure. Returns the first error.
     private func supervise(_ tasks: inout TaskGroup<Event?>, _ requests: [ShutdownRequest]) async -> (any Error)? {
         var running: [Int] = Array(services.indices)
         var (isStopping, isLate): (Bool, Bool) = (false, false)

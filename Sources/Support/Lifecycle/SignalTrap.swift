@@ -9,7 +9,7 @@ public final class SignalTrap: Sendable {
     private let sources: Mutex<[any DispatchSourceSignal]> = Mutex([])
     private let arrivals: AsyncStream<Void>
 
-    /// Returns once the signals are caught.
+    /// Installs the signal handlers, and returns once they are active.
     public init(_ signals: [Int32]) async {
         let (arrivals, arrival) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         let queue: DispatchQueue = DispatchQueue(label: "signals")

@@ -28,6 +28,8 @@ public struct Logger: Sendable {
     /// A logger that discards all messages.
     public static let silent: Logger = Logger(threshold: .error) { _ in }
 
+    /// Creates a logger that passes its entries to `write`.
+    ///
     /// - Parameters:
     ///   - threshold: the least level that is written. It is evaluated for each message, so a change reaches all copies.
     ///   - write: called on the thread that logs, which may be an event loop. It must not block.

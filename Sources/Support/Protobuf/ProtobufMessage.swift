@@ -10,7 +10,7 @@ public protocol ProtobufMessage: Sendable {
     var unknownFields: [UInt8] { get set }
 
     init()
-    /// Returns false, and reads nothing, when the tag's number or wire type is unknown.
+    /// Reads the value of the field with this tag. Returns false, and reads nothing, if the field number or wire type is unknown.
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool
     /// Writes the known fields in ascending order of their numbers.
     func write(to writer: inout ProtobufWriter)
@@ -30,7 +30,7 @@ extension ProtobufMessage {
         try reader.fields(into: &self)
     }
 
-    /// Equal messages give equal bytes, in every release, because nodes compare digests of them.
+    /// Encodes the message. Equal messages must give equal bytes in every release, because nodes compare digests of those bytes.
     public func serializedBytes() -> [UInt8] {
         var writer = ProtobufWriter()
         writer.fields(of: self)

@@ -97,7 +97,7 @@ public struct ProtobufReader {
         guard depth <= Self.maximumDepth else { throw .tooDeep }
     }
 
-    /// Narrows the input to a field with a length, and returns the former end.
+    /// Limits reading to the next length-delimited field. Returns the previous `end`, which the caller must restore.
     @usableFromInline mutating func enter() throws(MalformedProtobuf) -> Int {
         let (range, outer) = (try take(try uint64()), end)
         (position, end) = (range.lowerBound, range.upperBound)

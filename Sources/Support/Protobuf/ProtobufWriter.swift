@@ -65,8 +65,8 @@ public struct ProtobufWriter {
         return output.count
     }
 
-    /// Fills in the length that `open` has reserved. Moves the content if its length needs more room, because a padded length would change
-    /// the digests.
+    /// Writes the content's length into the byte that `open` has reserved. If the length needs more bytes, the content is moved. Reserving
+    /// more bytes and padding the length would change the encoding, whose digests the nodes compare.
     @inline(never) @usableFromInline mutating func close(_ start: Int) {
         let count = output.count - start
         if count < 0x80 {

@@ -31,7 +31,8 @@ public enum Redaction {
             // An `@` after `=` may be in the middle of a secret parameter, so mask up to the end in that case.
             bytes.replaceSubrange(start..<(bytes[..<end].contains(equals) ? bytes.count : end), with: mask)
         } else if start > 0 {
-            // If a password contains a comma, splitting a list cuts the URL off before its `@`. The password then looks like a port.
+            // Mask a port that is not a number, because it may be a password. That happens when the password has a comma, and splitting a
+            // comma-separated list has cut the URL off before its `@`.
             let authority = bytes[start...].prefix { !"/?#[".utf8.contains($0) }
             if let mark = authority.firstIndex(of: colon), !authority[(mark + 1)...].allSatisfy({ (0x30...0x39).contains($0) }) {
                 bytes.replaceSubrange((mark + 1)..., with: mask)
@@ -54,7 +55,7 @@ public enum Redaction {
             guard result.suffix(schemeEnd.count).elementsEqual(schemeEnd),
                 let end = rest.prefix(while: { !"/?#\" \n".utf8.contains($0) }).lastIndex(of: at)
             else { continue }
-            // A user without a password is often a token in HTTP, and no secret elsewhere, as in `ssh://git@host`.
+            // Mask a user name without a password only in HTTP URLs, where it is often a token. In `ssh://git@host`, it is no secret.
             let isHTTP = String(decoding: result.suffix("https://".count), as: UTF8.self).lowercased().contains("http")
             guard isHTTP || rest[..<end].contains(colon) else { continue }
             result += mask

@@ -1,6 +1,6 @@
-/// Bytes in which U+FFFD stands for each byte that is not UTF-8.
+/// A copy of some bytes, with U+FFFD in place of each byte that is not valid UTF-8.
 ///
-/// RE2's `.` stops at such a byte and Go's does not, so `a.*b` would miss on a Latin-1 page or in a binary greeting.
+/// `.` matches an invalid byte in Go, but not in RE2. Without the repair, `a.*b` could fail on a Latin-1 page or a binary greeting.
 public struct RepairedText {
     public let bytes: [UInt8]
     private let original: [UInt8]

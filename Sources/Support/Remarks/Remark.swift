@@ -1,4 +1,4 @@
-/// What a parser has to say about its input.
+/// A parser's diagnostic about its input: a level, a position and a message.
 ///
 ///     Remark(.advice, at: Remark.Place("targets.yml", line: 3, column: 7), "the group has no targets")
 public struct Remark: Equatable, Sendable, CustomStringConvertible {
@@ -10,7 +10,7 @@ public struct Remark: Equatable, Sendable, CustomStringConvertible {
     public enum Level: CaseIterable, Sendable {
         /// The input looks wrong, but may be deliberate.
         case advice
-        /// Advice about an entry that has no effect. It fails `check-config --strict`, and nothing else.
+        /// Advice about an entry that has no effect. Only `check-config --strict` treats it as a failure.
         case ineffective
         /// An error, or the loss of a target or a check. Users are notified of such a remark.
         case finding

@@ -1,4 +1,4 @@
-/// A value with the type that SQLite stored. Nothing converts it, because another type may be a sign of damage.
+/// A value with the type that SQLite has stored. Values are never converted, because an unexpected type may be a sign of corruption.
 public enum SQLiteValue: Equatable, Sendable {
     case null
     case integer(Int64)

@@ -9,7 +9,7 @@ public import TLS
 ///     stream.send(bytes)
 ///     stream.close()
 ///
-/// The stream never calls `onEvent` from inside a call by its owner. It does a bounded amount of work in each turn of the loop, so no peer
+/// The stream never calls `onEvent` from inside a call by its owner. It does a bounded amount of work in each loop iteration, so no peer
 /// can starve another. The owner must enforce any deadline, and limit how much is queued for sending.
 public final class ByteStream {
     public let socket: Socket
@@ -27,7 +27,7 @@ public final class ByteStream {
     private var output: Output = .open
     /// What the socket is ready for. The watch is edge-triggered, so the stream has to remember the reported events.
     private var ready: IOLoop.Events = .write
-    /// A failure to report at the end of this turn's work.
+    /// A failure that `work` reports once it has finished reading and writing.
     private var failure: Failure?
     private var hasInputEnded: Bool = false
     private var hasSent: Bool = false
@@ -36,7 +36,7 @@ public final class ByteStream {
 
     public enum Security {
         case plaintext
-        /// A TLS server. A client whose first byte begins no handshake gets `plaintextReply`.
+        /// The stream is a TLS server. If the client's first byte does not begin a handshake, the client gets `plaintextReply`.
         case accepting(TLSContext, plaintextReply: [UInt8])
         case dialling(TLSContext)
     }
@@ -46,7 +46,7 @@ public final class ByteStream {
         case secured
         /// The data from one read of `wireBytes` bytes. It is empty if those bytes complete no TLS record.
         case received([UInt8], wireBytes: Int)
-        /// The kernel has taken more of what was sent; see `unsentBytes`.
+        /// The kernel has accepted more of the queued bytes. `unsentBytes` says how many are left.
         case sent
         /// The client of a TLS server speaks plaintext. It gets the reply and nothing else, and its input is discarded.
         case plaintextRefused
@@ -86,7 +86,9 @@ public final class ByteStream {
     /// The first byte of every TLS handshake.
     private static let handshakeRecord: UInt8 = 0x16
 
-    /// - Parameter readBytes: the size of one read. Only one read is sure to come before a timer that has expired meanwhile.
+    /// Takes over a connected socket, and starts to watch it on the loop.
+    ///
+    /// - Parameter readBytes: the size of one read. After the process has stalled, only one read is guaranteed before overdue timers fire.
     public init(_ socket: Socket, on loop: IOLoop, security: Security, readBytes: Int) {
         (self.socket, self.loop, self.readBytes) = (socket, loop, readBytes)
         switch security {
@@ -120,14 +122,14 @@ public final class ByteStream {
     /// Whether the peer has ended TLS with `close_notify`.
     public var hasTLSEnded: Bool { session?.hasEnded ?? false }
 
-    /// Queues bytes. All that is sent within one turn leaves together, and under TLS only after the handshake.
+    /// Queues bytes for sending. Bytes queued within one loop iteration are written together. With TLS, they wait for the handshake.
     public func send(_ bytes: [UInt8]) {
         guard isOpen, output == .open else { return }
         queue.append(bytes)
         scheduleWork()
     }
 
-    /// Writes queued bytes now, instead of in the next turn.
+    /// Writes queued bytes now, instead of in the next loop iteration.
     public func flush() {
         write()
         scheduleWork()
@@ -151,11 +153,11 @@ public final class ByteStream {
         withExtendedLifetime(onEvent) { onEvent = nil }
     }
 
-    // MARK: One turn
+    // MARK: One loop iteration
 
     private var session: TLSSession? { if case .tls(let session) = layer { session } else { nil } }
 
-    /// Reading can make TLS produce output, so reading stops while too much output waits for the peer.
+    /// Whether the stream should read now. Reading can make TLS produce output, so it stops while too much output waits for the peer.
     private var canRead: Bool {
         isOpen && failure == nil && !isPaused && !hasInputEnded && ready.contains(.read) && outgoing.count < 2 * SendQueue.pieceBytes
     }
@@ -287,7 +289,7 @@ public final class ByteStream {
                 (unsafe Glibc.send(socket.descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), errno)
             }
             if count >= 0 {
-                // An empty slice would keep a whole response alive.
+                // Use a new empty array once all is written, because an empty slice would keep the whole response in memory.
                 (outgoing, hasSent) = (count == outgoing.count ? [] : outgoing.dropFirst(count), true)
             } else if code == EAGAIN {
                 ready.remove(.write)

@@ -1,7 +1,7 @@
 public import EventLoops
 import Glibc
 
-/// Connects to the first of a host's addresses that responds; confined to its loop, which keeps it until it has ended.
+/// Connects to the first of a host's addresses that responds. Use the dialler only on its loop, which retains it until it has finished.
 ///
 ///     let dialler = Dialler(to: addresses, timeout: .seconds(1), on: loop) { result in … }
 ///
@@ -19,7 +19,7 @@ public final class Dialler {
     private var deadline: IOLoop.Timer?
 
     public struct Failure: Error, Equatable, Sendable {
-        /// The first error that says something about the peer, if there is one. `ETIMEDOUT` when the time is up.
+        /// The first error, preferring errors about the peer to those in `localCodes`. It is `ETIMEDOUT` after a timeout.
         public let cause: SystemError
         /// Whether each address that this machine could try has refused, so that nobody listens there.
         public let isRefused: Bool
@@ -27,7 +27,7 @@ public final class Dialler {
         /// These errors say only that this machine cannot reach an address, such as an IPv6 address on a machine without IPv6.
         private static let localCodes: [Int32] = [ENETUNREACH, EADDRNOTAVAIL, EAFNOSUPPORT, EINVAL]
 
-        /// - Parameter errors: one for each address.
+        /// Summarises the errors of all connection attempts, one for each address.
         public init(_ errors: [SystemError]) {
             let telling = errors.filter { !Failure.localCodes.contains($0.code) }
             cause = telling.first ?? errors.first ?? SystemError(EDESTADDRREQ)
@@ -37,6 +37,8 @@ public final class Dialler {
 
     private static let attemptDelay: Duration = .milliseconds(250)
 
+    /// Starts to connect in the next loop iteration.
+    ///
     /// - Parameters:
     ///   - prepare: sets the options of each socket before it connects.
     ///   - completion: called once, and never from inside this call.

@@ -28,7 +28,7 @@ public enum SystemNames {
     /// The most addresses that are kept of one name.
     static let maximumAddresses = 16
 
-    /// - Throws: `HostLookupFailure`; never returns an empty list.
+    /// Resolves a host with `getaddrinfo`, which blocks. Throws instead of returning an empty list.
     public static func addresses(of host: String) throws(HostLookupFailure) -> [SocketAddress] {
         var hints = unsafe addrinfo()
         unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
@@ -46,7 +46,7 @@ public enum SystemNames {
         return found
     }
 
-    /// Where to listen: the host itself if it is numeric, or else the first address of its name. It blocks no thread of the caller.
+    /// Resolves the address to listen on. A host name is looked up on another thread, and its first address is used.
     public static func listenAddress(host: String, port: Int) async throws(HostLookupFailure) -> SocketAddress {
         if let address = SocketAddress(ip: host, port: port) { return address }
         let found: Result<[SocketAddress], HostLookupFailure> = await withCheckedContinuation { continuation in
@@ -67,6 +67,6 @@ public enum SystemNames {
         }
     }
 
-    /// EAI_NODATA, which glibc returns and shows only to GNU programs.
+    /// The value of `EAI_NODATA`. glibc returns this code, but defines the constant only with `_GNU_SOURCE`.
     private static let noAddressOfTheName: CInt = -5
 }

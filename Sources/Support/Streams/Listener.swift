@@ -23,6 +23,8 @@ public final class Listener {
     /// The errors of `accept` that mean a lack of descriptors or memory. Other errors concern only one client, which has gone.
     private static let shortages: [Int32] = [EMFILE, ENFILE, ENOBUFS, ENOMEM]
 
+    /// Binds the address, and starts to accept connections.
+    ///
     /// - Parameters:
     ///   - address: the address to listen on. `::` accepts IPv4 too.
     ///   - onShortage: called when a client waits and there is no descriptor for it. The listener tries again after a pause.
@@ -42,7 +44,7 @@ public final class Listener {
 
     public func close() {
         loop.cancel(pause)
-        // A child process that is just starting shares the socket, and would keep the port open.
+        // Shut the socket down first. A child process that is just starting shares the socket, so `close` alone would leave the port open.
         shutdown(socket.descriptor, Int32(SHUT_RDWR))
         socket.close(on: loop)
     }
@@ -65,7 +67,8 @@ public final class Listener {
             var (accepted, code): (Int32, Int32) = (-1, 0)
             let remote = unsafe SocketAddress.written { (accepted, code) = (unsafe quorum_accept(socket.descriptor, $0), errno) }
             guard accepted >= 0 else {
-                // `accept` fails with EMFILE even if no client waits, and a client is known to wait only at the first attempt.
+                // Pause only if the first attempt fails, because only then is a client known to wait. `accept` also fails with EMFILE when
+                // no client waits.
                 if attempt == 0, Listener.shortages.contains(code) { rest() }
                 return
             }
@@ -73,7 +76,8 @@ public final class Listener {
         }
     }
 
-    /// Whether the descriptor that the next client would get is allowed. This is checked before `accept`, which cannot be undone.
+    /// Whether the next client would get a file descriptor below the reserved range. This is checked first, because `accept` cannot be
+    /// undone.
     private var hasRoom: Bool {
         let next: Int32 = fcntl(socket.descriptor, F_DUPFD_CLOEXEC, 0)
         guard next >= 0 else { return false }

@@ -1,5 +1,5 @@
-/// Bytes that wait to be sent. Small arrays are joined, to save system calls. Large ones share the sender's storage, so many streams
-/// can send one response for the memory of one.
+/// Bytes that wait to be sent. Small arrays are joined, to save system calls. Large arrays are not copied, so all streams that send the
+/// same response share its memory.
 struct SendQueue {
     private(set) var count: Int = 0
     private var parts: [ArraySlice<UInt8>] = []

@@ -39,7 +39,7 @@ public final class Socket {
         return unsafe ioctl(descriptor, UInt(TIOCOUTQ), &count) == 0 ? Int(count) : 0
     }
 
-    /// `SO_SNDBUF`. Without it, the kernel's buffer grows to megabytes.
+    /// Limits the kernel's send buffer (`SO_SNDBUF`), which otherwise grows to megabytes.
     public func setSendBuffer(bytes: Int) { set(SO_SNDBUF, of: SOL_SOCKET, to: Int32(clamping: bytes)) }
 
     /// Sets a socket option and ignores errors. The options in use fail only on a connection that has ended, which its stream reports.

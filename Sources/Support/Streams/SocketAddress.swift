@@ -2,7 +2,7 @@ public import Glibc
 
 /// An IP address with a port, or the path of a Unix socket.
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
-    /// From 0 to 65535; 0 for a Unix socket.
+    /// The port, from 0 to 65535. It is 0 for a Unix socket.
     public var port: Int
     private let host: Host
 
@@ -15,8 +15,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
 
     private static let longestPath: Int = 107
 
-    /// - Parameter ip: such as `127.0.0.1` or `::1`.
-    /// - Returns: nil for anything else, such as a name.
+    /// Parses an IP address such as `127.0.0.1` or `::1`. Returns nil for any other text, such as a host name, and for an invalid port.
     public init?(ip: String, port: Int) {
         var (v4, v6): (UInt32, [UInt8]) = (0, Array(repeating: 0, count: 16))
         guard (0...65_535).contains(port), !ip.utf8.contains(0) else { return nil }
@@ -30,14 +29,13 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
         self.port = port
     }
 
-    /// - Returns: nil for a path above 107 bytes.
+    /// Creates the address of a Unix socket. Returns nil if the path is longer than 107 bytes.
     public init?(socketPath: String) {
         guard socketPath.utf8.count <= Self.longestPath else { return nil }
         (host, port) = (.path(Array(socketPath.utf8)), 0)
     }
 
-    /// - Parameter raw: a whole `sockaddr` of any family.
-    /// - Returns: nil unless it is an IP address.
+    /// Reads a complete `sockaddr` of any family. Returns nil unless it holds an IP address.
     init?(raw: UnsafeRawPointer) {
         switch Int32(unsafe raw.load(as: sa_family_t.self)) {
         case AF_INET:
@@ -91,7 +89,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// Lends the address to a system call.
+    /// Passes the address to `call` as a `sockaddr` with its length. The pointer is valid only during the call.
     public func withRaw<Value>(_ call: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value {
         func lend<Raw>(_ raw: Raw, length: Int = MemoryLayout<Raw>.size) -> Value {
             unsafe withUnsafePointer(to: raw) {

@@ -1,8 +1,8 @@
 import CTLS
 
-/// Settings that are ready for handshakes. Sessions keep their context alive, so a reload only replaces this object.
+/// An OpenSSL context, made from `TLSSettings`. Sessions retain their context, so a reload only has to replace this object.
 ///
-/// It is `Sendable` because OpenSSL lets threads share a context that is no longer configured, and the ticket key has a lock.
+/// The class is `Sendable` because OpenSSL lets threads share a context once its configuration is complete, and the ticket key has a lock.
 @safe public final class TLSContext: @unchecked Sendable {
     let handle: OpaquePointer
     let applicationProtocols: [String]

@@ -20,13 +20,15 @@ import CTLS
     private var failure: TLSError?
     /// The input that followed the server's certificates, buffered until `judge` is called.
     private var unread: [UInt8] = []
-    /// Data that waits to be encrypted. OpenSSL cannot write while it has read a part of a handshake message, such as a ticket in two
-    /// records.
+    /// Data that waits to be encrypted. OpenSSL cannot write while an incoming handshake message is incomplete, such as a session ticket
+    /// that spans two records.
     private var unwritten: [UInt8] = []
 
     private static let recordBytes: Int = 16_384
     private static let maximumUnwritten: Int = 65_536
 
+    /// Creates a session with the context's role and settings.
+    ///
     /// - Parameters:
     ///   - serverName: what a client sends as SNI. It is not compared with the certificate.
     ///   - applicationProtocols: the ALPN protocols to use instead of the context's.
@@ -57,6 +59,8 @@ import CTLS
         if !unwritten.isEmpty { try encrypt([]) }
     }
 
+    /// Encrypts data, which `takeOutput` then returns.
+    ///
     /// - Throws: if TLS fails, if the session is not established yet, or after `shutDown`.
     public func encrypt(_ plain: ArraySlice<UInt8>) throws(TLSError) {
         if let failure { throw failure }
@@ -82,7 +86,7 @@ import CTLS
     /// Adds `close_notify` to the output of a working session. Reading goes on.
     public func shutDown() { if isEstablished, failure == nil, unwritten.isEmpty { unsafe quorum_session_shut_down(handle) } }
 
-    /// Gives the verdict on `serverChain`. A refusal fails the session at once; otherwise the next `decrypt` goes on.
+    /// Accepts or refuses `serverChain`. A refusal fails the session at once. Otherwise the next `decrypt` resumes the handshake.
     public func judge(isAccepted: Bool) {
         guard awaitsVerdict else { return }
         awaitsVerdict = false

@@ -7,7 +7,7 @@ public struct TLSSettings: Sendable {
     public var key: [UInt8] = []
     /// The only trusted CAs, as PEM. The system's CAs are never used.
     public var authorities: [UInt8]?
-    /// Whether a certificate of `authorities` counts without its root, as in Go.
+    /// Whether an intermediate CA in `authorities` is trusted even without its root, as in Go.
     public var trustsIntermediates: Bool = false
     /// How the peer's certificate is checked. By default a client verifies it, and a server asks for none. The caller must check the
     /// certificate's names.
@@ -47,13 +47,13 @@ public struct TLSSettings: Sendable {
     }
 }
 
-/// The raw value is the number on the wire.
+/// A version of TLS. The raw value is its number on the wire.
 public enum TLSVersion: UInt16, Sendable {
     case tls10 = 0x301
     case tls11, tls12, tls13
 }
 
-/// The raw value is OpenSSL's name.
+/// An elliptic curve for the key exchange. The raw value is its name in OpenSSL.
 public enum TLSCurve: String, Sendable {
     case p256 = "P-256"
     case p384 = "P-384"

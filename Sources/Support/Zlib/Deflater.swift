@@ -26,6 +26,8 @@ public struct DeflatedBlock: Equatable, Sendable {
     /// The level of all compression here: the fastest. A scrape's text shrinks tenfold with it.
     private static var level: Int32 { 1 }
 
+    /// Allocates zlib's compression state.
+    ///
     /// - Throws: `ZlibError.outOfMemory`.
     public init() throws(ZlibError) {
         unsafe stream = .allocate(capacity: 1)
@@ -85,7 +87,7 @@ public struct DeflatedBlock: Equatable, Sendable {
     }
 }
 
-/// Compresses one block with a state of its own; for several, keep a ``Deflater``.
+/// Compresses one block with a temporary ``Deflater``. To compress several blocks, reuse one deflater instead.
 ///
 /// - Parameter bytes: at most `Deflater.maximumBlockCount` bytes.
 /// - Throws: `ZlibError.tooLarge`, `ZlibError.outOfMemory`.

@@ -1,4 +1,4 @@
-/// One gzip member out of blocks that were compressed earlier, each on its own.
+/// Joins independently compressed blocks into one gzip member.
 ///
 /// The result is a single member because curl rejects concatenated members. The checksum is combined from the blocks' own, so nothing is
 /// read again.
@@ -39,7 +39,7 @@ public let maximumGzipCount = 1 << 30
 /// The header's fields are: magic, deflate, no flags, no time, "fastest" (4), Unix (3).
 private let gzipHeader: [UInt8] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 3]
 
-/// A block with fixed codes that holds only its end, marked as the stream's last: bits 1, 01, 0000000, then padding.
+/// The empty deflate block that ends the stream. Its bits are 1 (last block), 01 (fixed codes), 0000000 (end of block), and padding.
 private let lastEmptyBlock: [UInt8] = [0x03, 0x00]
 
 private func appendLittleEndian(_ value: UInt32, to bytes: inout [UInt8]) {

@@ -20,6 +20,8 @@ import CZlib
         case deflate
     }
 
+    /// Allocates zlib's decompression state.
+    ///
     /// - Throws: `ZlibError.outOfMemory`.
     public init(_ format: Format) throws(ZlibError) {
         self.format = format

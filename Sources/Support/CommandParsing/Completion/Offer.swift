@@ -1,4 +1,4 @@
-/// What a shell offers after the words of one command.
+/// The completions that a shell offers for one command: its subcommands, options and arguments.
 struct Offer {
     /// The program's name and the subcommands, with spaces between them.
     let path: String

@@ -6,8 +6,9 @@ enum Shell: String, CaseIterable {
 
     private static let flag: String = "--generate-completion-script"
 
-    /// - Parameter loginShell: the path of the shell for a request that names none.
-    /// - Returns: nil when the words do not ask for completions.
+    /// Returns the shell that `--generate-completion-script` names, or nil if the words lack that flag.
+    ///
+    /// - Parameter loginShell: the path of the shell to use if the flag has no value.
     static func requested(
         by words: ArraySlice<String>, loginShell: String? = unsafe getenv("SHELL").map { unsafe String(cString: $0) }
     ) throws(CommandExit) -> Shell? {

@@ -42,7 +42,8 @@ enum ZshScript {
 
     private static func action(_ kind: Offer.ValueKind) -> String {
         switch kind {
-        // With only a message for an argument, zsh would list an option instead of completing it.
+        // Give free text an empty list of completions. If an argument had no action at all, zsh would list an option instead of completing
+        // it.
         case .text: "()"
         case .file: "_files"
         case .directory: "_files -/"

@@ -3,8 +3,10 @@ public struct ArgumentHelp: ExpressibleByStringInterpolation, Sendable {
     let text: String
     let valueName: String?
 
-    /// - Parameter valueName: stands for the value, instead of the property's name. Shells complete a path for `file`, `files` and
-    ///   `path`, and a directory for `directory`.
+    /// Creates a help text with a custom placeholder for the value.
+    ///
+    /// - Parameter valueName: the placeholder to show instead of the property's name. Shells complete a path if it is `file`, `files` or
+    ///   `path`, and a directory if it is `directory`.
     public init(_ text: String, valueName: String?) {
         self.text = text
         self.valueName = valueName

@@ -10,6 +10,8 @@ public struct CommandConfiguration: Sendable {
     let defaultSubcommand: (any ParsableCommand.Type)?
     let synonyms: [String: [String]]
 
+    /// Describes a command.
+    ///
     /// - Parameters:
     ///   - commandName: by default the type's name, as in `drop-source` for `DropSource`.
     ///   - abstract: one sentence, for the list of commands.

@@ -5,8 +5,10 @@ enum Declaration {
     case passthrough(any AnySlot, [OptionSummary])
 }
 
-/// One of the property wrappers.
+/// A property wrapper that the parser reads: `@Argument`, `@Option`, `@Flag` or `@OptionGroup`.
 protocol Declaring {
+    /// Describes the wrapped property to the parser.
+    ///
     /// - Parameter property: the property's name, hyphenated.
     func declaration(property: String) -> Declaration
 }

@@ -4,9 +4,11 @@ public struct OptionSummary: Sendable {
     let valueName: String?
     let help: String
 
+    /// Describes an option for shell completion.
+    ///
     /// - Parameters:
-    ///   - flag: with its two dashes.
-    ///   - valueName: as in `ArgumentHelp`; nil when it takes no value.
+    ///   - flag: the option's name, with its two dashes.
+    ///   - valueName: the value's placeholder, as in `ArgumentHelp`; nil if the option takes no value.
     public init(flag: String, valueName: String? = nil, help: String) {
         self.flag = flag
         self.valueName = valueName

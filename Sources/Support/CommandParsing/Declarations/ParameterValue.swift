@@ -6,7 +6,7 @@ public protocol ParameterValue: Sendable {
     /// The value of a property that has no default and is not given; nil if such a property is required.
     static var absent: Self? { get }
 
-    /// - Returns: nil when the word is invalid.
+    /// Parses one word of the command line, or returns nil if the word is invalid. A list appends the new element to `previous`.
     static func reading(_ word: String, after previous: Self?) -> Self?
 
     /// How the help shows this value as a default. An empty text hides the default.

@@ -12,7 +12,7 @@ extension ParsableArguments {
     public func validate() throws {}
 }
 
-/// A program, or one of its commands. One that has subcommands has no properties, and never runs itself.
+/// A program, or one of its commands. A command with subcommands has no properties, and never runs itself.
 ///
 ///     struct Greet: ParsableCommand {
 ///         @Argument(help: "Whom to greet.") var name: String
@@ -25,7 +25,7 @@ public protocol ParsableCommand: ParsableArguments {
     func run() throws
 }
 
-/// A command that only `execute` can run.
+/// A command whose `run` is asynchronous. Run it through `execute`.
 public protocol AsyncParsableCommand: ParsableCommand {
     func run() async throws
 }
@@ -45,6 +45,6 @@ extension ParsableCommand {
 }
 
 extension StringProtocol {
-    /// `base-port` for `basePort` or `BasePort`.
+    /// The name in kebab case, such as `base-port` for `basePort` or `BasePort`.
     var hyphenated: String { enumerated().map { ($0 > 0 && $1.isUppercase ? "-" : "") + $1.lowercased() }.joined() }
 }

@@ -5,7 +5,7 @@ final class Slot<Value: ParameterValue>: AnySlot {
     private let fallback: Value?
     private let given: Mutex<Value?> = Mutex(nil)
 
-    /// - Parameter fallback: nil when a value must be given.
+    /// Creates a slot with the default value `fallback`. If `fallback` is nil, the user must give a value.
     init(fallback: Value?) { self.fallback = fallback }
 
     var value: Value {
@@ -26,13 +26,13 @@ final class Slot<Value: ParameterValue>: AnySlot {
     }
 }
 
-/// A `Slot` as the parser and the help see it.
+/// A type-erased `Slot`, for the parser and the help.
 protocol AnySlot: Sendable {
     var isList: Bool { get }
     var isRequired: Bool { get }
     var isGiven: Bool { get }
     var defaultText: String { get }
 
-    /// - Returns: whether the word is valid.
+    /// Parses a word into the slot's value, and returns whether the word is valid.
     func take(_ word: String) -> Bool
 }
