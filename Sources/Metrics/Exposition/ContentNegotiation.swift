@@ -1,12 +1,15 @@
 /// Content negotiation chooses the response's format from the request's headers. It never fails, so no header gets a client refused.
 extension TextFormat {
-    /// The format for a request with this `Accept` header.
+    /// Chooses the format for a request with this `Accept` header.
     ///
-    /// Each format's weight is that of the most specific range that names it: with its version, without a version, `type/*`, `*/*`
-    /// (RFC 9110, §12.5.1). The greater weight wins; on a tie the more specific range; then text 0.0.4. A range that names another
-    /// version of a format does not name ours: a client that asks only for OpenMetrics 0.0.1 gets text 0.0.4. Parameters other than
-    /// `version` and `q`, such as `escaping` and `charset`, are ignored: all of our names are plain. Where nothing fits, text 0.0.4.
-    /// - Parameter accept: the header, several joined by commas; `nil` when there is none.
+    /// Each format gets the weight of the most specific media range that matches it (RFC 9110, §12.5.1). From most to least specific, these
+    /// are the type with its version, the type alone, `type/*` and `*/*`. The greater weight wins, and then the more specific range. If
+    /// there is still a tie, or nothing matches, the result is text 0.0.4.
+    ///
+    /// A range with another version does not match, so a client that asks only for OpenMetrics 0.0.1 gets text 0.0.4. Parameters other than
+    /// `version` and `q`, such as `escaping` and `charset`, are ignored, because no metric or label name here needs escaping.
+    ///
+    /// - Parameter accept: the header's value, with repeated headers joined by commas; `nil` when there is none.
     public init(accept: String?) {
         let ranges = HeaderElement.parse(accept ?? "*/*")
         let text = Preference(for: .text, in: ranges)

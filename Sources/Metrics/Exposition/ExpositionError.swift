@@ -20,8 +20,8 @@ public enum ExpositionError: Error, Equatable, Sendable {
     case repeatedFamily(String)
     /// The same labels, in any order, twice in one family.
     case repeatedSeries(String)
-    /// Bounds that do not ascend, or too many or none of them.
+    /// A histogram's bounds are not ascending, are too many, or are empty.
     case invalidBounds([UInt64])
-    /// A block of one format joined to a scrape of another.
+    /// A block was joined to a scrape that has another format.
     case mixedFormats(expected: TextFormat, found: TextFormat)
 }

@@ -38,7 +38,7 @@ public struct HistogramBounds: Sendable, Equatable {
         }
     }
 
-    /// OpenMetrics wants bounds to look like floating-point numbers: `1.0`, where text 0.0.4 says `1`.
+    /// Formats a bound for the label `le`. `wholeWithPoint` is for OpenMetrics, which writes `1.0` where text 0.0.4 writes `1`.
     private static func text(of seconds: Double, wholeWithPoint: Bool) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.append(.double(seconds))

@@ -9,7 +9,6 @@ public struct Labels: Sendable {
     /// The text of the remaining labels, escaped; empty when there are none.
     private(set) var others: [UInt8] = []
 
-    /// No labels.
     public static let none = Labels(first: [])
 
     private init(first: [UInt8], others: [UInt8] = []) {
@@ -28,7 +27,6 @@ public struct Labels: Sendable {
         for pair in pairs { first.append(pair.name, pair.value) }
     }
 
-    /// Whether there are no labels.
     public var isEmpty: Bool { first.isEmpty }
 
     /// These labels and one more at the end.

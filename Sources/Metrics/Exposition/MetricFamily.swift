@@ -22,12 +22,12 @@ public struct MetricFamily: Sendable, Equatable {
 
 /// What a metric's number means.
 public enum MetricType: String, Sendable, Equatable, CaseIterable {
-    /// Only grows, and starts again at zero with the process or with what it counts.
+    /// A value that only grows. It is reset to zero when the process or the counted thing restarts.
     case counter
     /// A current value that goes up and down.
     case gauge
-    /// A constant 1 whose labels say something. Written as a gauge in both formats, so that its name and type do not depend on which
-    /// format a scrape happened to ask for (OpenMetrics' info type would drop `_info` from the family's name).
+    /// A constant 1 that carries its information in labels. Both formats write it as a gauge, so that its name and type are the same in
+    /// each. OpenMetrics' own info type would drop `_info` from the family's name.
     case info
     /// A distribution in buckets.
     case histogram
@@ -58,7 +58,7 @@ public enum MetricPoints: Sendable, Equatable {
         }
     }
 
-    /// Puts further series of the same type behind these. Series of another type are left out.
+    /// Appends the series of `more`. Does nothing if they have another metric type.
     public mutating func append(_ more: MetricPoints) {
         switch (self, more) {
         case (.counter(let first), .counter(let second)): self = .counter(first + second)
@@ -82,7 +82,6 @@ public enum MetricPoints: Sendable, Equatable {
 public struct Sample: Sendable, Equatable {
     /// The labels; unique within the family.
     public var labels: Labels
-    /// The value now.
     public var value: MetricValue
 
     /// Creates the sample of a series without labels.

@@ -7,9 +7,9 @@ public enum MetricValue: Sendable, Equatable {
     case unsigned(UInt64)
     /// A whole number that may be negative.
     case signed(Int64)
-    /// `digits` / 10 to the power of `places`; `places` from 0 to 18 (more counts as 18).
+    /// A fixed-point number: `digits` divided by 10 to the power of `places`. More than 18 places count as 18.
     case decimal(Int64, places: UInt8)
-    /// Any number, infinities and NaN included. What is not known is left out rather than given as NaN.
+    /// A floating-point number, including infinities and NaN. For an unknown value, omit the sample instead of using NaN.
     case double(Double)
 }
 
@@ -29,7 +29,6 @@ extension MetricValue {
     /// Seconds, from a number of nanoseconds. The value is clamped to about 292 years, the most that is kept exactly.
     public static func seconds(nanoseconds: UInt64) -> MetricValue { .decimal(Int64(clamping: nanoseconds), places: 9) }
 
-    /// Whether the value is below zero.
     var isNegative: Bool {
         switch self {
         case .unsigned: false
@@ -49,7 +48,6 @@ extension MetricValue {
         }
     }
 
-    /// Whether the value is NaN.
     var isNotANumber: Bool {
         switch self {
         case .unsigned, .signed, .decimal: false

@@ -1,5 +1,5 @@
-/// The rules of both formats, and Prometheus's naming rules, for checking a catalogue in tests: linear in the number of series and not
-/// meant for every scrape.
+/// Checks families against the rules of both formats and Prometheus's naming rules. The checks read every series, so they are meant for
+/// tests, not for each scrape.
 extension MetricFamily {
     /// Checks names, suffixes, unit, help, labels, values and that no series is there twice.
     /// - Throws: the first `ExpositionError` found, in the order of its cases.

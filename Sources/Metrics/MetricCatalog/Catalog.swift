@@ -68,7 +68,8 @@ public enum Catalog {
             let labels = (definition.labels.map { "`\($0)`" } + definition.targetLabels.map { "(`\($0)`)" }).joined(separator: " ")
             let scope =
                 switch definition.scope {
-                // The failure tolerance needs no leadership check, but only a leader knows it.
+                // `quorum_raft_failure_tolerance` has the scope `.everyNode` because it needs no leadership check, but only a leader
+                // exports it.
                 case .everyNode: definition.help.hasSuffix("leader only") ? "leader" : "every node"
                 case .provenLeader: "leader"
                 }

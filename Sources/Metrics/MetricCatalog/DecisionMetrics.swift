@@ -3,7 +3,7 @@ import Exposition
 public import Findings
 import RaftCore
 
-/// What the leader's decisions depend on besides the view.
+/// The inputs of the leader's decisions about alerts, apart from the view.
 public struct DecisionFacts: Equatable, Sendable {
     public var holds: PageHolds = PageHolds()
     /// Whether the cluster's own alerts reach an Alertmanager.
@@ -62,7 +62,7 @@ extension ScrapedView {
         return due.alerts(in: view) + facts.decisions.dueFindings.compactMap(DueAlert.init)
     }
 
-    /// The cluster time in whole seconds, because some stores round values with many digits.
+    /// The cluster time in whole seconds, because some time series databases round values with many digits.
     fileprivate var clusterSeconds: UInt64? { facts.view.clusterTime.map { $0.milliseconds / 1_000 } }
 }
 
@@ -73,7 +73,8 @@ extension DueAlert {
         "alertname", "severity", "member", "quorum_posted", "quorum_summary", "quorum_display_name", "quorum_url",
     ]
 
-    /// A target's label that has the name of one of ours gets the prefix `exported_`, as in the cluster's own alerts.
+    /// The labels of this alert's `quorum_alert_due` series. A target's label whose name is already taken gets the prefix `exported_`, as
+    /// in the alerts that the cluster posts itself.
     fileprivate func labels(_ facts: ViewFacts) -> Labels {
         let decisions: DecisionFacts = facts.decisions
         let isPosted: Bool = decisions.delivers && posting.applies(in: facts.view, sendsWarnings: decisions.sendsWarnings)

@@ -9,11 +9,13 @@ struct LostTargets {
 
     let samples: [Sample]
 
+    /// Builds the samples from the probers' latest reports.
+    ///
     /// - Complexity: O(targets + exceptions × log targets)
     init(_ reports: [TargetReport], _ members: [NamedMember], _ targets: [TargetFacts]) {
         var probers: [Labels] = []
         var observers: [NodeID] = []
-        // For each target, a bit mask of the probers that have lost it. A prober's bit is its position in `observers`.
+        // For each target, a bit mask of the probers for which it fails. A prober's bit is its position in `observers`.
         var lost: [UInt64] = []
         for report in reports where report.isReady && !observers.contains(report.observer) && probers.count < UInt64.bitWidth {
             guard let prober = members.first(where: { $0.id == report.observer }) else { continue }

@@ -3,7 +3,7 @@ import Exposition
 import RaftCore
 
 extension Catalog {
-    /// What the members report of their machines and their consensus.
+    /// The metrics that each member reports about its machine and its Raft state.
     static let reports: [Metric<ScrapedView>] = [
         .gauge(
             "quorum_member_cpu_usage_ratio", help: "Non-idle share of CPU time across all CPUs in about the last minute, from 0 to 1",
@@ -87,8 +87,8 @@ extension NamedMember {
         report?.resources.filesystems.prefix(NamedMember.maximumFilesystems).unique(by: \.mountpoint) ?? []
     }
 
-    /// The leader's latest measurement of this member. Nil for the leader, and for a member that is down, because an old value would pass
-    /// for the present.
+    /// The leader's latest measurement of this member. Nil for the leader itself. Also nil for a member that is down, because its stale
+    /// value would look current.
     fileprivate func current<Value>(_ values: (ViewFacts.LeaderTracking) -> NodeMap<Value>) -> Value? {
         id == tracking.leader || row.isUp == false ? nil : values(tracking)[id]
     }

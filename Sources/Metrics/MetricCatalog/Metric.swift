@@ -7,7 +7,7 @@ import Exposition
 /// The unit follows from the name, and the scope from the facts that the metric reads.
 struct Metric<Facts: MetricFacts>: Sendable {
     let definition: MetricDefinition
-    /// The series of single targets. They are not part of `family(_:)`, because a renderer caches them.
+    /// The metric's per-target series. `family(_:)` leaves them out, because the renderer caches them separately.
     let targets: TargetSeries?
     private let points: @Sendable (Facts) -> MetricPoints
 
@@ -41,7 +41,7 @@ struct Metric<Facts: MetricFacts>: Sendable {
     /// Builds the metric's family from the facts. A family without series does not appear in a scrape.
     func family(_ facts: Facts) -> MetricFamily { family(points: points(facts)) }
 
-    /// The family of the samples that `targets` gave.
+    /// Builds the metric's family from the per-target samples that `targets` has produced.
     func family(ofTargets samples: [Sample]) -> MetricFamily {
         switch definition.type {
         case .counter: family(points: .counter(samples))

@@ -13,7 +13,7 @@ public struct NodeFacts: Sendable {
     public var member: String
     /// Whether the node has caught up with the cluster and is not stopping.
     public var isReady: Bool
-    /// Where others open this node's pages.
+    /// The external URL of this node's web pages.
     public var webURL: String?
     public var clusterName: String
     public var status: RaftStatus
@@ -24,7 +24,7 @@ public struct NodeFacts: Sendable {
     ///
     /// This is deliberately not cluster time, which stays behind after an outage of all nodes and would make the view look stale forever.
     public var roundTime: WallTime?
-    /// Whether the same scrape carries the view.
+    /// Whether this scrape also includes the view's metrics.
     public var servesView: Bool
     /// When this node's replica last stopped because it differed from the cluster; nil when it never did.
     public var divergedTime: WallTime?
@@ -149,7 +149,7 @@ extension NodeFacts {
         }
     }
 
-    /// A count of one label value. Counts of the same value are added up.
+    /// A count for one label value. If several counts have the same label value, the scrape has their sum.
     public struct LabelledCount: Equatable, Sendable {
         public var label: String
         public var count: UInt64
@@ -206,7 +206,7 @@ extension NodeFacts {
         }
     }
 
-    /// The latest reading of the configuration.
+    /// The result of the latest configuration reload.
     public struct ConfigReload: Equatable, Sendable {
         public var successful: Bool
         /// When the configuration was last loaded successfully.

@@ -3,7 +3,7 @@ import Exposition
 import RaftCore
 
 extension Catalog {
-    /// The cluster as every node knows it, with or without a leader.
+    /// The metrics about the cluster that every node exports, with or without a leader.
     static let cluster: [Metric<NodeFacts>] = [
         .info(
             "quorum_node_info", help: "A constant 1 labelled by this node's own name: joins instance and member",
@@ -154,7 +154,7 @@ extension Series<NodeFacts> {
         .by("peer") { node in node.sortedMembers.map { ([$0.name], node.links[$0.id].flatMap(read)) } }
     }
 
-    /// One series for each label value, in the order of their first appearance.
+    /// Makes one series for each label value, with the sum of its counts. The series are in the order in which the values first appear.
     static func sums(by label: String, _ read: @escaping @Sendable (NodeFacts) -> [NodeFacts.LabelledCount]) -> Series {
         Series(labels: [label]) { node in
             let counts = read(node)

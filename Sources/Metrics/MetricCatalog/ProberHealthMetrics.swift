@@ -1,6 +1,6 @@
 import Exposition
 
-/// What may keep a node from probing as it should.
+/// The state of a node's prober, including problems such as a refused module file, failing DNS lookups or overload.
 public struct ProberHealthFacts: Equatable, Sendable {
     public var isModuleFileRefused: Bool?
     public var modulesDiffer: Bool?

@@ -11,6 +11,8 @@ package struct Replication: Sendable {
     package let lagEntries: UInt64?
     package let lag: Duration
 
+    /// Takes a member's lag from Raft, or estimates it from the view if the member has acknowledged no entry to this leader.
+    ///
     /// - Parameter progress: what the leader knows of the member.
     package init(of id: NodeID, _ progress: RaftStatus.PeerProgress, in view: ClusterHealthView) {
         guard progress.matchIndex == .zero else {
@@ -19,7 +21,8 @@ package struct Replication: Sendable {
             lag = progress.lag
             return
         }
-        // Rounds record the floor (how much a member has stored) only for voters, so a learner's floor dates from its demotion.
+        // The view's floor says how much of the log a member has stored. Ignore a learner's floor: only voters' floors are updated, so it
+        // dates from the learner's demotion.
         let floor: UInt64 = view.rows[id]?.role == .voter ? view.floors[id]?.index.rawValue ?? 0 : 0
         matchIndex = floor == 0 ? nil : floor
         lagEntries = matchIndex.map { progress.lagEntries - min($0, progress.lagEntries) }

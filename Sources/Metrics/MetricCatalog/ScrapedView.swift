@@ -41,7 +41,7 @@ final class NamedMember: Sendable {
 
     var name: String { row.name }
 
-    /// The member's latest health sample. Nil while the member is down, because its last report would pass for the present.
+    /// The member's latest health sample. Nil while the member is down, because its stale values would look current.
     var report: HealthSample? { row.isUp == false ? nil : row.sample }
 }
 
@@ -53,14 +53,14 @@ extension Series<ScrapedView> {
         Series(labels: ["member"]) { $0.members.compactMap { member in read(member).map { Sample(member.labels, $0.metricValue) } } }
     }
 
-    /// `read` returns the value of `label` and the sample's value for each series of a member.
+    /// Makes several series for each member, which differ in `label`. `read` returns each series' label value and sample value.
     static func perMember(by label: String, _ read: @escaping @Sendable (NamedMember) -> [(String, some SampleValue)]) -> Series {
         Series(labels: ["member", label]) { view in
             view.members.flatMap { member in read(member).map { Sample(member.labels.adding(label, $0), $1.metricValue) } }
         }
     }
 
-    /// A series with the value 1. `read` returns the value of `label`.
+    /// Makes a series with the value 1 for each member. `read` returns the value of `label`, or nil to omit the member.
     static func constantPerMember(_ label: String, _ read: @escaping @Sendable (NamedMember) -> String?) -> Series {
         perMember(by: label) { read($0).map { [($0, true)] } ?? [] }
     }

@@ -38,7 +38,8 @@ extension WallTime: SampleValue { var metricValue: MetricValue { .seconds(millis
 extension Duration: SampleValue { var metricValue: MetricValue { .seconds(nanoseconds: wholeNanoseconds) } }
 
 extension Sequence {
-    /// The first element with each name, because one repeated series would fail the scrape. Quadratic, so only for short lists.
+    /// Keeps only the first element with each name, because a duplicate series would fail the scrape. Takes quadratic time, so use it only
+    /// for short lists.
     func unique(by name: (Element) -> String) -> [Element] {
         reduce(into: []) { kept, next in if !kept.contains(where: { name($0) == name(next) }) { kept.append(next) } }
     }

@@ -29,7 +29,7 @@ extension Catalog {
         .counter(
             "quorum_member_transitions_total",
             help: "Times the member or target entered the state; replicated, so it survives leader changes",
-            // Nothing ever enters `unknown`.
+            // Omit `to="unknown"`, because no transition leads to that state.
             .perMember(by: "to") { zip(MemberState.allCases, $0.row.transitionsTo).filter { $0.0 != .unknown }.map { ($0.label, $1) } },
             targets: .samples { [up = Labels(("to", "up")), down = Labels(("to", "down"))] facts, labels, samples in
                 samples.append(Sample(labels.adding(up), .unsigned(UInt64(facts.timesUp))))

@@ -10,7 +10,7 @@ public struct TargetFacts: Equatable, Sendable {
     /// Why the target is down. Set exactly while `isUp` is false.
     let problem: TargetProblem?
     let state: MemberState
-    /// When the state began, where the view says so.
+    /// When the target entered its state; nil if the view does not record that time.
     let since: WallTime?
     /// The start of the incident in which the target went down; nil unless the target is down.
     let incident: WallTime?
@@ -63,6 +63,8 @@ public struct TargetsState: Equatable, Sendable {
         let end: WallTime?
     }
 
+    /// Extracts the state from the leader's view.
+    ///
     /// - Complexity: O(targets), with a small constant.
     public init(_ facts: ViewFacts) {
         let view = facts.view

@@ -3,10 +3,10 @@ import Exposition
 
 /// The series that a metric has for each target. They are appended in place, because there can be tens of thousands.
 struct TargetSeries: Sendable {
-    /// Takes a target, its `member` and `role` labels, and the metric's samples so far.
+    /// Appends one target's samples. The arguments are the target, its `member` and `role` labels, and the metric's samples so far.
     typealias Append = @Sendable (TargetFacts, Labels, inout [Sample]) -> Void
 
-    /// The labels that the metric's series for members lack.
+    /// The names of the labels that the targets' series have in addition to those of the members' series.
     let labels: [String]
     let append: Append
 

@@ -17,7 +17,8 @@ public struct ViewFacts: Sendable {
     /// The certificates of targets that are probed by HTTPS.
     public var targetCertificates: [TargetCertificate] = []
     public var decisions: DecisionFacts = DecisionFacts()
-    /// Whether a probe of a target has ended on this node. A target that only waits for its first probe does not lack data.
+    /// Whether this node has finished at least one probe of the target. A target that still waits for its first probe is not reported as
+    /// having no data.
     public var isProbed: @Sendable (TargetID) -> Bool = { _ in true }
 
     /// The default of `linkMatrixMaximumMembers`.
@@ -44,7 +45,7 @@ public struct ViewFacts: Sendable {
         public var heartbeats: NodeMap<UInt64>
         public var heartbeatFailures: NodeMap<UInt64>
         public var heartbeatRoundTrip: NodeMap<Duration>
-        /// Each other node's replication.
+        /// The replication progress of each other member.
         public var progress: NodeMap<RaftStatus.PeerProgress>
 
         public init(

@@ -8,6 +8,8 @@ package final class LatencyNames: Sendable {
 
     package init() {}
 
+    /// Returns each target's name as a rendered label, from the cache if the targets are unchanged.
+    ///
     /// - Complexity: O(1) for the same array as before, because arrays that share their storage are equal at once.
     package func of(_ targets: [Target]) -> [TargetLatency.Name] {
         latest.withLock { latest in

@@ -18,6 +18,8 @@ struct RenderedTargets {
 
     private let partCount: Int
 
+    /// Creates an empty cache.
+    ///
     /// - Parameter partCount: the number of targets in a part. Smaller parts make the scrape larger, because each block is compressed on
     ///   its own.
     init(partCount: Int = 256) { self.partCount = partCount }

@@ -12,7 +12,7 @@ struct RenderedView {
     /// The compressed form of `pieces`; nil until a client asks for gzip.
     private(set) var deflated: [DeflatedBlock]?
 
-    /// All that the families depend on.
+    /// The cache key of a rendered view: everything that its families depend on.
     struct State: Equatable {
         let format: TextFormat
         let term: Term
@@ -66,7 +66,8 @@ struct RenderedView {
         self.pieces = pieces
     }
 
-    /// The plain text. The targets' part of it is not kept, because it is large and few clients ask for it.
+    /// Returns the uncompressed text. The targets' series are decompressed for each call, because their text is large and few clients ask
+    /// for it.
     func text() throws(ZlibError) -> [UInt8] {
         var text: [UInt8] = []
         text.reserveCapacity(pieces.reduce(0) { $1.targets.reduce($0 + $1.text.count) { $0 + $1.uncompressedCount } })
