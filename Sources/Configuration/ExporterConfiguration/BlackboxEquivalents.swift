@@ -1,4 +1,4 @@
-/// What replaces the flags and keys of blackbox_exporter that are errors here.
+/// Advice for users who give a flag or key of blackbox_exporter that this program does not accept.
 enum BlackboxEquivalents {
     static let flags: [String: String] = [
         "--config.check": "run 'quorum-exporter check-config --probe.config-file FILE'",

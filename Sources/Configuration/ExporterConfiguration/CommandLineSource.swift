@@ -6,7 +6,7 @@ struct CommandLineSource {
     private(set) var mistakes: [String] = []
     private let options: [OptionDescription]
 
-    /// - Parameter arguments: without the program's name and the command.
+    /// Parses the arguments that follow the program's name and the command.
     init(_ arguments: [String], options: [OptionDescription]) {
         self.options = options
         var rest = arguments[...]
@@ -46,7 +46,7 @@ struct CommandLineSource {
         }
     }
 
-    /// The value of a flag that has none attached: the next argument, or true.
+    /// Returns the value of a flag that is written without `=value`: `true` for a boolean option, and otherwise the next argument.
     private func implied(_ option: OptionDescription, _ rest: inout ArraySlice<String>) -> String? {
         if option.shape == .boolean { return "true" }
         guard let next = rest.first, !next.hasPrefix("--") else { return nil }
@@ -81,7 +81,7 @@ enum ListText {
 
 /// Reads settings from the environment. Unknown variables are left to `MisspeltVariables`.
 enum EnvironmentSource {
-    /// - Returns: the settings by key; an empty variable counts as not set.
+    /// Returns the options that the environment sets, by their keys. An empty variable counts as unset.
     static func settings(_ environment: [String: String], options: [OptionDescription]) -> [String: [Located<String>]] {
         var settings: [String: [Located<String>]] = [:]
         for option in options {

@@ -3,7 +3,7 @@ import Glibc
 
 /// The file system as the configuration needs it, so that tests can pass one of their own.
 public struct ConfigurationFiles: Sendable {
-    /// The content of a file of at most `maximumBytes`, or why there is none.
+    /// Reads a file of at most `maximumBytes`, or throws the reason why it cannot.
     public let read: @Sendable (_ path: String) throws(FileProblem) -> [UInt8]
     /// Returns why a directory can be neither written nor created, or nil if it is usable.
     public let folderProblem: @Sendable (_ path: String) -> String?
@@ -78,7 +78,7 @@ private enum SystemFiles {
         throw FileProblem("is larger than \(ConfigurationFiles.maximumBytes) bytes")
     }
 
-    /// Waits for the writer of a pipe, but not for ever.
+    /// Waits up to 5 s for a pipe to become readable, and returns whether it has.
     private static func hasInput(_ descriptor: CInt) -> Bool {
         var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
         return unsafe poll(&request, 1, 5_000) > 0
@@ -128,7 +128,8 @@ private enum SystemFiles {
         return unsafe access(folder, W_OK | X_OK) == 0 ? nil : "cannot be written: \(folder): \(fileReason(errno))"
     }
 
-    /// Whether the file system itself is read-only, and not only its mount, as in a sandbox. Source: mountinfo and fdinfo in proc(5).
+    /// Whether the path's file system is itself read-only. A read-only mount of a writable file system, as in a sandbox, does not count.
+    /// Source: mountinfo and fdinfo in proc(5).
     static func isOnReadOnlyDisk(_ path: String) -> Bool {
         let descriptor: CInt = unsafe open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard descriptor >= 0 else { return errno != EACCES && parent(of: path) != path && isOnReadOnlyDisk(parent(of: path)) }

@@ -4,7 +4,7 @@ public struct OptionDescription: Equatable, Sendable {
     public let key: String
     /// What stands for the value in the help; empty for a boolean.
     public let placeholder: String
-    /// The default as written, or in words where it is derived; never empty.
+    /// The default for the help: its value, or a description of how it is derived. Never empty.
     public let defaultText: String
     /// The option's description in the help.
     public let help: String
@@ -40,10 +40,12 @@ public struct OptionDescription: Equatable, Sendable {
 /// One option: what the user sees of it, and how its text becomes a value.
 struct ConfigurationOption<Value: Sendable>: Sendable {
     let description: OptionDescription
-    /// The default as text for `parse`; nil where there is none or it is derived.
+    /// The default as text for `parse`; nil if the option has no fixed default.
     let defaultValue: String?
     let parse: @Sendable (String) throws(ValueProblem) -> Value
 
+    /// Defines an option.
+    ///
     /// - Parameters:
     ///   - defaultValue: the default as text; nil where there is none or it is derived.
     ///   - derived: the description of the default for the help, used if `defaultValue` is nil.

@@ -7,9 +7,7 @@ public struct HostAndPort: Hashable, Sendable, CustomStringConvertible {
     /// The port, from 0 to 65535. Only a listen address may have 0, which lets the system choose.
     public let port: Int
 
-    /// - Parameters:
-    ///   - host: as `HostAndPort.host`, already checked.
-    ///   - port: from 0 to 65535, already checked.
+    /// Creates an address without validation. The caller must have checked the host and the port.
     init(host: String, port: Int) {
         self.host = host
         self.port = port
@@ -42,7 +40,7 @@ extension HostAndPort {
         try parse(text, allowed: "host:port, the port from 1 to 65535, an IPv6 address in brackets", mayBeAnywhere: false)
     }
 
-    /// Why members could not dial an address, and what is allowed; nil when they can.
+    /// Returns an error message if the text is not an address that members can dial, or nil if it is valid.
     public static func problem(dialling text: String) -> String? {
         do {
             _ = try dialled(text)

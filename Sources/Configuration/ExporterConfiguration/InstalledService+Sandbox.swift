@@ -2,7 +2,8 @@ import Glibc
 
 // What the service may read and write. Source: `ProtectSystem=` and `ProtectHome=` in systemd.exec(5).
 extension InstalledService {
-    /// The commands and the installer of `init` expect the store in the unit's state directory, and systemd waits for a mount there.
+    /// Advice for a user who has changed the storage path. The store should stay in the unit's state directory, because the commands and
+    /// `init`'s installer expect it there, and systemd waits for a disk that is mounted there.
     public static let otherDiskAdvice: String =
         "To use another disk, keep the storage path /var/lib/quorum-exporter, and mount the disk there (docs/installing.md#another-disk)"
 
@@ -16,9 +17,10 @@ extension InstalledService {
     /// The access to `homes` that `ProtectHome=` allows. `ProtectSystem=` does not affect these directories.
     private enum HomeAccess { case open, readOnly, emptied, inaccessible }
 
-    /// The file system with the limits of the unit's sandbox.
+    /// Wraps `files` so that it reports the paths that the unit's sandbox hides or makes read-only.
     ///
-    /// - Parameter isInside: whether this process runs in the sandbox. The unit then only explains a problem that `files` has.
+    /// - Parameter isInside: whether this process already runs in the sandbox. If so, `files` decides whether a path is usable, and the
+    ///   unit's settings only improve the error message.
     public func sandboxing(_ files: ConfigurationFiles, isInside: Bool) -> ConfigurationFiles {
         @Sendable func read(_ path: String) throws(FileProblem) -> [UInt8] {
             guard hides(path) else { return try files.read(path) }
@@ -34,7 +36,7 @@ extension InstalledService {
             fileProblem: { problem($0, found: files.fileProblem($0, $1), advice: "Put the file into the storage path") })
     }
 
-    /// Checks the files that a node reads by itself later, such as its target lists.
+    /// Throws if the sandbox hides a file that the node will read later, such as a target list.
     public func checkInputs(of configuration: NodeConfiguration) throws(ConfigurationMistakes) {
         let lines: [String] = MissingFiles.inputs.flatMap { option in
             (configuration.given[option.key] ?? []).filter { hides(MissingFiles.parts(of: $0).path) }

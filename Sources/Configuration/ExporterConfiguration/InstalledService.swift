@@ -30,7 +30,7 @@ public struct InstalledService: Sendable {
             guard !matching(Self.packagedFile).isEmpty else { return nil }
             add(unit: Self.packagedUnit)
         }
-        // The drop-ins in `service.d` apply to all services. LXC turns their sandboxes off with one.
+        // Also read the drop-ins in `service.d`, which apply to all services. LXC uses such a drop-in to turn sandboxing off.
         let dropIns: [(name: Substring, path: String)] = ["\(Self.name).service.d", "service.d"]
             .flatMap { folder in Self.directories.flatMap { matching("\($0)/\(folder)/*.conf") } }
             .map { ($0.split(separator: "/").last ?? "", $0) }

@@ -79,6 +79,8 @@ extension NodeConfiguration.Cluster {
     /// The maximum number of addresses in `--cluster.join`.
     static let maximumJoinAddresses = 16
 
+    /// Reports errors in `--cluster.join`, and an address of this node that those members could not dial.
+    ///
     /// - Parameters:
     ///   - others: `join` without this node's own address.
     ///   - isListed: whether this node may bootstrap the cluster itself.

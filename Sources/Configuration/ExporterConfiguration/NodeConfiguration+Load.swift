@@ -28,16 +28,17 @@ extension NodeConfiguration {
         return try NodeConfiguration(&reader, files: files, hostName: hostName)
     }
 
-    /// Reads a node's configuration on another machine: without looking at the node's certificates, store and host name.
+    /// Loads a node's configuration on a machine other than the node, so the node's certificates, store and host name are not checked.
     ///
-    /// - Returns: nil if the store is here, or may be, because then this machine is the node.
+    /// - Returns: nil unless the store is known to be absent, because a machine with the store is the node itself.
     public static func loadElsewhere(arguments: [String], environment: [String: String]) throws(ConfigurationMistakes) -> NodeConfiguration?
     {
         var all: SettingsReader = gather(arguments, environment, .system)
         if let storage = all.value(of: OptionTable.storagePath), !isAbsent(storage.value + "/quorum.sqlite") { return nil }
         var portable: SettingsReader = all.without(["web.config.file", "web.public-logo", "storage.", "admin.", "debug."])
         let files: ConfigurationFiles = ConfigurationFiles(read: { _ in Array("unread".utf8) }, folderProblem: { _ in nil })
-        // One file can serve all nodes, each of which finds its host name among the initial members.
+        // Assume the first initial member's name as the host name, because nodes that share one file take their member names from their
+        // host names.
         let hostName: String = all.values(of: OptionTable.clusterInitialMembers)?.first?.value.name ?? "node"
         return try NodeConfiguration(&portable, files: files, hostName: hostName)
     }

@@ -1,5 +1,5 @@
 extension NodeConfiguration {
-    /// What `init` says about the files that it has generated.
+    /// The `setup.*` options, with which `init` describes the files that it has generated.
     public struct Setup: Equatable, Sendable {
         /// The release of `init` that wrote the files. Nil if the user wrote them.
         public let version: String?

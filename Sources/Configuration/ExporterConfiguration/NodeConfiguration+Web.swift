@@ -1,5 +1,7 @@
 extension NodeConfiguration.Web {
-    /// - Parameter cluster: nil when its options have errors.
+    /// Reads and validates the `web.*` options.
+    ///
+    /// - Parameter cluster: the cluster's settings, or nil if they have errors.
     static func read(
         _ reader: inout SettingsReader, files: ConfigurationFiles, cluster: NodeConfiguration.Cluster?, hostName: String
     ) -> NodeConfiguration.Web? {

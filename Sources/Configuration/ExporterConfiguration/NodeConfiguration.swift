@@ -26,7 +26,7 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let log: Log
     /// The file in which `--debug.record` records the replica's inputs; nil if recording is off.
     public let recordingPath: String?
-    /// Warnings, such as those about empty values that leave a protection off, misspelt variables, and `missingFiles`.
+    /// The warnings about the configuration. They include misspelt variables, `missingFiles`, and security options with empty values.
     public let remarks: [Remark]
     /// Hints about relative paths in the configuration file that name no existing file. They are shown with the errors about those files.
     public let missingFiles: [String]
@@ -52,8 +52,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let externalURL: String
         /// Whether `externalURL` was derived.
         public let isExternalURLDerived: Bool
-        /// Whether the host of the member's stored address should replace the host in `externalURL`, which only fell back to the host name.
-        /// Always false with TLS, because the certificate may lack the stored host.
+        /// Whether the host in `externalURL` is only a fallback to the machine's host name, and should be replaced by the host of this
+        /// member's stored cluster address. Always false with TLS, because the certificate may not be valid for that host.
         public let prefersStoredHost: Bool
         /// The path of the metrics. It begins with `/` and differs from the paths of all other pages.
         public let telemetryPath: String
@@ -137,7 +137,7 @@ public struct NodeConfiguration: Equatable, Sendable {
         public var limits: ResourceLimits = ResourceLimits()
     }
 
-    /// The settings for probing targets, which need nothing installed.
+    /// The settings for probing targets.
     public struct Watch: Equatable, Sendable {
         /// Paths and patterns of the files that list the targets, all different. Empty when this node has no list.
         public let files: [String]

@@ -1,5 +1,5 @@
 extension OptionTable {
-    /// All options for a terminal of `width` columns: one paragraph each, with a heading over those that begin with the same word.
+    /// Renders the help of all options, wrapped to `width` columns. The options are grouped under headings by the first part of their key.
     public static func helpText(width: Int = 100) -> String {
         var section = ""
         return all.map { option in

@@ -4,14 +4,16 @@ import Remarks
 struct SettingsReader {
     private(set) var mistakes: [Remark]
     var warnings: [Remark] = []
-    /// See `MissingFiles`.
+    /// Warnings about relative paths that name no existing file, from `MissingFiles`.
     var missingFiles: [Remark] = []
-    /// See `MisspeltVariables`.
+    /// Warnings about environment variables that look like misspelt options, from `MisspeltVariables`.
     var misspeltVariables: [Remark] = []
     /// Whether `init` has written the configuration file.
     var isFileGenerated: Bool = false
     private let settings: [String: [Located<String>]]
 
+    /// Creates a reader for the merged settings.
+    ///
     /// - Parameters:
     ///   - settings: each option's values by its key. All values of one option come from the same source.
     ///   - mistakes: the errors found while gathering the settings.
@@ -46,7 +48,7 @@ struct SettingsReader {
         return values.count == texts.count && !values.isEmpty ? values : nil
     }
 
-    /// The value given, or one derived from elsewhere that must pass the same parser.
+    /// Parses the option's given value, or `derived` if the option is not given.
     mutating func value<Value: Sendable>(of option: ConfigurationOption<Value>, orElse derived: String) -> Located<Value>? {
         if isGiven(option) { return value(of: option) }
         return parse(Located(value: derived, place: .defaultValue(flag: option.description.flag)), option)
@@ -81,9 +83,10 @@ extension SettingsReader {
     private static let maximumServers: Int = 8
     private static let maximumURLBytes: Int = 256
 
-    /// The URLs of an option, each once.
+    /// Returns the server URLs of a repeatable option, without duplicates.
     ///
-    /// - Parameter endpoints: paths of the server's API that other programs want in their URL, and that the node adds itself.
+    /// - Parameter endpoints: API paths to remove from the end of a URL, with a warning. Other programs need such a path in the URL, but
+    ///   the node appends it itself.
     mutating func servers(of option: ConfigurationOption<String>, without endpoints: [String]) -> [String] {
         var servers: [String] = []
         for given in values(of: option) ?? [] {

@@ -44,7 +44,7 @@ enum ValueParsers {
         }
     }
 
-    /// A level by its name, or by one that other programs use for it.
+    /// Parses a log level. Also accepts the names that other programs use, such as `warning`.
     static func logLevel(_ text: String) throws(ValueProblem) -> NodeConfiguration.Log.Level {
         switch text.lowercased() {
         case "trace": .debug

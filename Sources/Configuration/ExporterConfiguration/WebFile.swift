@@ -1,8 +1,8 @@
 public import Remarks
 
-/// TLS, passwords and headers of the web port: the file of `--web.config.file`, in the format that Prometheus's exporters share.
+/// The content of `--web.config.file`: TLS, passwords and headers of the web port, in the format that Prometheus's exporters share.
 ///
-/// Holds the certificates as well as their names, so that two values differ when anything has changed on the disk.
+/// The value includes the content of the certificate files, so comparing two values also detects a changed certificate.
 public struct WebFile: Equatable, Sendable {
     /// The file's path, as the user wrote it.
     public let path: String

@@ -7,7 +7,7 @@ public struct WebURL: Equatable, Sendable {
     /// The path, percent-encoded as it was written. It is either empty, or begins with `/` and has no trailing slash.
     public let path: String
 
-    /// Nil for anything but `http://host:port` and `https://host:port`, each with an optional path.
+    /// Parses an `http://` or `https://` URL with a host, an optional port and an optional path. Returns nil for any other text.
     public init?(_ text: String) {
         do {
             let url = try ValueParsers.url(text)

@@ -17,6 +17,8 @@ struct YAMLSource {
     private static let maximumMistakes = 50
     private static let maximumListElements = 4_096
 
+    /// Parses the file, and collects its settings and errors.
+    ///
     /// - Parameters:
     ///   - path: the file's path as the user wrote it, for error messages.
     ///   - bytes: the file's content.
@@ -36,8 +38,8 @@ struct YAMLSource {
         }
     }
 
-    /// Returns a warning if one of the keys of a disabled security feature is present but empty, because a template may have lacked a
-    /// variable.
+    /// Returns a warning if one of `keys` is written with an empty value. Callers use this for security features that are off, because the
+    /// value may come from a template whose variable was not set.
     func warning(ifEmpty keys: [String], so consequence: String) -> [Remark] {
         keys.compactMap { emptyKeys[$0] }.prefix(1).map { $0.remark("is empty, so \(consequence)", as: .advice) }
     }

@@ -1,7 +1,7 @@
 import ProbeOptions
 import StatusDocuments
 
-/// One entry of Alertmanager's `time_intervals`: the instants at which the local clock and calendar fit all of its fields.
+/// One entry of Alertmanager's `time_intervals`. It contains each instant whose local time and date match all of the entry's fields.
 ///
 /// An hour that daylight saving skips is therefore not in the interval, and a repeated hour is in it twice.
 struct CalendarInterval: Sendable {
@@ -78,7 +78,9 @@ struct CalendarInterval: Sendable {
             && fits(date.day, days, end: CivilDate.days(ofMonth: date.month, year: date.year) + 1)
     }
 
-    /// - Parameter morning: how to write the part after midnight.
+    /// Parses `start_time` and `end_time` into a range of seconds since midnight.
+    ///
+    /// - Parameter morning: for the error about a range that crosses midnight, advice on how to write the part after midnight.
     private static func time(_ section: OptionSection, morning: String) throws(OptionError) -> Range<Int64> {
         func seconds(_ key: String) throws(OptionError) -> Int64 {
             guard let text = try section.string(key) else { throw section.error(key, "is missing") }

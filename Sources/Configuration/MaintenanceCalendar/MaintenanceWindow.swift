@@ -1,6 +1,6 @@
 public import ClusterHealth
 
-/// Recurring maintenance of the targets with some labels.
+/// A recurring maintenance window for the targets that have the given labels.
 public struct MaintenanceWindow: Sendable {
     public let reason: String
     /// The labels that select the targets, sorted by name. A window without labels covers all targets.

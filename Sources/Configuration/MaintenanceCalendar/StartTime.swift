@@ -45,7 +45,7 @@ public enum StartTime {
         let today: Int64 = local - local % 86_400 + written
         let last: Int64 = today > local ? today - 86_400 : today
         let shown: Int64 = hasDate ? written : start == nil ? last : last + 86_400
-        // A time that the clocks skip is read by the offset of the day before.
+        // If daylight saving skips this local time, convert it with the UTC offset of the day before.
         return zone.instants(showing: shown).first { $0 > start ?? .min } ?? shown - zone.offset(at: shown - 86_400).seconds
     }
 
@@ -70,14 +70,14 @@ public enum StartTime {
         return Int64(exactly: total.rounded())
     }
 
-    /// Source: systemd.time(7), whose month has 30.44 days.
+    /// The time units that `secondsAgo` accepts. Source: systemd.time(7), whose month has 30.44 days.
     private static let units: [(words: [String], seconds: Double)] = [
         (["s", "sec", "secs", "second", "seconds"], 1), (["m", "min", "mins", "minute", "minutes"], 60),
         (["h", "hr", "hrs", "hour", "hours"], 3_600), (["d", "day", "days"], 86_400), (["w", "week", "weeks"], 604_800),
         (["month", "months"], 2_629_800), (["y", "year", "years"], 31_557_600),
     ]
 
-    /// The time as if it were in UTC, and the offset if the text has one.
+    /// A parsed time. `written` is the time in seconds, read as if it were UTC. `east` is the UTC offset in seconds, if the text has one.
     private typealias Parts = (written: Int64, east: Int64?, hasDate: Bool)
 
     private static func parts(of text: String) throws(Refusal) -> Parts {

@@ -28,7 +28,7 @@ public struct ZoneRules: Sendable {
         return isName ? "\(environment["TZDIR"] ?? "/usr/share/zoneinfo")/\(name)" : nil
     }
 
-    /// The zone of `TZ`, or else the machine's; nil when `TZ` names none.
+    /// Returns the time zone that `TZ` names, or the machine's zone if `TZ` is unset. Returns nil if `TZ` names an unknown zone.
     public static func local(environment: [String: String]) -> ZoneRules? {
         guard let text = environment["TZ"] else { return ZoneRules(path: "/etc/localtime") ?? .utc }
         let name: String = String(text.trimmingPrefix(":"))
@@ -54,7 +54,7 @@ public struct ZoneRules: Sendable {
             let end: Int = start + 44 + counts[0] + counts[1] + counts[3] * (width + 1) + counts[4] * 6 + counts[5]
             return counts.allSatisfy { $0 >= 0 } && counts[2] == 0 && end <= bytes.count ? (counts[3], counts[4], counts[5], end) : nil
         }
-        // The first block repeats the second with times of 32 bits.
+        // Skip the file's first data block, which has 32-bit times. The second block has the same data with 64-bit times.
         guard let first = block(at: 0, width: 4), let second = block(at: first.end, width: 8), second.types > 0 else { return nil }
         let times: Int = first.end + 44
         let (kinds, types): (Int, Int) = (times + 8 * second.times, times + 9 * second.times)
