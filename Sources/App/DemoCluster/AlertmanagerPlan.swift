@@ -15,6 +15,8 @@ struct AlertmanagerPlan: Equatable {
         ]
     }
 
+    /// Finds Alertmanager on the `PATH`, and writes its configuration.
+    ///
     /// - Parameters:
     ///   - home: the directory with the bundled `prometheus.yml`, if there is one.
     ///   - folder: the directory for Alertmanager's data and configuration.

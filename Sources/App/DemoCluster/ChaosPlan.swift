@@ -23,7 +23,7 @@ struct ChaosPlan {
     /// How long a fault lasts. This is longer than `--health.down-after`, so that a frozen member is declared down.
     static let harmSeconds = 6.0...10.0
 
-    /// The next act, if it is time for one.
+    /// Returns the next fault to inject or undo, or nil if none is due.
     /// - Parameters:
     ///   - seconds: the current time on the monotonic clock.
     ///   - isWell: whether all three members run and agree.

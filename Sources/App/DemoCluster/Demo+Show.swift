@@ -24,7 +24,7 @@ extension Demo {
     private var elapsed: Double { SystemCalls.monotonicSeconds() - began }
 
     private var isOver: Bool {
-        // Give the member that `--chaos` stopped last time to exit, so that the output shows its exit.
+        // If `--chaos` has just stopped a member, run on until that member has exited, so that the output shows its exit.
         let isExiting = table.processes.contains { if case .stopping = $0.state { true } else { false } }
         let grace = isExiting ? settings.stopSeconds : 0
         return StopSignals.count > 0 || isOutputGone || settings.durationSeconds.map { elapsed >= Double($0) + grace } ?? false
@@ -67,7 +67,7 @@ extension Demo {
         pending.append(timed("chaos: \(try perform(act))"))
     }
 
-    /// - Returns: the act in words.
+    /// Injects or undoes a fault, and returns a description for the output.
     mutating func perform(_ act: ChaosPlan.Act) throws(DemoError) -> String {
         switch act {
         case .kill(let index):
@@ -109,7 +109,8 @@ extension Demo {
             for _ in bytes[..<count].filter({ $0 == 0x0A }) { block.noteEnteredLine() }
         }
         press(bytes[..<count])
-        // A line-buffered terminal sends Enter after the other keys. So with targets, only a leading Enter restores everything.
+        // Enter restores everything. But a line-buffered terminal also sends Enter after a key that breaks a target. So if the demo has
+        // targets, Enter counts only as the first byte of the input.
         guard servers == nil || bytes[0] == 0x0A else { return }
         for name in plan.members.map(\.name) + [Demo.serversProcess] where table[name].map({ $0.pid == nil }) ?? false {
             try table.restart(name)

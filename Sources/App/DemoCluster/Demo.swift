@@ -50,7 +50,7 @@ struct Demo {
     static let restlessSeconds = 0.1
     static let calmSeconds = 1.0
 
-    /// Runs to the end and cleans up, whatever happens.
+    /// Runs the demo. Its processes and its temporary directory are cleaned up even after an error.
     /// - Throws: `DemoError`.
     static func run(_ settings: Settings) throws(DemoError) {
         let plan = DemoPlan(basePort: settings.basePort)
@@ -109,7 +109,7 @@ struct Demo {
         let home = PrometheusPlan.home(among: PrometheusPlan.searchedFolders(executable: settings.executable))
         let alertmanagerPort: UInt16? =
             servers == nil || settings.prometheusPort == nil ? nil : try startAlertmanager(in: folder, home: home)
-        // Without racks, the demo shows the plain exporter, whose alerts fire in Prometheus.
+        // Only the demo with racks (`--watch`) lets the nodes post to Alertmanager. Otherwise Prometheus's rules send the alerts.
         let postingPort: UInt16? = settings.hasRacks ? alertmanagerPort : nil
         let alerting: [String] =
             postingPort.map { ["--alert.alertmanager=http://127.0.0.1:\($0)", "--alert.label=job=quorum,cluster=demo"] } ?? []

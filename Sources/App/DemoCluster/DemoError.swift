@@ -31,7 +31,7 @@ enum ProcessEnd: Equatable, Sendable, CustomStringConvertible {
     /// The exit status is unknown, because something else has reaped the process.
     case unknown
 
-    /// - Parameter waitStatus: the status from `waitpid`. It is decoded by hand, because Swift does not import the C macros.
+    /// Decodes a status from `waitpid`. Swift does not import the C macros for that, such as `WEXITSTATUS`.
     init(waitStatus: Int32) {
         let signal = waitStatus & 0x7F
         self = signal == 0 ? .exited((waitStatus >> 8) & 0xFF) : .signalled(signal)

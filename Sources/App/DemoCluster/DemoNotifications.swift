@@ -11,7 +11,7 @@ final class DemoNotifications {
     private static let timeoutSeconds = 0.5
     private static let maximumBytes = 1 << 20
 
-    /// The part of a chat's message that is shown.
+    /// The fields of a Slack message that the demo shows.
     private struct Message: Decodable {
         let attachments: [Attachment]
 
@@ -21,6 +21,8 @@ final class DemoNotifications {
         }
     }
 
+    /// Listens on a free loopback port.
+    ///
     /// - Throws: `DemoError.cannotStart` when the system has no port left.
     init() throws(DemoError) {
         guard let listener = LoopbackSocket.bound(), listen(listener, 16) == 0 else {
@@ -61,7 +63,7 @@ final class DemoNotifications {
         return []
     }
 
-    /// - Returns: nil while the request is incomplete.
+    /// Returns the body of an HTTP request, or nil while the request is incomplete.
     static func body(of request: [UInt8]) -> ArraySlice<UInt8>? {
         guard let end = request.firstRange(of: Array("\r\n\r\n".utf8)) else { return nil }
         let head = String(decoding: request[..<end.lowerBound], as: UTF8.self).lowercased()

@@ -24,7 +24,8 @@ struct DemoPlan: Equatable, Sendable {
     /// The base ports for which all six ports exist and need no privileges.
     static let basePorts = 1_024...(65_535 - 2 * step - 1)
 
-    /// - Parameter basePort: the first member's web port, in `basePorts`; its cluster port is one more, the next member's ten more.
+    /// Plans three members. `basePort` is the first member's web port, and must be in `basePorts`. Each further member's web port is ten
+    /// higher, and each cluster port is one above its member's web port.
     init(basePort: Int = DemoPlan.standardBasePort) {
         precondition(DemoPlan.basePorts.contains(basePort), "base port \(basePort) is not in \(DemoPlan.basePorts)")
         members = ["a", "b", "c"].enumerated().map { index, name in

@@ -9,10 +9,11 @@ struct DemoRequests {
     private static let maximumCount = 256
     /// How long a connection may stay without a request after its response was due.
     private static let timeoutSeconds = 5.0
-    /// The unreliable target fails one of this many requests. So the three probers take turns, and none sees two failures in a row.
+    /// The unreliable target fails one in this many requests. The failures thus rotate among the three probers, and no prober sees two in a
+    /// row.
     private static let failureSpacing: Int = 5
 
-    /// For `poll`: the milliseconds until `respond` has work, or -1.
+    /// The timeout for `poll`: the milliseconds until the next response is due, or -1 if no connection waits.
     var pollTimeout: CInt { waiting.map(\.due).min().map { CInt(max(5, 1_000 * ($0 - SystemCalls.monotonicSeconds()))) } ?? -1 }
 
     /// Takes ownership of a connection, and schedules its response. The delay varies, so that the probers' latencies differ.

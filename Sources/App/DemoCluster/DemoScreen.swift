@@ -11,6 +11,8 @@ struct DemoScreen {
     /// Whether the demo receives notifications about the targets.
     var hasNotifications = false
 
+    /// Renders the picture for a terminal.
+    ///
     /// - Parameter nowMilliseconds: the wall time since 1970, used to show how long each state has lasted.
     func lines(_ picture: DemoPicture, nowMilliseconds: Int64) -> [String] {
         let table = TextColumns.lines(picture.nodes.map { cells($0, picture, nowMilliseconds).map(\.printable) })

@@ -26,7 +26,7 @@ public struct DemoServersCommand: ParsableCommand {
     }
 }
 
-/// A socket for each server. All have the same port, each on an address of its own.
+/// The listening sockets of the demo's targets. All use the same port, each on its own loopback address.
 private struct DemoListeners {
     private(set) var port: UInt16 = 0
     private var sockets: [(name: String, descriptor: CInt, isListening: Bool)] = []
@@ -34,6 +34,8 @@ private struct DemoListeners {
     private var requests = DemoRequests()
     private var input: [UInt8] = []
 
+    /// Opens a listening socket for each target.
+    ///
     /// - Throws: `CommandFailure` when the system has no port or no sockets for the targets.
     init(_ servers: [DemoServers.Server]) throws(CommandFailure) {
         self.servers = servers
@@ -41,7 +43,8 @@ private struct DemoListeners {
         for _ in 0..<10 {
             guard let free = LoopbackSocket.bound(to: servers[0].address) else { break }
             port = LoopbackSocket.port(of: free)
-            // A socket keeps its port after it has stopped listening only if it asked for that port. So each server asks for it.
+            // Close this socket, and bind each target to the port explicitly. A socket whose port the system has chosen would lose that
+            // port when it stops listening.
             close(free)
             sockets = []
             for server in servers {
@@ -78,7 +81,7 @@ private struct DemoListeners {
         }
     }
 
-    /// - Returns: false at the end of the input.
+    /// Reads standard input, and applies each complete line as the list of broken targets. Returns false at the end of the input.
     private mutating func readInput() -> Bool {
         var bytes = [UInt8](repeating: 0, count: 4_096)
         let count = unsafe bytes.withUnsafeMutableBytes { unsafe read(0, $0.baseAddress, $0.count) }
@@ -91,7 +94,8 @@ private struct DemoListeners {
         return true
     }
 
-    /// A broken server refuses connections. Its socket keeps the port, so that it can listen again.
+    /// Makes the broken targets refuse connections, and lets all others listen. A broken target's socket stays bound, so it can listen
+    /// again.
     private mutating func apply(broken: Set<String>) {
         for index in sockets.indices {
             let listens = !broken.contains(sockets[index].name)

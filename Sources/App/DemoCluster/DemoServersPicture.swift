@@ -11,7 +11,7 @@ struct DemoServersPicture: Equatable {
     /// The number of targets that are unknown because their probers are missing.
     private var withoutProbers: Int = 0
 
-    /// A server that is down.
+    /// A target that is down.
     struct Down: Equatable {
         let name: String
         let rack: String
@@ -19,6 +19,8 @@ struct DemoServersPicture: Equatable {
         let reason: String
     }
 
+    /// Extracts the targets' states from a scrape.
+    ///
     /// - Parameter metrics: the response to `/metrics`.
     /// - Returns: nil if the response has no target counts, which only the leader exports.
     init?(metrics: [UInt8]) {

@@ -1,9 +1,9 @@
 import OperatorCommands
 import StatusDocuments
 
-/// Shows what `events` says about a rack or a target, once it is up again.
+/// Shows the output of `quorum-exporter events` for a rack or a target that has recovered.
 struct DemoTimelines {
-    /// By rack: the targets that have been down, and a time before their first failed probe.
+    /// The outages whose timeline is still to be shown, by rack. Each has the affected targets, and a time before their first failed probe.
     private var outages: [String: (names: Set<String>, since: Timestamp)] = [:]
 
     private static let leadMilliseconds: Int64 = 10_000

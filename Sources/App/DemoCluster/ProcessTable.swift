@@ -2,7 +2,7 @@ import CSpawn
 import Glibc
 import OperatorCommands
 
-/// The processes the demo started, by name. It alone starts, signals and waits for them.
+/// The demo's child processes, by name. Only this type starts, signals and reaps them.
 struct ProcessTable {
     /// The processes, in the order in which they were added.
     private(set) var processes: [Managed] = []
@@ -37,6 +37,8 @@ struct ProcessTable {
         case ended(ProcessEnd)
     }
 
+    /// Creates an empty table.
+    ///
     /// - Parameter environment: `NAME=value` of each variable the processes get.
     /// - Throws: `DemoError.cannotStart` when the system has no descriptors left.
     init(environment: [String]) throws(DemoError) {
@@ -65,7 +67,7 @@ struct ProcessTable {
         processes[index].state = .running(try spawn(name, process.executable, process.arguments, process.logPath))
     }
 
-    /// Writes a line to the standard input of a process that takes orders.
+    /// Writes a line to the standard input of a process that was started with `takesOrders`.
     func order(_ line: String, to name: String) { orders[name]?.write(line + "\n") }
 
     /// Sends SIGKILL to the process.
@@ -163,7 +165,7 @@ private final class Lifeline {
         _ = fcntl(writeEnd, F_SETFL, O_NONBLOCK)
     }
 
-    /// Drops whatever does not fit into the pipe, so that a frozen reader cannot block the demo.
+    /// Writes to the pipe, and drops whatever does not fit, so that a frozen reader cannot block the demo.
     func write(_ text: String) { _ = SystemCalls.write(text, to: writeEnd) }
 
     deinit {

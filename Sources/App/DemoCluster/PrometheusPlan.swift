@@ -22,6 +22,8 @@ struct PrometheusPlan: Equatable {
         ]
     }
 
+    /// Finds Prometheus on the `PATH`, and chooses or writes its configuration.
+    ///
     /// - Parameters:
     ///   - plan: the members whose web ports are scraped.
     ///   - folder: the directory for Prometheus's data and, where needed, for a configuration with these ports.

@@ -6,6 +6,8 @@ import OperatorCommands
 struct TemporaryFolder {
     let path: String
 
+    /// Creates the directory, with a random name.
+    ///
     /// - Parameter parent: where to create the directory, usually `TMPDIR` or `/tmp`.
     /// - Throws: `DemoError.cannotMakeFolder`.
     init(in parent: String) throws(DemoError) {

@@ -4,12 +4,12 @@ import Glibc
 struct TerminalKeys {
     private let former: termios
 
-    /// - Returns: nil when standard input is not a terminal, or belongs to another program at the moment.
+    /// Switches the terminal to single keys. Returns nil if standard input is not a terminal, or if this process is in the background.
     init?() {
         var settings = termios()
         guard TerminalKeys.isOurs, unsafe tcgetattr(0, &settings) == 0 else { return nil }
         former = settings
-        // Ctrl-C still sends its signal.
+        // Leave `ISIG` set, so that Ctrl-C still sends its signal.
         settings.c_lflag &= ~tcflag_t(ICANON | ECHO)
         guard unsafe tcsetattr(0, TCSANOW, &settings) == 0 else { return nil }
     }

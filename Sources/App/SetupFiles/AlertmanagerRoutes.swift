@@ -19,16 +19,19 @@ struct AlertmanagerRoutes: Sendable {
     /// Each receiver's name, and the YAML lines below that name.
     private let receivers: [(name: String, lines: [String])]
     private let inhibitRules: [String]
-    /// The receivers of the user's own Alertmanager, by the names of the generated ones that they replace.
+    /// Maps a generated receiver's name to the receiver in the user's own Alertmanager that replaces it.
     private let existing: [String: String]
 
     /// The template's file name for an existing Alertmanager, which may already have an `alertmanager.tmpl`.
     static let mergedTemplateName: String = "quorum.tmpl"
-    /// The flags for an Alertmanager with peers. A peer waits `peer-timeout` for each earlier peer, and then sends the alerts as they were
-    /// before the wait. The last of seven must finish within the routes' `group_interval`, or it fires again what the first has resolved.
+    /// The flags for an Alertmanager with peers.
     ///
-    /// After a power cut, gossip over TLS goes into dead connections for minutes. An exchange of the whole state opens a new connection, so
-    /// `pushpull-interval` has to be shorter than that wait.
+    /// Before a peer notifies, it waits `peer-timeout` for each peer ahead of it. It then sends the alerts as they were before the wait.
+    /// Even the last of seven peers must finish within the routes' `group_interval`. Otherwise it would report an alert as firing after the
+    /// first peer has reported it as resolved.
+    ///
+    /// After a power cut, gossip over TLS is sent into dead connections for minutes. A push/pull of the whole state still works, because it
+    /// opens a new connection. So `pushpull-interval` has to be shorter than `peer-timeout`.
     static let peerFlags: [String] = ["--cluster.peer-timeout=5s", "--cluster.pushpull-interval=2s"]
     /// Alertmanager saves its log of sent notifications only at this interval, and at a clean shutdown. If an alert is missing from that
     /// log, Alertmanager sends no resolved notification for it.
@@ -37,13 +40,15 @@ struct AlertmanagerRoutes: Sendable {
     private static let targetWarnings: String =
         #"alertname=~"QuorumServer(\#(WarningRow.all.map { $0.alert.trimmingPrefix("QuorumServer") }.joined(separator: "|")))""#
     private static let waiting: String = #"alertname="\#(WarningRow.waiting.alert)""#
-    /// The comment in the bundled routes that follows the route for targets with a lower severity.
+    /// A comment in the bundled routes. It marks the end of the route for targets with a lower severity, where owners' routes are inserted.
     private static let ownersHeading: String = "# Add a route for each owner"
-    /// The comment in the bundled routes that follows the route for lower-severity targets that wait for a parent.
+    /// A comment in the bundled routes. It marks the end of the route for lower-severity targets that wait for a parent.
     private static let waitingHeading: String = "# Other targets that have waited"
     private static let maximumDestinations: Int = 16
     private static let ownersExample: String = #"# - {matchers: [team="db"], receiver: db-pager}"#
 
+    /// Fills in the bundled routes with the receivers, the owners and the heartbeat.
+    ///
     /// - Parameter warnings: the receivers of warnings, by default the same as `pages`.
     init(
         pages: [Receiver], warnings: [Receiver]? = nil, owners: [OwnerRoute] = [], heartbeat: ReceiverURL? = nil,
@@ -53,7 +58,7 @@ struct AlertmanagerRoutes: Sendable {
         route = try Self.block(under: "route:", in: example)
         inhibitRules = try Self.block(under: "inhibit_rules:", in: example)
         guard route.contains(where: { $0.hasSuffix(Self.ownersExample) }) else { throw SetupError("the bundled routes lack the owners") }
-        // `QuorumServerWaiting` stands in for a page, so it goes to the pager if nobody gets warnings.
+        // `QuorumServerWaiting` is a warning that is sent in place of a page. So route it to the pager if warnings have no receiver.
         if warnings?.isEmpty == true, let waiting = route.firstIndex(where: { $0.contains(Self.waiting) }) {
             route[waiting + 1].replace("receiver: tickets", with: "receiver: pager")
         }
@@ -104,7 +109,7 @@ struct AlertmanagerRoutes: Sendable {
         notes = formats + Set(people.compactMap(\.warning)).sorted() + owners.flatMap(\.notes) + ineffective.map { "Warning: " + $0 }
     }
 
-    /// Lets the routes of targets wait longer for the rest of an incident.
+    /// Increases `group_wait` in the routes for targets, so that targets that go down later in an incident join the same notification.
     mutating func lengthenTargetWait(bySeconds seconds: Int) {
         route = route.map { $0.replacing("group_wait: 7s", with: "group_wait: \(7 + seconds)s") }
     }
@@ -154,8 +159,8 @@ struct AlertmanagerRoutes: Sendable {
     }
 
     private func routeLines(prefix: String) -> [String] {
-        // The first matching owner wins for warnings too. So an earlier owner without `warnings` also needs a route, which keeps its
-        // targets' warnings from a later owner.
+        // Give a route for warnings to every owner up to the last one that has `warnings`. The first matching owner must win, so an earlier
+        // owner without a route would lose its targets' warnings to a later owner.
         let warned: ArraySlice<OwnerRoute> = owners.prefix(owners.lastIndex { $0.warnings != nil }.map { $0 + 1 } ?? 0)
         let named: (String) -> String = { existing[$0] ?? prefix + $0 }
         let lines: [String] = route.flatMap { line -> [String] in

@@ -15,7 +15,8 @@ public struct AmtoolCheck {
         var whole: YAMLValue = try YAMLValue.read(file.bytes, path: path)
         // Leave out the templates, because their files are not at those paths on this machine.
         whole["templates"] = nil
-        // Replace the routes to merge, because they can name receivers that only the user's own configuration has.
+        // For an existing Alertmanager, check a dummy route, because the real routes may name receivers that only the user's configuration
+        // has.
         if !plan.runsAlertmanager { whole["route"] = .map([YAMLValue.Entry(key: "receiver", value: .text("quorum-nobody"))]) }
         values = Self.texts(in: whole)
         (configuration, self.plan) = (Array(whole.lines.joined(separator: "\n").utf8), plan)

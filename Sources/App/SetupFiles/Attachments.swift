@@ -1,9 +1,9 @@
 import DocumentFiles
 
-/// The files beside setup.yml that one machine's settings name, and the files that those name in turn.
+/// Collects the user's files to copy to one machine: the files that its settings name, and any files that those files name.
 ///
-/// A file with a relative path must lie beside setup.yml. A file with a path inside `destination` is copied if it lies there too. Otherwise
-/// the machine must have its own copy.
+/// A relative path must name a file beside setup.yml. For an absolute path inside `destination`, a file of that name beside setup.yml is
+/// copied if it exists. In all other cases, the machine must have its own copy.
 struct Attachments {
     private let directory: SetupDirectory
     /// The directory on the machine that gets the files, such as `/etc/quorum-exporter`.
@@ -26,6 +26,8 @@ struct Attachments {
         forbidden = Machine.reservedNames + machines.map(\.name)
     }
 
+    /// Adds a file that a setting names to `files`, or records that it is absent or skipped.
+    ///
     /// - Parameters:
     ///   - place: where the path is written, for errors.
     ///   - isCredential: whether the key that names the file says that it is a secret.
@@ -83,7 +85,7 @@ struct Attachments {
 
     func file(at path: String) -> SetupFile? { files.first { destination + "/" + $0.path == path } }
 
-    /// The values of the keys with which Prometheus's formats name files.
+    /// Collects the file paths in a Prometheus-style YAML document: the values of `files` and of all `*_file` keys, except for `keys`.
     static func paths(in value: YAMLValue, besides keys: [String] = []) -> [YAMLValue] {
         guard value.isMap else { return value.isList ? value.items.flatMap { paths(in: $0, besides: keys) } : [] }
         return value.entries.filter { !keys.contains($0.key) }.flatMap {

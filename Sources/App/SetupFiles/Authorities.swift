@@ -28,12 +28,14 @@ struct Authorities {
 
     /// How long a new CA is valid. The certificates that it signs last as long as the CA.
     static let days: Int = 3_650
-    /// An update renews a certificate with fewer days left than this. That is well before the nodes warn, so it prevents the warning.
+    /// An update renews a certificate that has fewer days left than this. Renewal thus begins well before the nodes warn of the expiry.
     static let renewalDays: Int64 = 90
     /// The host name in every gossip certificate. Peers share one name, because they dial each other by IP address.
     static let gossipName: String = "alertmanager-gossip"
     private static let daySeconds: Int64 = 86_400
 
+    /// Loads the CAs that the plan needs, and creates those that the set-up has never had.
+    ///
     /// - Parameter now: seconds since 1970.
     init(for plan: SetupPlan, in directory: SetupDirectory, now: Int64) throws {
         (self.directory, self.now) = (directory, now)
@@ -82,7 +84,10 @@ struct Authorities {
         }
     }
 
-    /// - Parameter file: the name of the nodes' copy of the CA certificate. A new CA would lock out the machines that have such a copy.
+    /// Loads a CA from the directory, or creates it if the set-up has never had it.
+    ///
+    /// - Parameter file: the name of the nodes' copy of the CA certificate. If such a copy exists, a missing CA is an error, because a new
+    ///   CA would lock out those machines.
     private mutating func load(_ kind: Kind, name: String, trustedAs file: String? = nil) throws {
         let known: [String]? = recorded?.byDirectory[kind.directory]
         if let stored = try stored(kind.path) {
@@ -92,8 +97,8 @@ struct Authorities {
             } catch {
                 throw SetupError("\(directory.shown(kind.path)).pem: \(error)")
             }
-            // The file must contain the recorded signer. Each step of a rotation keeps the previous signer's certificate, whereas an
-            // outdated copy from before the rotation lacks it.
+            // Detect an outdated copy of the CA file: it lacks the signing certificate that `ca.fingerprints` records. A file in the middle
+            // of a rotation passes, because each step keeps the previous signing certificate.
             guard let signer = known?.first, !fingerprints.byDirectory[kind.directory, default: []].contains(signer) else { return }
             let file: String = directory.shown(AuthorityFingerprints.fileName)
             throw SetupError(
@@ -135,7 +140,7 @@ struct Authorities {
     private func isGood(_ certificate: String, names: [String], by authority: CertificateAuthority) -> Bool {
         guard case .success(let chain) = Result(catching: { try CertificateDescription.all(in: certificate) }), let own = chain.first
         else { return false }
-        // The first CA of the file signs.
+        // During a rotation, the file has two CAs. Verify against the first, which is the one that signs.
         let end: String = "-----END CERTIFICATE-----"
         let signer: String = (authority.issued.certificate.split(separator: end).first ?? "") + end + "\n"
         let isNearItsEnd: Bool = own.notAfterSeconds - now < Authorities.renewalDays * Authorities.daySeconds

@@ -1,6 +1,7 @@
 import Certificates
 
-/// The committed file that says which CAs the machines trust, so that a checkout without the keys makes no new CA.
+/// The content of `ca.fingerprints`, which records the CAs that the machines trust. The file is committed to git, so that `init` does not
+/// create new CAs in a checkout that lacks the keys.
 struct AuthorityFingerprints {
     /// The fingerprints, by the CA's directory. During a rotation a CA has two certificates, and the first one signs.
     var byDirectory: [String: [String]] = [:]

@@ -1,4 +1,4 @@
-/// The `.gitignore` of a set-up. It lists what is safe, so that git ignores a file that nobody has thought of.
+/// The `.gitignore` of a set-up. It is an allowlist of the files without secrets, so git ignores any unexpected file.
 struct GitIgnore {
     /// The paths that `.gitignore` names as exceptions, with `!`.
     let taken: [String]
@@ -18,6 +18,8 @@ struct GitIgnore {
     /// Whether this file, or a directory above it, is among the exceptions.
     func lists(_ path: String) -> Bool { taken.contains { (path + "/").hasPrefix($0.hasSuffix("/") ? $0 : $0 + "/") } }
 
+    /// Generates the initial `.gitignore`.
+    ///
     /// - Parameter hasSecretsInSetup: whether setup.yml itself has a receiver's URL or a password.
     static func file(hasSecretsInSetup: Bool) -> SetupFile {
         let setup: String =

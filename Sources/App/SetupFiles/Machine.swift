@@ -11,7 +11,8 @@ struct Machine: Equatable, Sendable {
     /// The names that no machine may have: those of the entries beside the machines' directories, and the base name of a CA's files.
     static let reservedNames: [String] = ["alertmanager", "authority", "ca", "prometheus", SetupDescription.fileName]
 
-    /// Reads `HOST` or `NAME=HOST`. A machine is named after the first label of its host, or after all of it where that is ambiguous.
+    /// Parses arguments of the form `HOST` or `NAME=HOST`. The default name is the host's first DNS label, or the whole host if those short
+    /// names would clash.
     static func all(_ arguments: [String]) throws(SetupError) -> [Machine] {
         var given: [(name: String?, host: String)] = []
         for argument in arguments { given.append(try parse(argument)) }

@@ -15,7 +15,7 @@ struct NodeSettings: Equatable, Sendable {
 
     init() {}
 
-    /// Keys may be nested, dotted or both.
+    /// Reads the options from a YAML document. Keys may be nested, dotted or both.
     init(_ document: YAMLValue, path: String) throws(SetupError) { try add(document, prefix: "", path: path) }
 
     /// The options that are set, in the order of `serve --help`.
@@ -33,8 +33,8 @@ struct NodeSettings: Equatable, Sendable {
     /// The port of an option whose value is an address.
     func port(_ key: String) -> Int? { texts(key).first?.split(separator: ":").last.flatMap { Int($0) } }
 
-    /// How much later a dead rack's URL targets can go down than its other targets.
-    /// The delay is capped, because every page waits that long.
+    /// How much later URL targets can go down than other targets that fail at the same time, because URLs are probed less often. The value
+    /// is capped, because it is added to `group_wait` and so delays every page about targets.
     var urlDelaySeconds: Int {
         let others: Duration = texts("watch.interval").first.flatMap(DurationText.parse) ?? .seconds(5)
         guard let urls = texts("watch.url-interval").first.flatMap(DurationText.parse), urls > others else { return 0 }

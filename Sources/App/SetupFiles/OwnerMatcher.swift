@@ -2,7 +2,7 @@ import ClusterHealth
 import DocumentFiles
 import RegularExpressions
 
-/// One matcher of an owner. Users write it for the labels of their target list, and Alertmanager applies it to those of an alert.
+/// One label matcher of an `OwnerRoute`. Users write it for the labels in their target list, but Alertmanager applies it to alerts.
 struct OwnerMatcher: Equatable, Sendable {
     private(set) var name: String
     /// `=`, `!=`, `=~` or `!~`.
@@ -10,7 +10,7 @@ struct OwnerMatcher: Equatable, Sendable {
     /// The value, with its quotes and escapes.
     private let quoted: String
 
-    /// - Parameter text: such as `team=db`, `team="db"` or `team=~"db|web"`.
+    /// Parses a matcher such as `team=db`, `team="db"` or `team=~"db|web"`.
     init(_ text: String) throws(SetupError) {
         let pattern = /\ *([A-Za-z_][A-Za-z0-9_]*)\ *(=~|!~|!=|=)\ *(?:("(?:[^"\\]|\\.)*")|([^",\ =~](?:[^",]*[^",\ ])?))\ */
         guard text.utf8.count <= 4_096, !text.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }),
@@ -25,17 +25,17 @@ struct OwnerMatcher: Equatable, Sendable {
     /// The matcher in Alertmanager's syntax.
     var text: String { name + comparison + quoted }
 
-    /// Whether the matcher fits every target's usual page, as `severity=critical` does. Such a matcher would reject `QuorumServerWaiting`,
-    /// the warning that stands in for the page.
+    /// Whether the matcher accepts the usual page of every target, as `severity=critical` does. Such a matcher would reject
+    /// `QuorumServerWaiting`, the warning that is sent in place of a page.
     var fitsEveryPage: Bool { name == "severity" && accepts("critical") || name == "alertname" && accepts("QuorumServerDown") }
 
-    /// Whether the matcher selects targets by something that their pages have and their warnings lack.
+    /// Whether the matcher depends on a label or a severity that only pages have, so that it does not select a target's warnings.
     var missesWarnings: Bool {
         name == "severity" ? !["critical", "warning", "info", "none"].contains(where: accepts) : ["address", "reason"].contains(name)
     }
 
-    /// Returns the matcher with the name that the target's label has in alerts. A matcher that fits one of the `fixed` labels is meant for
-    /// that label, and stays unchanged.
+    /// Adds the prefix `exported_` to the matcher's label name if alerts rename a target's label of that name, such as `job`. A matcher
+    /// whose value matches one of the `fixed` labels is meant for that label, and stays unchanged.
     ///
     /// - Parameter fixed: the labels of all alerts, each as `NAME=VALUE`.
     func exported(beside fixed: [String]) -> OwnerMatcher {

@@ -1,7 +1,8 @@
 import Addresses
 import DocumentFiles
 
-/// Sends the pages about some targets to their owners instead of the receiver `pager`, and on request their warnings too.
+/// The Alertmanager route of an owner, such as a team. It sends the pages about matching targets to the owner instead of the receiver
+/// `pager`, and optionally their warnings too.
 struct OwnerRoute: Equatable, Sendable {
     /// The name of the owner's receiver in Alertmanager.
     let name: String
@@ -13,6 +14,8 @@ struct OwnerRoute: Equatable, Sendable {
     private let matchers: [OwnerMatcher]
     private let written: [OwnerMatcher]
 
+    /// Validates the owner's name, and parses its matchers.
+    ///
     /// - Parameter fixedLabels: the labels that all alerts have, each as `NAME=VALUE`.
     init(name: String, matchers: [String], receivers: [Receiver], warnings: [Receiver]? = nil, fixedLabels: [String] = [])
         throws(SetupError)
@@ -33,7 +36,7 @@ struct OwnerRoute: Equatable, Sendable {
         Self.line(further + matchers.map(\.text), receiver: receiver)
     }
 
-    /// The routes for the owner's pages, and for the warning that stands in for a page.
+    /// The routes for the owner's pages, and for `QuorumServerWaiting`, the warning that is sent in place of a page.
     ///
     /// - Parameters:
     ///   - waiting: the matcher of that warning.
@@ -46,7 +49,7 @@ struct OwnerRoute: Equatable, Sendable {
         return [Self.line([waiting] + ofTargets.map(\.text), receiver: named(receiver)), pages]
     }
 
-    /// What `init` says about matchers that work, but not quite as they are written.
+    /// Notes for the user about matchers whose label was renamed, or that do not select warnings.
     var notes: [String] {
         let renamed: [String] = zip(written, matchers).filter { $0 != $1 }.map {
             "The owner \(name) matches \($1.text), because alerts have a target's label \($0.name) under that name."

@@ -15,6 +15,8 @@ struct Receiver: Equatable, Sendable {
         case slack, webhook, mail, discord, telegram, pagerduty, ntfy, teams
     }
 
+    /// Parses a receiver's URL, or `pagerduty:KEY`.
+    ///
     /// - Parameters:
     ///   - format: the message format. By default it follows from a prefix such as `slack+`, or else from the scheme or the host.
     ///   - flag: the name of the text's source in error messages.
@@ -82,7 +84,7 @@ struct Receiver: Equatable, Sendable {
         return (format?.rawValue ?? integration + "_configs") + (url.map { " at " + $0.host } ?? "")
     }
 
-    /// What to tell the user if the URL is unlikely to take this format, or if the nodes could not see the receiver hang.
+    /// A warning for the user if the URL is unlikely to accept this format, or if the nodes could not detect that the receiver hangs.
     var warning: String? {
         if format == nil, hidesHangs {
             return "Warning: if a server of \(integration)_configs hangs, nobody is told. Give it send_resolved: true."
@@ -106,8 +108,9 @@ struct Receiver: Equatable, Sendable {
         return service.recipients.flatMap { item(defaults.hello(senderDomain: domain), "to: " + yamlText($0)) }
     }
 
-    /// Whether the nodes could not see this receiver hang. Mail and Telegram have no timeout, and in Alertmanager's counters a skipped
-    /// resolved notification looks like a notification that hangs.
+    /// Whether a hang of this receiver would go unnoticed, which is the case for mail and Telegram without `send_resolved`. Those two have
+    /// no timeout, so a hang never counts as a failure. And in Alertmanager's counters, a hanging notification looks the same as a resolved
+    /// notification that was skipped.
     private var hidesHangs: Bool {
         let settings: String = service.lines.joined()
         return integration == "email"

@@ -1,4 +1,5 @@
-/// What the generated receivers take from the rest of the set-up. In Alertmanager, a receiver's setting replaces the global one whole.
+/// The settings that generated receivers copy from the rest of the set-up. They must be copied, because in Alertmanager a receiver's
+/// setting replaces the global one instead of being merged with it.
 struct ReceiverDefaults: Sendable {
     /// Alertmanager's `global`. Nil for the user's own Alertmanager, whose settings `init` cannot see.
     var global: YAMLValue?
@@ -20,8 +21,8 @@ struct ReceiverDefaults: Sendable {
         return "http_config: " + settings.flow
     }
 
-    /// The SMTP `hello` setting. Many relays refuse Alertmanager's greeting `localhost`.
-    /// All machines have the same file, and so greet with the same full name.
+    /// The SMTP `hello` setting, with a fully qualified name, because many relays refuse Alertmanager's default `localhost`. All machines
+    /// use the same name, because they share one configuration.
     ///
     /// - Returns: nil if a global `smtp_hello` may apply.
     func hello(senderDomain: String) -> String? {

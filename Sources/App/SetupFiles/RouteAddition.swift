@@ -1,6 +1,7 @@
-/// The smallest addition to a team's own Alertmanager, whose own routes decide who is paged. It is extracted from the generated routes.
+/// The minimal configuration to add to an existing Alertmanager, if its own routes should decide who is paged. The addition is extracted
+/// from the generated routes.
 struct RouteAddition {
-    /// The routes of the alerts that are not for people.
+    /// The routes of the alerts that notify no person, such as the heartbeat.
     private let routes: [YAMLValue]
     private let receivers: [YAMLValue]
     /// The inhibit rules that pause the heartbeat.

@@ -21,6 +21,8 @@ struct RouteChanges: Sendable {
             "rocketchat", "slack", "sns", "telegram", "victorops", "webex", "webhook", "wechat",
         ].map { $0 + "_configs" }
 
+    /// Merges the changes into the generated configuration, and returns the resulting YAML.
+    ///
     /// - Parameter path: the path of setup.yml, for error messages.
     func applied(to generated: String, path: String) throws(SetupError) -> String {
         guard !document.isEmpty else { return generated }
@@ -46,9 +48,10 @@ struct RouteChanges: Sendable {
         return (heading + whole.lines).joined(separator: "\n")
     }
 
-    /// The changes that turn `original` into `edited`.
+    /// Returns the changes that turn the route `original` into `edited`.
     ///
-    /// - Parameter lost: gets the values of `edited` below which something was removed or moved, which setup.yml cannot express.
+    /// - Parameter lost: collects the parts of `edited` in which a key or a route was removed or moved. setup.yml cannot express such
+    ///   edits.
     static func difference(ofRoute edited: YAMLValue, from original: YAMLValue, lost: inout [YAMLValue]) -> YAMLValue {
         var changes: YAMLValue = .map(edited.entries.filter { $0.key != "routes" && original[$0.key] != $0.value })
         let (before, after): ([YAMLValue], [YAMLValue]) = (original["routes"]?.items ?? [], edited["routes"]?.items ?? [])
@@ -76,7 +79,8 @@ struct RouteChanges: Sendable {
         var result: YAMLValue = generated
         for entry in changes.entries where entry.key != "routes" { result[entry.key] = entry.value }
         var routes: [YAMLValue] = generated["routes"]?.items ?? []
-        // Only generated routes are identified by their matchers, because the user's routes may repeat matchers, with `continue`.
+        // Match changes only against generated routes. Several of the user's routes may have the same matchers, with `continue`, and must
+        // not be merged.
         var known: [[String]?] = routes.map(identity)
         var next: Int = 0
         for change in changes["routes"]?.items ?? [] {

@@ -27,7 +27,7 @@ struct SecretFiles: Sendable {
             }
         }
         linesWithSecrets += (lists + [document["alertmanager"]]).flatMap { SecretSearch.lines(in: $0 ?? .nothing, under: "") }
-        // A URL that has moved to a file may have stayed in a comment.
+        // Search the raw text of setup.yml too, because a URL that was moved to a file may still be in a comment.
         let urls: [String] = contents.values.compactMap(\.text)
         let text: String = try directory.decodedText(SetupDescription.fileName) ?? ""
         for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {

@@ -6,10 +6,10 @@ enum SecretSearch {
     /// The keys that name a file without secrets. Any other key that names a file names a credential.
     static let publicFileKeys: [String] = ["ca_file", "cert_file", "client_ca_file", "username_file", "body_file", "chat_id_file"]
 
-    /// Mappings whose keys the user chooses.
+    /// The YAML keys whose values are mappings with user-chosen names, such as HTTP headers.
     private static let headerKeys: [String] = ["headers", "http_headers", "metadata", "proxy_connect_header", "endpoint_params"]
 
-    /// The lines with a private key or a URL's credentials, ascending. Nil if there are none.
+    /// The sorted numbers of the lines that contain a private key or a URL's credentials. Nil if there are none.
     ///
     /// - Parameter readsKeys: whether the values of YAML keys such as `password` count too.
     static func lines(in bytes: [UInt8], readsKeys: Bool) -> [Int]? {

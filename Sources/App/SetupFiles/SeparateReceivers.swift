@@ -15,7 +15,10 @@ struct SeparateReceivers {
     /// Source: Alertmanager 0.25 to 0.34, notify/email and notify/telegram.
     private static let withoutDeadline: [(integration: String, server: String)] = [("email", "smarthost"), ("telegram", "api_url")]
 
-    /// - Parameter prefix: the prefix of the generated receivers' names. Only the routes to merge have one, and they lie one level deeper.
+    /// Returns the configuration with separate receivers and routes for mail and Telegram.
+    ///
+    /// - Parameter prefix: the prefix of the generated receivers' names. It is set only for `AlertmanagerRoutes.toMerge`, whose routes are
+    ///   nested one level deeper.
     static func applied(to configuration: String, prefix: String = "") throws(SetupError) -> String {
         var whole: YAMLValue = try YAMLValue.read(Array(configuration.utf8), path: "the generated routes")
         let separate: SeparateReceivers = SeparateReceivers(whole["receivers"]?.items ?? [], nobody: prefix + "nobody")
@@ -64,8 +67,8 @@ struct SeparateReceivers {
         }
     }
 
-    /// Adds the copies below the top route.
-    /// That route cannot have a sibling, so a new last child takes the alerts that it would have handled.
+    /// Adds the routes for the split-off receivers below the root route. A route is normally copied as its own sibling, but the root cannot
+    /// have siblings. So if the root's receiver was split, a catch-all child is appended and copied instead.
     private func top(_ route: YAMLValue) -> YAMLValue {
         let name: String = route["receiver"]?.text ?? ""
         var (result, last): (YAMLValue, YAMLValue) = (route, .nothing)
@@ -86,7 +89,7 @@ struct SeparateReceivers {
         } + [original]
     }
 
-    /// A route that takes the same alerts, and tells nobody.
+    /// Returns a route with the same matchers as `route`, whose receiver discards the alerts.
     private func discarding(_ route: YAMLValue) -> YAMLValue {
         .map(route.entries.filter { ["matchers", "match", "match_re"].contains($0.key) } + [.init(key: "receiver", value: .text(nobody))])
     }

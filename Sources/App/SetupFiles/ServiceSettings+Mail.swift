@@ -1,7 +1,7 @@
 import Addresses
 
 extension ServiceSettings {
-    /// The only port on which every Alertmanager begins with TLS. On all others it uses STARTTLS.
+    /// The only SMTP port on which all versions of Alertmanager use implicit TLS. On other ports, Alertmanager uses STARTTLS.
     private static let tlsPort: UInt16 = 465
     private static let submissionPort: UInt16 = 587
 

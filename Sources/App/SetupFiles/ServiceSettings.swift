@@ -42,7 +42,8 @@ extension ServiceSettings {
         }
     }
 
-    /// The settings for Slack. The URL determines the channel. Phones show `fallback`. Only `pretext`, which is empty, is read as markup.
+    /// The settings for Slack. The URL determines the channel, and phones show the `fallback` text. `mrkdwn_in` names only the empty
+    /// `pretext`, so that Slack reads none of the message as markup.
     private static func slack(_ url: ReceiverURL) -> ServiceSettings {
         ServiceSettings(
             integration: "slack",
@@ -98,7 +99,8 @@ extension ServiceSettings {
         }
         var lines: [String] = ["routing_key: \(yamlText(key))"]
         if let endpoint { lines.append("url: \(yamlText(endpoint))") }
-        // Begin the detail with a tab, which no YAML does. Newer Alertmanagers run a detail as a template again if it parses as YAML.
+        // Begin the `firing` detail with a tab, so that it is not valid YAML. Newer Alertmanagers expand a detail as a template a second
+        // time if it parses as YAML.
         lines += [
             "description: '\(title)'", "client: quorum-exporter", "client_url: '\(link)'",
             #"details: {firing: '{{ "\t" }}\#(text)', resolved: ""}"#,
@@ -106,7 +108,8 @@ extension ServiceSettings {
         return ServiceSettings(integration: "pagerduty", lines: lines)
     }
 
-    /// Alertmanager has no integration for ntfy, but ntfy's own templates can take a title and a text out of Discord's format.
+    /// The settings for ntfy. Alertmanager has no integration for it, so it posts in Discord's format, and ntfy's own templates extract the
+    /// title and the text.
     private static func ntfy(_ url: ReceiverURL, flag: String) throws(SetupError) -> ServiceSettings {
         guard !url.path.isEmpty, !url.parameterNames.contains(where: ntfyTemplateNames.contains) else {
             throw SetupError("\(flag) is not a topic of ntfy; allowed: https://HOST/TOPIC, without a template, a title or a message")

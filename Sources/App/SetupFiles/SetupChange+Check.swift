@@ -2,7 +2,7 @@ public import ExporterConfiguration
 
 /// What `init --update --check` needs. The `SetupDirectory` must have `isOnlyChecked` set.
 extension SetupChange {
-    /// A node's settings, with the paths that its target, module and maintenance files have here.
+    /// A node's settings, with the paths of its target, module and maintenance files pointing into the set-up's directory.
     public struct NodeFiles {
         public let configuration: NodeConfiguration
         /// Whether the settings name a module file that only the machine has, or that is secret.
@@ -16,7 +16,7 @@ extension SetupChange {
 
     public var machineNames: [String] { generator.plan.machines.map(\.name) }
 
-    /// The advice, the files that were skipped, and which machines an update would change.
+    /// The lines that `--check` prints: advice, the skipped files, and the machines that an update would change.
     public var checkNotes: [String] {
         let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
         var advice: [String] = plan.routes.notes + plan.overrideWarnings + generator.authorities.warnings

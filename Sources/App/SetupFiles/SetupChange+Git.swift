@@ -7,7 +7,8 @@ extension SetupChange {
         let answer: [String]? = generator.directory.askGit(secrets.keys.sorted() + wanted + absent)
         let leaks: [String] = secrets.sorted { $0.key < $1.key }.filter { answer?.contains($0.key) ?? ignore.lists($0.key) }
             .map { leak(of: $0.key, lines: $0.value) }
-        // Report only leaks unless git takes setup.yml, because a repository around the directory may have nothing to do with the set-up.
+        // If git would not commit setup.yml, the enclosing repository may be unrelated to the set-up. In that case, warn only about
+        // secrets.
         guard let answer, answer.contains(SetupDescription.fileName) else { return leaks }
         let dropped: [String] = wanted.filter { !answer.contains($0) }.map { path in
             "Warning: git ignores \(generator.directory.shown(path)), so CI does not get it. If it has no secret, "
@@ -22,8 +23,8 @@ extension SetupChange {
     /// The paths that git would commit. Without git or a repository, the directory's own `.gitignore` decides.
     func takenByGit(_ paths: [String]) -> [String] { generator.directory.askGit(paths) ?? paths.filter(ignore.lists) }
 
-    /// The numbers of the lines with secrets, by the path of each file that has any.
-    /// The list is empty if the user cannot take the secret out.
+    /// Maps each file with secrets to the numbers of the lines that have them. An empty list means that the whole file must stay out of
+    /// git.
     private var secretLines: [String: [Int]] {
         let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
         var whole: [String] = ["ca/*/*.key*", "prometheus/*.key", "*/etc/*/*.key", "*/etc/*/*/*.key", "*/etc/prometheus/alertmanager.yml"]

@@ -1,5 +1,5 @@
 extension SetupChange {
-    /// Notes for the user about git, and about the files to keep safe because a fresh checkout needs them to generate the same bytes.
+    /// Notes for the user about git, and about the files to back up. A fresh checkout needs those files to generate the same set-up again.
     var secretNotes: [String] {
         let (plan, directory, authorities): (SetupPlan, SetupDirectory, Authorities) = (
             generator.plan, generator.directory, generator.authorities

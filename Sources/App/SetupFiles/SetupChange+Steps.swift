@@ -13,7 +13,7 @@ extension SetupChange {
         return paragraphs.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
-    /// Why the list beside setup.yml would not be the one that the cluster probes.
+    /// A warning if the target list beside setup.yml would not be used, or if the set-up has no source of targets at all.
     var listProblem: String? {
         let list: String = directory.shown(SetupPlan.listName)
         switch (directory.has(SetupPlan.listName), plan.machinesWithTargetFiles.first) {
@@ -31,7 +31,8 @@ extension SetupChange {
 
     private func hasChanged(_ name: String) -> Bool { (written.map(\.path) + removed).contains { $0.hasPrefix(name + "/") } }
 
-    /// New and moved machines come first, so that the restarts of the others keep the quorum.
+    /// The machines whose files change, in the order of installation. New and moved machines come first, so that the cluster keeps its
+    /// quorum while the others restart.
     var changedMachines: [Machine] {
         let changed: [Machine] = plan.machines.filter { hasChanged($0.name) }
         return changed.filter { !isStaying($0) } + changed.filter(isStaying)
@@ -61,7 +62,7 @@ extension SetupChange {
     }
 
     private var updateCommand: String {
-        // A container sees only the working directory.
+        // Suggest `docker run` only for a set-up inside the working directory, because the container mounts nothing else.
         let isMounted: Bool = plan.usesDocker && !directory.path.hasPrefix("/") && !directory.path.hasPrefix("..")
         return (isMounted ? Self.inNewContainer : "quorum-exporter") + " init --update"
             + (directory.path == "setup" ? "" : " --output " + shellWord(directory.path))

@@ -11,10 +11,11 @@ public struct SetupChange {
     public let record: SetupFile
     /// The modes to restore, by path, for unchanged private files that have lost their mode, as in a copy from an archive.
     public let lostModes: [String: UInt32]
-    /// The directories that containers have to enter, whatever their user. `scp -r` copies a directory's mode onto a running machine, and
-    /// keeps that of a file. The machine's directory above them stays private.
+    /// The directories that must be accessible to all users, because containers with any user have to enter them. Their modes matter
+    /// because `scp -r` overwrites the mode of an existing directory on the machine, though not that of an existing file. Each machine's
+    /// top directory stays private.
     public let openDirectories: [String]
-    /// Nil if the user has written nothing in Alertmanager's own syntax.
+    /// The check to run with `amtool check-config`; nil if the user has written nothing in Alertmanager's own syntax.
     public let amtoolCheck: AmtoolCheck?
     let occasion: Occasion
     let generator: SetupGenerator
@@ -27,13 +28,15 @@ public struct SetupChange {
     let ignore: GitIgnore
     let environment: EnvironmentFiles
 
-    /// The IP addresses of a host, or none.
+    /// Resolves a host to its IP addresses. Returns an empty list if it has none.
     public typealias Lookup = (_ host: String) -> [String]
 
     enum Occasion { case creation, takeover, update }
 
     static let recordName: String = ".generated"
 
+    /// Plans the files of a new set-up.
+    ///
     /// - Parameter now: seconds since 1970.
     public init(creating description: SetupDescription, in directory: SetupDirectory, version: String, now: Int64, lookUp: Lookup) throws {
         try self.init(.creation, directory, adding: description.secrets + [description.file], version: version, now: now, lookUp: lookUp)
@@ -68,8 +71,8 @@ public struct SetupChange {
         directory.pending += ignoring
         ignore = try GitIgnore(in: directory)
         let recorded: [String: String] = try SetupChange.recorded(in: directory)
-        // Recognise a former machine by its installer or its certificate. A fresh checkout may have only the certificates restored, and a
-        // checkout for `--check` may have neither.
+        // Find the machines of the previous update by their installer or their certificate. In a fresh checkout, the user may have restored
+        // only the certificates, and a checkout for `--check` may have neither.
         let signs: [String] = directory.matches("*/install") + directory.matches("*\(SetupPlan.nodeDirectory)/member.pem")
         formerMachines = Set(signs.map { String($0.prefix { $0 != "/" }) }).sorted()
             .filter { recorded.isEmpty || recorded[$0 + "/install"] != nil }
@@ -103,7 +106,7 @@ public struct SetupChange {
         environment = try EnvironmentFiles(for: plan, in: directory, moved: movedMachines, lookUp: lookUp)
         let gone: [String] = formerMachines.filter { name in !plan.machines.contains { $0.name == name } }
         let formerEnvironments: [String] = plan.usesDocker ? gone.map(EnvironmentFiles.path) : []
-        // Without the key `docker`, the user may have copied the Compose file by hand.
+        // A machine may run Docker even if setup.yml lacks `docker`, because the user may have copied the Compose file by hand.
         let composed: [Machine] = plan.machines.filter { plan.usesDocker || stored.has($0.name + "/" + ComposeFile.name) }
         openDirectories = composed.flatMap { SetupChange.directories(of: files, below: $0.name + "/etc/") }
         let authorities: Authorities = generator.authorities
@@ -130,7 +133,8 @@ public struct SetupChange {
         return Set(parents).filter { $0.hasPrefix(prefix) }.sorted()
     }
 
-    /// False for a configuration that cannot be read, which `refuseEdits` reports.
+    /// Whether the machine's cluster address has changed since its config.yml was generated. Returns false if that file cannot be read,
+    /// because `refuseEdits` reports that problem.
     private static func hasMoved(_ machine: Machine, in plan: SetupPlan, from directory: SetupDirectory) -> Bool {
         let path: String = machine.name + SetupPlan.nodeDirectory + "/config.yml"
         guard let former = try? NodeSettings(directory.yaml(path) ?? .nothing, path: path).texts("cluster.join") else { return false }

@@ -6,9 +6,9 @@ public struct SetupDescription: Sendable {
     let machines: [Machine]
     var initialMembers: [String]
     public var usesDocker: Bool = false
-    /// By the keys of the file. What is missing gets only its comment.
+    /// The values to write, by their keys in setup.yml. For a missing key, the file gets only a commented example.
     var parts: YAMLValue = .nothing
-    /// The files that `parts` names, with a URL each.
+    /// The secret files that `parts` refers to. Each contains one URL.
     private(set) var secrets: [SetupFile] = []
 
     static let fileName: String = "setup.yml"
@@ -18,6 +18,8 @@ public struct SetupDescription: Sendable {
         (self.cluster, self.machines, initialMembers) = (cluster, machines, machines.map(\.name))
     }
 
+    /// Validates the flags of `init`, and turns them into the content of setup.yml.
+    ///
     /// - Parameter machines: each `HOST` or `NAME=HOST`.
     public init(
         machines: [String], cluster: String, notify: [String], formats: [String], heartbeat: String?, alertmanagers: [String]
@@ -32,7 +34,8 @@ public struct SetupDescription: Sendable {
         let heartbeatFile: YAMLValue? = heartbeat.map { keep($0, as: "heartbeat.url") }
         (parts["notify"], parts["heartbeat"]) = (.list(urls), heartbeatFile)
         parts["existing-alertmanagers"] = .texts(alertmanagers)
-        // These defaults go into a new setup.yml. As generated settings, they would change the verdicts of existing set-ups.
+        // Write these defaults into the new setup.yml. If they were in `generatedSettings`, an update would apply them to existing set-ups
+        // too, and change their verdicts.
         parts["settings"] = .map([
             YAMLValue.Entry(key: "watch.follow-redirects", value: .text("true")),
             YAMLValue.Entry(key: "watch.url-interval", value: .text("15s")),
@@ -48,7 +51,7 @@ public struct SetupDescription: Sendable {
     static func addingDocker(in directory: SetupDirectory) throws(SetupError) -> SetupFile? {
         let value: YAMLValue? = try directory.yaml(fileName)?["docker"]
         guard value?.text != "true" else { return nil }
-        // A link has no mode here, and must not be replaced by a file.
+        // `mode` returns nil for a symbolic link, so a linked setup.yml is never replaced by a regular file.
         if value == nil, let mode = directory.mode(fileName), let text = try directory.decodedText(fileName) {
             let file: SetupFile = SetupFile(fileName, String(text.dropLast(text.last?.isNewline == true ? 1 : 0)) + dockerPart, mode: mode)
             let reread: Result<YAMLValue, any Error> = Result { try YAMLValue.read(file.bytes, path: fileName) }
@@ -57,7 +60,7 @@ public struct SetupDescription: Sendable {
         throw SetupError("--docker cannot change \(directory.shown(fileName)). Write docker: true into it yourself")
     }
 
-    /// - Returns: what setup.yml has in place of the URL.
+    /// Adds a secret file with the URL, and returns the `{file: PATH}` that refers to it in setup.yml.
     private mutating func keep(_ url: String, as name: String) -> YAMLValue {
         // Avoid the directory of a machine named `secrets`, because that directory is copied to the machine.
         let path: String = (machines.contains { $0.name == "secrets" } ? "_secrets/" : "secrets/") + name

@@ -4,7 +4,7 @@ import Glibc
 /// Reads the directory of a set-up. All paths are relative to it.
 public struct SetupDirectory: Sendable {
     let path: String
-    /// Files that count as written already.
+    /// Files that are not on disk yet, but that `has` and `read` treat as existing.
     var pending: [SetupFile] = []
     /// Whether nothing will be written, so that secret files may be absent.
     let isOnlyChecked: Bool

@@ -15,7 +15,7 @@ public struct SetupFile: Equatable, Sendable {
         self.init(path, bytes: Array(text.utf8) + (text.utf8.last == 0x0A ? [] : [0x0A]), mode: mode)
     }
 
-    /// `PATH.pem` and `PATH.key`.
+    /// Returns a certificate and its key as the files `PATH.pem` and `PATH.key`.
     static func pair(_ path: String, _ issued: IssuedCertificate) -> [SetupFile] {
         [SetupFile(path + ".pem", issued.certificate, mode: 0o644), SetupFile(path + ".key", issued.key)]
     }
@@ -32,7 +32,7 @@ enum Bundled {
     static var targetsDashboard: String { EmbeddedFile("quorum-targets.json").text }
     static var installer: String { EmbeddedFile("install-machine.sh").text }
     static var compose: String { EmbeddedFile("machine.yaml").text }
-    /// Those of version 0.3, to tell what a user has edited.
+    /// The routes that version 0.3 generated. Comparing a user's files with these and the other `former` values reveals the user's edits.
     static var formerRoutes: String { EmbeddedFile("routes-0.3.yml").text }
     static var formerRuleLines: [String] {
         let lines: [Substring] = EmbeddedFile("rules-0.3.txt").text.split(separator: "\n").filter { !$0.hasPrefix("#") }

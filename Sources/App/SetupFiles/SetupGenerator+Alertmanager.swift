@@ -8,8 +8,8 @@ extension SetupGenerator {
         var files: [SetupFile] = [
             try authorities.trusted(.alertmanager, as: "\(tls)/authority.pem"), SetupFile("\(tls)/api.yml", SetupGenerator.api),
         ]
-        // This certificate is valid only for a server, because Debian's user prometheus reads its key, and other exporters run as that
-        // user.
+        // Other exporters can read this key, because on Debian they share the user `prometheus` with Alertmanager. So the certificate must
+        // not be valid for client authentication.
         files += try authorities.pair("\(tls)/api", by: .alertmanager, for: .server, name: machine.name, hosts: hosts)
         if plan.machines.count > 1 {
             files += try authorities.pair("\(tls)/gossip", by: .gossip, for: .both, name: machine.name, hosts: [Authorities.gossipName])

@@ -64,7 +64,7 @@ extension SetupGenerator {
         return (lines + settings.entries.filter { !$0.value.isEmpty }.map { "\($0.key): \($0.value.flow)" }).joined(separator: "\n")
     }
 
-    /// Finds what `serve` would refuse, as far as the set-up has the files. The installer checks the rest.
+    /// Validates a node's configuration as `serve` would. Files that exist only on the machine are left to the installer's check.
     private func check(_ machine: Machine, _ files: [SetupFile]) throws(SetupError) {
         let elsewhere: String = "is only on the machine"
         let system: ConfigurationFiles = ConfigurationFiles(

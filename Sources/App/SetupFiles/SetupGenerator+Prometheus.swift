@@ -22,7 +22,8 @@ extension SetupGenerator {
         return users.first { $0 == "prometheus" } ?? users.first
     }
 
-    /// No metric tells the rules that a node runs in Docker, so their advice is adapted here.
+    /// The bundled Prometheus rules. For Docker, the systemd commands in their annotations are replaced here, because no metric tells the
+    /// rules that a node runs in Docker.
     private var rules: String {
         guard plan.usesDocker else { return Bundled.rules }
         return Bundled.rules.replacing("`journalctl -u quorum-exporter`", with: "`docker logs \(ComposeFile.nodeContainer)`")

@@ -12,9 +12,11 @@ struct SetupGenerator {
     var skipped: Set<String> = []
     /// The lines with secrets in the `attached` files, in the form of `Attachments.secrets`.
     var attachedSecrets: [String: [Int]] = [:]
-    /// Each machine's `--web.config.file`, for Prometheus.
+    /// The content of each machine's `--web.config.file`, from which Prometheus's scrape settings are derived.
     var webFiles: [String: YAMLValue] = [:]
 
+    /// Creates a generator, and loads or creates the plan's CAs.
+    ///
     /// - Parameter now: seconds since 1970.
     init(_ plan: SetupPlan, in directory: SetupDirectory, version: String, now: Int64) throws {
         (self.plan, self.directory, self.version) = (plan, directory, version)

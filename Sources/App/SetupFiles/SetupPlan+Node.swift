@@ -71,7 +71,7 @@ extension SetupPlan {
         #   labels: {module: icmp}
         """
 
-    /// Which ports are open to whom.
+    /// A text for the user that lists the open ports, and who can use each.
     var ports: String {
         let isSecured: Bool = machines.allSatisfy { !allSettings($0).texts("web.config.file").isEmpty }
         let readers: String =

@@ -62,8 +62,8 @@ struct SetupPlan: Sendable {
         let added: [String] = additions["receivers"]?.items.compactMap { $0["name"]?.text } ?? []
         notifiesSomebody = document["notify"]?.isEmpty == false || added.contains("pager")
         hasHeartbeat = document["heartbeat"]?.isEmpty == false || added.contains("heartbeat")
-        // Refuse a second definition of the heartbeat's receiver. It could use the pager's integration, and would keep feeding the dead
-        // man's switch while pages fail.
+        // Refuse a second definition of the heartbeat's receiver. That definition could use the same integration as the pager, and the dead
+        // man's switch would then keep getting heartbeats while pages fail.
         if document["heartbeat"]?.isEmpty == false,
             let second = additions["receivers"]?.items.first(where: { $0["name"]?.text == "heartbeat" })
         {

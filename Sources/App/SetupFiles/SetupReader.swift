@@ -51,6 +51,8 @@ struct SetupReader {
         return try located(value) { () throws(SetupError) in try Machine.all(arguments) }
     }
 
+    /// Builds Alertmanager's routes from the keys `notify`, `warnings`, `owners` and `heartbeat`.
+    ///
     /// - Parameter fixedLabels: the labels that all alerts have, each as `NAME=VALUE`.
     func routes(_ document: YAMLValue, defaults: ReceiverDefaults, fixedLabels: [String]) throws(SetupError) -> AlertmanagerRoutes {
         let pages: [Receiver] = try receivers(document["notify"], "notify")

@@ -26,6 +26,8 @@ struct YAMLValue: Equatable, Sendable {
     static func texts(_ texts: [String]) -> YAMLValue { list(texts.map(text)) }
     static func map(_ entries: [Entry]) -> YAMLValue { YAMLValue(content: .map(entries)) }
 
+    /// Parses a file with one YAML document.
+    ///
     /// - Parameter path: the file's name in error messages.
     static func read(_ bytes: [UInt8], path: String) throws(SetupError) -> YAMLValue {
         do throws(ListProblem) {
@@ -92,8 +94,8 @@ struct YAMLValue: Equatable, Sendable {
         return left.text == right.text
     }
 
-    /// Writes a scalar without quotes where that is safe. The parser does not say which scalars were quoted. Go reads an unquoted number or
-    /// boolean into a string too, but not a quoted one into a number or boolean.
+    /// Writes a scalar without quotes where that is safe, because the parser does not record which scalars were quoted. Go accepts an
+    /// unquoted `5` or `true` for a string field too, but refuses a quoted one for a number or boolean field.
     private static func scalar(_ text: String) -> String {
         let isWord: Bool = text.utf8.allSatisfy { $0 < 0x80 } && text.allSatisfy { $0.isLetter || $0.isNumber || "._/-".contains($0) }
         let isPlain: Bool = isWord && text.contains { $0.isLetter || $0.isNumber } && !text.hasPrefix("--") && text.lowercased() != "null"

@@ -3,7 +3,7 @@ enum ComposeFile {
     static let name: String = "compose.yaml"
     static let nodeContainer: String = "quorum-node"
 
-    /// Of the file that users of version 1.3.0 have copied by hand.
+    /// The fingerprint of version 1.3.0's compose.yaml, which users copied by hand.
     private static let formerFingerprint: String = "68888530d4e3b4df"
     private static let usualHealthCheck: String = "http://127.0.0.1:10310/-/healthy"
     private static let alertmanagerServices: [String] = ["alertmanager", "check-address", "check-alertmanager"]
@@ -13,7 +13,7 @@ enum ComposeFile {
         return SetupFile(machine.name + "/" + name, plan.runsAlertmanager ? text : withoutAlertmanager(text))
     }
 
-    /// Refuses to replace a compose.yaml that no update has written, unless it is a plain copy of a released one.
+    /// Throws if the update would overwrite a compose.yaml that the user has written. An unedited copy of a released file may be replaced.
     static func refuseOwn(in directory: SetupDirectory, recorded: [String: String], generated: [SetupFile]) throws(SetupError) {
         var lines: [String] = []
         for file in generated where file.path.drop(while: { $0 != "/" }) == "/" + name && recorded[file.path] == nil {
@@ -27,14 +27,15 @@ enum ComposeFile {
         throw SetupError((["these files have edits that an update would lose:"] + lines + [advice]).joined(separator: "\n"))
     }
 
-    /// The check only connects to a port that may ask for a password or TLS.
+    /// The address for the container's health check. If the web port may need TLS or a password, this is `host:port` instead of a URL, so
+    /// that the check only opens a connection.
     private static func healthCheck(_ settings: NodeSettings) -> String {
         let listening: String = settings.elements("web.listen-address").first { !$0.isEmpty } ?? ":\(Port.web.rawValue)"
         let address: String = listening.replacing(/^(0\.0\.0\.0)?:/, with: "127.0.0.1:").replacing("[::]", with: "[::1]")
         return settings.texts("web.config.file").allSatisfy(\.isEmpty) ? "http://\(address)/-/healthy" : address
     }
 
-    /// Each service is one paragraph of the file.
+    /// Removes Alertmanager's services, and the references to them, from the Compose file. Blank lines separate the services.
     private static func withoutAlertmanager(_ text: String) -> String {
         let paragraphs: [Substring] = text.split(separator: "\n\n").filter { paragraph in
             !alertmanagerServices.contains { paragraph.contains("  \($0):\n    ") }

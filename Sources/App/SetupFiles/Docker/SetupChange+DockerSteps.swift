@@ -18,9 +18,9 @@ extension SetupChange {
             "\(machine.host) has no usable IP address here. Fill in ADDRESS in \(directory.shown(EnvironmentFiles.path(of: machine.name)))."
         }
         guard !changedMachines.isEmpty else { return addresses }
-        // All machines, because the steps of the former update may have stopped before some.
+        // List all machines, not only the changed ones, because the previous update's deployment may have stopped halfway.
         let machines: [Machine] = plan.machines.filter { !isStaying($0) } + plan.machines.filter(isStaying)
-        // The first machine can stop only if the others have a quorum without it.
+        // End with `can-stop` for the first machine, which succeeds only once the other machines have a quorum without it.
         let all: [String] = machines.flatMap(commands) + (machines.count > 1 ? [canStop(machines[0])] : [])
         var lines: [String] = [
             "Copy, check and start one machine after the other. This stops at a failure:",
@@ -35,7 +35,8 @@ extension SetupChange {
         return addresses + [lines.joined(separator: "\n")]
     }
 
-    /// An update must not write an empty list in place of a missing one, because its copy would remove all targets of the cluster.
+    /// The error for a missing target list. An update must not create an empty list instead, because copying that to the machine would
+    /// remove all of the cluster's targets.
     static func missingList(_ path: String, askingAt host: String) -> SetupError {
         SetupError(
             """

@@ -12,6 +12,8 @@ struct LostEdits {
 
     mutating func add(_ path: String, _ text: String) { add("\(directory.shown(path)): \(text)") }
 
+    /// Records one line of a file as a lost edit, with its secrets masked.
+    ///
     /// - Parameter text: what to say if the file has no such line.
     mutating func add(_ path: String, line number: Int, orElse text: String = "something was removed") {
         guard case .success(let all) = Result(catching: { try lines(of: path) }), all.indices.contains(number - 1) else {

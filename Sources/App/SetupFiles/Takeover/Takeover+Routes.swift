@@ -43,7 +43,8 @@ extension Takeover {
     }
 
     private mutating func carryPeople(from receivers: inout [YAMLValue]) {
-        // If another receiver is a webhook, the key `heartbeat` would choose a different integration, and so change the request's body.
+        // If another receiver is a webhook, do not convert the heartbeat's receiver to setup.yml's key `heartbeat`. That key would then
+        // generate a different integration, and so change the request's body.
         let hasWebhook: Bool = receivers.contains { $0["name"]?.text != "heartbeat" && $0["webhook_configs"] != nil }
         let pages: YAMLValue = Takeover.destinations(Takeover.take("pager", from: &receivers))
         let warnings: YAMLValue = Takeover.destinations(Takeover.take("tickets", from: &receivers))
@@ -59,8 +60,8 @@ extension Takeover {
         _ = Takeover.take("heartbeat", from: &receivers)
     }
 
-    /// Turns the routes that the user has appended below both routes of targets into `owners`. Does nothing unless all of them are as
-    /// simple as the example, with only matchers and a receiver.
+    /// Converts the user's own routes into `owners` of setup.yml. Version 0.3 has two routes for targets, and the user must have appended
+    /// the same child routes to both. Does nothing if any child has more than matchers and a receiver.
     private mutating func carryOwners(from route: inout YAMLValue, _ receivers: inout [YAMLValue], original: YAMLValue) {
         var routes: [YAMLValue] = route["routes"]?.items ?? []
         let parents: [YAMLValue] = original["routes"]?.items.filter { $0["routes"] != nil } ?? []
@@ -114,8 +115,9 @@ extension Takeover {
         receivers.firstIndex { $0["name"]?.text == name }.map { receivers.remove(at: $0) } ?? .nothing
     }
 
-    /// Converts a receiver into entries for setup.yml. An unedited receiver at Slack itself becomes a URL, so that it gets today's
-    /// settings. Anything else stays in Alertmanager's syntax, because it may need to follow a redirect, or to get all alerts.
+    /// Converts a receiver into entries for setup.yml. An unedited receiver with a URL of Slack's own becomes just that URL, so that it
+    /// gets the current default settings. Any other receiver stays in Alertmanager's syntax, because the defaults turn off redirects and
+    /// limit the alerts per request, which could break it.
     private static func destinations(_ receiver: YAMLValue) -> YAMLValue {
         .list(
             receiver.entries.filter { $0.key != "name" }.flatMap { entry in

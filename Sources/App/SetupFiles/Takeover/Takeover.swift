@@ -46,7 +46,7 @@ struct Takeover {
         present = machines.filter { directory.has($0.name + Takeover.configuration) }
     }
 
-    /// setup.yml, and the files that go beside it.
+    /// Returns the new setup.yml, and the user's files to put beside it.
     mutating func files() throws(SetupError) -> [SetupFile] {
         carrySettings()
         try carryRoutes()
