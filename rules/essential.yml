@@ -74,6 +74,7 @@ groups:
       # No leader can report the next two alerts. They read `up` to leave out a dead node's last samples, which federation keeps.
       # Prometheus 3 can add __type__ and __unit__ to all series but `up`. metric_relabel_configs do not apply to `up` either.
       # So a rule that matches all labels of `up` drops the dead nodes with `unless`, because `and` could find no live one.
+      # `up[5m]` finds a node that died while Prometheus was down and then left discovery, because its samples outlast its `up`.
       - alert: QuorumNoLeader
         # It starts when no node's log has grown between two scrapes, and stays until a node has a leader. It links to a node that responds.
         # `up` must be recent, because it stays 1 for five minutes when a node's agent dies with the node.
@@ -81,15 +82,15 @@ groups:
         expr: |
           (
             max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m])) and ignoring (__type__, __unit__) quorum_raft_applied_index
-              unless ignoring (__type__, __unit__) (up unless last_over_time(up[135s]) == 1)) == 0
+              unless ignoring (__type__, __unit__) ((up or last_over_time(up[5m])) unless last_over_time(up[135s]) == 1)) == 0
             unless on (cluster, job) (quorum_alerts_delivering == 1
-              unless ignoring (__type__, __unit__) (up unless last_over_time(up[135s]) == 1))
+              unless ignoring (__type__, __unit__) ((up or last_over_time(up[5m])) unless last_over_time(up[135s]) == 1))
             or max by (cluster, job) (ALERTS{alertname="QuorumNoLeader", alertstate="firing"})
           )
           * on (cluster, job) group_left (url, exported_url)
             topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) last_over_time(up[135s]) == 1 or up)
           unless on (cluster, job) (quorum_raft_has_leader == 1
-            unless ignoring (__type__, __unit__) (up unless last_over_time(up[135s]) == 1))
+            unless ignoring (__type__, __unit__) ((up or last_over_time(up[5m])) unless last_over_time(up[135s]) == 1))
         for: 20s
         labels: {severity: critical, url: "", exported_url: ""}
         annotations:
@@ -167,7 +168,7 @@ groups:
         # A node knew a leader in the last 90 s, but the latest scrapes have no view, or it is more than 75 s old.
         expr: |
           max by (cluster, job) ((max_over_time(quorum_raft_has_leader[90s]) or quorum_raft_has_leader) == 1
-            unless ignoring (__type__, __unit__) up == 0)
+            unless ignoring (__type__, __unit__) last_over_time(up[5m]) == 0)
           * on (cluster, job) group_left (url, exported_url)
             topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) up == 1 or up)
           unless on (cluster, job) (quorum_view_term and last_over_time(quorum_view_term[75s]) unless ignoring (__type__, __unit__) up == 0)

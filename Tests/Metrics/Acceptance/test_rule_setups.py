@@ -113,6 +113,19 @@ def test_the_loss_of_two_machines_pages_although_no_scrape_fails(evaluate, ends_
 
 
 @pytest.mark.parametrize("posts_itself", [False, True])
+def test_nodes_that_die_while_prometheus_restarts_stay_dead_when_they_leave_discovery(evaluate, posts_itself):
+    """The new Prometheus has never scraped their metrics, so it marks only their `up` as stale."""
+    survivor = {"up": 1, "quorum_build_info": 1, "quorum_raft_applied_index": lambda second: min(second, 120),
+                "quorum_raft_has_leader": lambda second: int(second < 120), "quorum_alerts_delivering": int(posts_itself)}
+    inputs = [series("quorum_view_term", end=120), *(series(name, value) for name, value in survivor.items())]
+    dead = {"quorum_raft_applied_index": int, "quorum_raft_has_leader": 1, "quorum_alerts_delivering": 1}
+    for node in "bc":
+        inputs.append(series("up", lambda second: int(second < 120), end=150, instance=node))
+        inputs += [series(name, value, end=120, ends_stale=False, instance=node) for name, value in dead.items()]
+    evaluate(inputs, firing(int(not posts_itself), 'alertname="QuorumNoLeader"', 165, 600) + firing(0, 'alertname="QuorumNoView"', 0, 600))
+
+
+@pytest.mark.parametrize("posts_itself", [False, True])
 @pytest.mark.parametrize("delay", [0, 30, 59])
 def test_a_lost_quorum_pages_once_behind_slow_federation(evaluate, delay, posts_itself):
     """Both scrape once a minute, and a sample arrives `delay` after its time. promtool has no late samples, so the windows shrink."""
