@@ -81,7 +81,7 @@ struct EffectMarker: Sendable {
         case .answerProof(_, .failed), .log, .transition, .stopAnnounced, .transferRefused, .answerRequest, .removed, .divergenceSuspected,
             .diverged, .unwatched, .targetSetEvent:
             // These effects are small or rare, so the checksum of their description is cheap enough.
-            sum.add(text: "\(effect)")
+            sum.add(text: effect.recordedDescription)
         }
     }
 
@@ -110,5 +110,15 @@ struct EffectMarker: Sendable {
         let sum = SnapshotCoding.digest(of: state, at: position.index).value
         view = (position, sum)
         return sum
+    }
+}
+
+extension ReplicaEffect {
+    /// The effect's description, whose checksum a recording stores. It contains the names of Swift types and cases, which are therefore
+    /// part of the recording format. That format calls the target set "roster", as `wire.proto` does.
+    var recordedDescription: String {
+        "\(self)".replacing("targetSetEvent(ClusterHealth", with: "rosterEvent(ClusterHealth")
+            .replacing("RequestOutcome.targetSet", with: "RequestOutcome.roster")
+            .replacing("ClusterHealth.TargetSet", with: "ClusterHealth.Roster")
     }
 }
