@@ -12,7 +12,8 @@ struct ProgramRun {
     private static let timeoutSeconds: Double = 10
     private static let maximumOutputBytes: Int = 1 << 20
 
-    /// Runs the program and waits for it. Returns nil if it cannot be started, or does not exit in time.
+    /// Runs the program and waits for it. Returns nil if no process can be started, if it times out or is killed by a signal, or if its
+    /// output cannot be read. A program that is not installed gives the exit status 127 instead.
     init?(_ arguments: [String], input: [UInt8] = []) {
         let (source, sink): (Int32, Int32) = (quorum_memory_file(), quorum_memory_file())
         defer { for descriptor in [source, sink] where descriptor >= 0 { close(descriptor) } }

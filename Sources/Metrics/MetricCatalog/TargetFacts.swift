@@ -63,7 +63,7 @@ public struct TargetsState: Equatable, Sendable {
         let end: WallTime?
     }
 
-    /// Extracts the state from the leader's view.
+    /// Extracts from the leader's view the values that decide whether the targets' series must be rendered again.
     ///
     /// - Complexity: O(targets), with a small constant.
     public init(_ facts: ViewFacts) {

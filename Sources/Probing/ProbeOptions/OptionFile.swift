@@ -92,7 +92,8 @@ public final class OptionFile {
     }
 }
 
-/// An error or warning about a file of options. It never quotes a value, because any value may be a misplaced secret.
+/// An error or warning about a file of options. It avoids quoting values, because any value may be a misplaced secret. An error in a CEL
+/// condition can still quote up to 40 characters of an unknown name.
 public struct OptionError: Error, Equatable, Sendable, CustomStringConvertible {
     public let location: Remark.Place
     public let reason: String

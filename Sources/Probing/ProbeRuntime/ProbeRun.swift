@@ -153,7 +153,8 @@ public final class ProbeRun {
     /// Runs `body` after a pause, unless the run has finished.
     public func after(_ pause: Duration, _ body: @escaping () -> Void) { schedule(after: pause.wholeNanoseconds) { self.step(body) } }
 
-    /// Gives the target its whole timeout again, after a wait that it has not caused. A wait before the first phase is not measured.
+    /// Restarts the timeout after a wait that is not the target's fault, such as for an OAuth2 token. If no phase has begun yet, the wait
+    /// is also left out of the probe's duration.
     public func restartTimeout() {
         (clockStart, lag) = (loop.now, 0)
         if phases.isEmpty { began = clockStart }

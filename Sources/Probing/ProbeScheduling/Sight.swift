@@ -3,7 +3,7 @@ import RaftCore
 
 /// How many of the targets of one `ProberSet` respond to this prober. Sets may lie on different networks, so each is counted apart.
 struct Sight: Sendable {
-    /// Nil for the targets that all voters probe.
+    /// The prober set whose targets are counted here; nil for the targets that all voters probe.
     let set: ProberSet?
     private var count: Int = 0
     /// `withResult` counts the targets with a result, and `seen` those whose machine responded to the last probe in any way.

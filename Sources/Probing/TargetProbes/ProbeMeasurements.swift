@@ -94,7 +94,8 @@ public struct ProbeMeasurements: Sendable {
         }
     }
 
-    /// Calls `body` with the position among `rows` and the earliest expiry, in seconds since 1970, of each target with known certificates.
+    /// Calls `body` for each target with known certificates. It passes the target's index in `rows`, and the earliest expiry of those
+    /// certificates in seconds since 1970.
     public func forEachCertificateEnd(of rows: [TargetRow], _ body: (Int, Int64) -> Void) {
         forEachEntry(of: rows) { row, entry in if let expiry = entries[entry].certificate?.shown.earliest.expiry { body(row, expiry) } }
     }

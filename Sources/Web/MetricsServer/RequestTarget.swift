@@ -5,7 +5,7 @@ struct RequestTarget {
     /// The names and values of the query, in order, decoded.
     let query: [(name: String, value: String)]
 
-    /// The most parameters that are read.
+    /// The maximum number of query parameters to parse. Any further ones are ignored.
     static let maximumParameters = 64
 
     /// Takes a target apart; an absolute one (`http://host/path`, as proxies send it) loses scheme and host.

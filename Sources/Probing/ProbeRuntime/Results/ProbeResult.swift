@@ -67,7 +67,7 @@ public struct ProbeResult: Sendable {
 
     /// The beginning of a response in quotes, for a detail. Bytes other than printable ASCII appear as `\x1b`.
     public static func quote(_ response: some Collection<UInt8>) -> String {
-        // One scalar for each byte, so that bytes which are no UTF-8 survive the masking.
+        // Map each byte to one Unicode scalar, so that invalid UTF-8 passes through `Redaction.text` unchanged.
         let text: String = String(String.UnicodeScalarView(response.prefix(maximumMasked).map { Unicode.Scalar($0) }))
         let bytes: [UInt8] = Redaction.text(text).unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
         let shown = bytes.prefix(maximumQuote).map { (32..<127).contains($0) ? String(Unicode.Scalar($0)) : "\\x" + hexadecimal([$0]) }

@@ -17,8 +17,8 @@ public struct EchoOptions: Sendable {
 extension ProbeRun {
     /// Sends an echo request in the phase `setup`, and waits in the phase `rtt`.
     ///
-    /// Each request has its own socket. That gives it a new identifier, which some firewalls demand. And requests to dead hosts, which
-    /// stay in the send buffer while the kernel waits for ARP, hold up no other.
+    /// Each request has its own socket, so it gets a new ICMP identifier, which some firewalls demand. A shared socket could also block,
+    /// because requests to dead hosts stay in its send buffer while the kernel waits for ARP.
     ///
     /// - Parameter then: gets the hop limit of the reply, if the kernel tells it.
     public func sendEcho(to address: NetworkAddress, _ options: EchoOptions, then: @escaping (Int?) -> Void) {
