@@ -27,7 +27,7 @@ import WireFormat
     }
 
     @Test func aRoundWithTheSpreadOfAnEarlierVersionIsTheSameRound() throws {
-        // A second part of the message is merged into the first: health_round { target set { 12: 17800 } }.
+        // A second part of the message is merged into the first: health_round { roster { 12: 17800 } }.
         let spread: [UInt8] = [0x0A, 6, 0x52, 4, 0x60, 0x88, 0x8B, 0x01]
         var round = Examples.round
         round.targetSet = Examples.targetSetRound

@@ -22,7 +22,7 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     // Of these: an outsider's process is gone or frozen, its disk full or stalled, its connections carry pings and no Raft frames; and
     // how often whoever led was the one hit.
     case deadForGood, frozenForGood, fullForGood, stalledForGood, framesLostForGood, leaderHitForGood
-    // Targets: of the servers, the ways to them and the lists; and how often a death was measured, alone or in a settled cluster.
+    // Faults of targets, of the routes to them and the lists; and how often a death was measured, alone or in a settled cluster.
     case serverDead, rackDead, halfDeafProber, answersLost, answersLate, listChanged, listApplied, oldList, listInPartition
     case serversDie, rackDiesAlone, deafProber, serversAside, sourcePolled, noResults
     // In a settled cluster: a prober has lost its uplink together with most others; any number of disks are slow.

@@ -47,9 +47,9 @@ package enum Fixture {
     }
 
     /// Every observer given says the same of every member of the view but itself.
-    package static func everyone(_ observers: [NodeID], in view: ClusterHealthView, says observation: Observation) -> NodeMap<
-        ObserverReport
-    > {
+    package static func everyone(
+        _ observers: [NodeID], in view: ClusterHealthView, says observation: Observation
+    ) -> NodeMap<ObserverReport> {
         reports(observers.map { observer in report(observer, view.rows.nodes.filter { $0 != observer }.map { ($0, observation) }) })
     }
 

@@ -20,7 +20,7 @@ struct Violation: Equatable, CustomStringConvertible {
 typealias Rule = (SourceFile) -> [Violation]
 
 extension SourceFile {
-    /// A finding for each line of the code (comments and strings apart) in which the pattern occurs.
+    /// A violation for each line of the code (comments and strings apart) in which the pattern occurs.
     func violations(of pattern: NSRegularExpression, _ message: String) -> [Violation] { violations(of: pattern, in: code, message) }
 
     /// The same over the whole text.

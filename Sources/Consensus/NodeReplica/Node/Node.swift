@@ -16,6 +16,7 @@ import WireFormat
 /// - `Commands`: requests of operators, done here or forwarded to the leader.
 /// - `OwnList`, `OwnSources`: the targets from this node's files and imports, on their way to the leader.
 /// - `ProbeOrders`: what this node's prober is to probe.
+/// - `OwnURL`: the web URL that this node advertises.
 ///
 /// It reads no clock and draws no random numbers, so a simulator runs exactly the node that production runs.
 public struct Node: Sendable {

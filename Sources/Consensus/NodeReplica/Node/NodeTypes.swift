@@ -196,11 +196,8 @@ public struct WatchOrder: Equatable, Sendable {
     /// Whether both orders have the same targets with the same timing, settings and maintenance. Target IDs are never reused, so the last
     /// ID and the number of targets identify the set.
     func isSame(as other: WatchOrder) -> Bool {
-        guard
-            (targetSet.lastID, targetSet.rows.count, turn, proberCount) == (
-                other.targetSet.lastID, other.targetSet.rows.count, other.turn, other.proberCount
-            )
-        else { return false }
+        guard targetSet.lastID == other.targetSet.lastID, targetSet.rows.count == other.targetSet.rows.count else { return false }
+        guard turn == other.turn, proberCount == other.proberCount else { return false }
         guard maintained == other.maintained, members?.voters == other.members?.voters,
             targetSet.hasWaitingChecks == other.targetSet.hasWaitingChecks
         else { return false }

@@ -71,12 +71,12 @@ public struct SourceReport: Equatable, Sendable {
         var isListed = targetSet.rows.map { _ in false }
         var changed: [Target] = []
         for var target in list.targets {
-            var finding = rule.relation(for: target)
-            if finding == .nameTaken {
+            var relation = rule.relation(for: target)
+            if relation == .nameTaken {
                 target.name += "@" + target.source
-                if !list.contains(target.name) { finding = rule.relation(for: target) }
+                if !list.contains(target.name) { relation = rule.relation(for: target) }
             }
-            switch finding {
+            switch relation {
             case .nameTaken: skipped += 1
             case .inFiles: break
             case .new: changed.append(target)

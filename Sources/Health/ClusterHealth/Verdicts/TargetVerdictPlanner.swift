@@ -38,7 +38,7 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
         lookAgain = leadingSince
     }
 
-    /// Stores a prober's report in prober of its previous one. The leader passes its own reports here too.
+    /// Stores a prober's report in place of its previous one. The leader passes its own reports here too.
     ///
     /// While thousands of targets fail, reports arrive faster than a busy leader can judge them, and would leave it no time for heartbeats.
     /// So judging is delayed by 50 ms for each 2,000 failing targets in the report (`TargetReport.exceptions`), and one pass handles all
