@@ -1677,10 +1677,7 @@ groups:
             (
               timestamp(quorum_page_waiting{reason=~"recovering|dependency"})
               or timestamp(quorum_page_waiting{exported_reason=~"recovering|dependency"})
-              or
-              # The cluster's hold counts only for a target that has one of its own.
-              (timestamp(quorum_page_waiting{reason=~"hold|flapping"}) or timestamp(quorum_page_waiting{exported_reason=~"hold|flapping"}))
-              and on (cluster, job, member) server:quorum_server_down:newest{quorum_alert_for!=""}
+              or timestamp(quorum_page_own_hold)
             )
             >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
             or

@@ -36,6 +36,19 @@ extension Catalog {
                 return (members + targets).map { ($0, true) }
             }),
         .gauge(
+            "quorum_page_own_hold",
+            help: "1 for a target whose page waits for a hold while its label quorum_alert_for is in effect; absent otherwise",
+            .by("member", "role") { view -> [([String], Bool?)] in
+                let holds: OwnHolds = view.facts.view.activeOwnHolds
+                guard !holds.isEmpty else { return [] }
+                return view.openOutages.targets.compactMap { item -> ([String], Bool?)? in
+                    let isHeld: Bool = item.details.wait == .hold || item.details.wait == .flapping
+                    guard isHeld, holds.milliseconds(at: item.position) != nil else { return nil }
+                    let name: String = view.facts.view.targetSet.targets[item.position].name
+                    return view.members.contains { $0.name == name } ? nil : ([name, "target"], true)
+                }
+            }),
+        .gauge(
             "quorum_alert_due", help: "One series for each alert that should fire, with its labels; the value is the cluster's time",
             Series(labels: DueAlert.seriesLabels) { view in
                 guard let seconds = view.clusterSeconds else { return [] }

@@ -83,7 +83,7 @@ def test_the_clusters_alerts_follow_the_hold_through_restarts_and_edits(cleanup:
 
 
 def test_the_essential_the_short_and_the_full_rules_agree(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
-    site = Site(cleanup, tmp_path, shop="0s", printer="1h", usual="")
+    site = Site(cleanup, tmp_path, shop="0s", printer="1h", usual="", invalid="0")
     cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=list.json", "--watch.interval=1s", "--alert.for=30m")
     (tmp_path / "short.yml").write_text(re.search(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/own-alerts.md").read_text())[1])
     job = {"job_name": "quorum", "scrape_interval": "5s", "static_configs": [{"targets": list(cluster.web.values())}]}
@@ -94,7 +94,7 @@ def test_the_essential_the_short_and_the_full_rules_agree(cleanup: ExitStack, tm
         Prometheus(cleanup, manager.directory, json.dumps({"rule_files": [rules], "scrape_configs": [job], "alerting": alerting}))
 
     def expect(*names: str) -> None:
-        expect_pages(full, *names, "usual")  # Without the label, the full rules wait only for their own 30 s.
+        expect_pages(full, *names, "usual", "invalid")  # Without a valid label, the full rules wait only for their own 30 s.
         expect_pages(essential, *names)
         expect_pages(short, *names)
 

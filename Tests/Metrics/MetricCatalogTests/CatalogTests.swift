@@ -3,7 +3,8 @@ import MetricCatalog
 import Testing
 
 @Suite struct CatalogTests {
-    private let families = Catalog.viewFamilies(ExampleFacts.watchingView()) + Catalog.nodeFamilies(ExampleFacts.watchingLeader())
+    private let families =
+        Catalog.viewFamilies(ExampleFacts.watchingView(ownHold: "10m")) + Catalog.nodeFamilies(ExampleFacts.watchingLeader())
 
     @Test func `A scrape of the leader begins with who is up`() {
         #expect(families.first?.name == "quorum_member_up")
@@ -35,7 +36,7 @@ import Testing
                 #expect(labels.starts(with: ofTarget), "\(family.name)")
                 let listed = labels.dropFirst(ofTarget.count).filter { !$0.hasPrefix("label_") }
                 #expect(
-                    listed.allSatisfy { ["address", "job", "rack", "reason", "quorum_display_name"].contains($0) },
+                    listed.allSatisfy { ["address", "job", "rack", "reason", "quorum_alert_for", "quorum_display_name"].contains($0) },
                     "the list's labels are last")
             }
         }

@@ -2,6 +2,7 @@ import ClusterHealth
 import Exposition
 import Findings
 import MetricCatalog
+import RaftCore
 import Testing
 
 struct DecisionTests {
@@ -10,6 +11,10 @@ struct DecisionTests {
         facts.decisions.holds = PageHolds(usual: .zero)
         facts.decisions.dueFindings = [Finding(.listRefused, of: "beta")]
         change(&facts.decisions)
+        return series(name, of: facts)
+    }
+
+    private func series(_ name: String, of facts: ViewFacts) -> [[String: String]] {
         guard case .gauge(let samples)? = Catalog.viewFamilies(facts).first(where: { $0.name == name })?.points else { return [] }
         return samples.map { Dictionary(uniqueKeysWithValues: $0.labels.pairs.map { ($0.name, $0.value) }) }
     }
@@ -20,6 +25,18 @@ struct DecisionTests {
         #expect(!series("quorum_alert_due") { $0.holds = PageHolds() }.contains { $0["member"] == "db2:5432" })
         #expect(series("quorum_page_waiting").filter { $0["role"] == "target" }.map { $0["reason"] } == ["maintenance"])
         #expect(!(waiting + series("quorum_alert_due")).contains { $0["member"] == "db1:5432" })
+    }
+
+    @Test(arguments: [("10m", FeatureLevel.ownHolds, ["db2:5432"]), ("soon", FeatureLevel.ownHolds, []), ("10m", FeatureLevel.waits, [])])
+    func `Only a valid label that all members know is an own hold`(hold: String, level: UInt32, held: [String]) {
+        var facts: ViewFacts = ExampleFacts.watchingView(ownHold: hold)
+        var rows = facts.view.rows
+        rows[ExampleFacts.beta]?.sample?.featureLevel = level
+        facts.view = ClusterHealthView(
+            membership: facts.view.membership, rows: rows, clusterTime: facts.view.clusterTime, wallTime: facts.view.wallTime,
+            transitions: [], links: facts.view.links
+        ).watching(facts.view.targetSet)
+        #expect(series("quorum_page_own_hold", of: facts).compactMap { $0["member"] } == held)
     }
 
     @Test func `A due alert has the labels for routes, which no label of the list replaces`() throws {

@@ -6,9 +6,9 @@ import RaftCore
 
 extension ExampleFacts {
     /// The cluster of `view()`, which also watches targets in every state.
-    static func watchingView(isBlind: Bool = false) -> ViewFacts {
+    static func watchingView(isBlind: Bool = false, ownHold: String? = nil) -> ViewFacts {
         var facts = view()
-        facts.view = facts.view.watching(targetSet(isBlind: isBlind))
+        facts.view = facts.view.watching(targetSet(isBlind: isBlind, ownHold: ownHold))
         facts.targetReports = [
             TargetReport(observer: alpha, isFit: true, knownThrough: TargetID(9), exceptions: [lost(2), lost(3)]),
             TargetReport(observer: beta, isFit: true, knownThrough: TargetID(9), exceptions: [lost(3)]),
@@ -51,14 +51,15 @@ extension ExampleFacts {
 
     static func lost(_ target: UInt32) -> TargetException { TargetException(target: TargetID(target), stage: .lost) }
 
-    static func targetSet(isBlind: Bool = false) -> TargetSet {
+    static func targetSet(isBlind: Bool = false, ownHold: String? = nil) -> TargetSet {
+        let hold: [Target.Label] = ownHold.map { [Target.Label(name: OwnHolds.label, value: $0)] } ?? []
         let rack = Target.Label(name: "rack", value: "r7")
         let job = Target.Label(name: "job", value: "db")
         let probers: Target.Label = Target.Label(name: Target.probersLabel, value: "gamma")
         let targets: [(Target, TargetRow)] = [
             (Target(name: "db1:5432", address: "db1:5432", labels: [job, rack]), row(1, isUp: true)),
-            (Target(name: "db2:5432", address: "10.0.0.2:5432", labels: [job, rack]), row(2, isUp: false, .refused)),
-            (Target(name: "db3:5432", address: "db3:5432", labels: [rack]), row(3, isUp: false, .silent, changeWeight: 9_000)),
+            (Target(name: "db2:5432", address: "10.0.0.2:5432", labels: [job] + hold + [rack]), row(2, isUp: false, .refused)),
+            (Target(name: "db3:5432", address: "db3:5432", labels: hold + [rack]), row(3, isUp: false, .silent, changeWeight: 9_000)),
             (Target(name: "shop", address: "https://shop.example/health", probe: .http), row(4, isUp: true)),
             (Target(name: "new", address: "10.0.0.9", probe: .icmp, labels: [probers]), row(5, isUp: nil)),
             // A label of the list has no way to change ours.

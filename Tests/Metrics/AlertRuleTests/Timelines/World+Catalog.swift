@@ -45,9 +45,14 @@ extension World {
         // Most worlds keep no history from which a wait could follow, so their timelines name it.
         for (name, reason) in seen.waits {
             guard let down = series.first(where: { $0.name == "quorum_member_down_info" && $0["member"] == name }) else { continue }
-            series.removeAll { ["quorum_alert_due", "quorum_page_waiting"].contains($0.name) && $0["member"] == name }
+            series.removeAll {
+                ["quorum_alert_due", "quorum_page_waiting", "quorum_page_own_hold"].contains($0.name) && $0["member"] == name
+            }
             let labels: [(name: String, value: String)] = [("member", name), ("role", down["role"] ?? ""), ("reason", reason)]
             series.append(Exposed(name: "quorum_page_waiting", labels: labels, value: 1))
+            if ["hold", "flapping"].contains(reason), seen.servers.labels[name]?[OwnHolds.label] != nil {
+                series.append(Exposed(name: "quorum_page_own_hold", labels: labels.dropLast(), value: 1))
+            }
         }
         return series.filter { !lacking.contains($0.name) }
     }
