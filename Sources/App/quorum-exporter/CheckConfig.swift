@@ -107,9 +107,8 @@ struct CheckConfig: ParsableCommand {
             if flags.isEmpty, !variables.contains("QUORUM_CONFIG_FILE"), InstalledService.exists {
                 notes.append("warning: the installed service was not checked, because this shell sets \(variables.joined(separator: ", "))")
             }
-            // Warn that a node with unknown flags may be running, because `ContainerNode` does not find a node that a shell has started. No
-            // warning is needed if this command is itself the container's first process.
-            if flags.isEmpty, notes.isEmpty, !InstalledService.exists, ProcessInfo.processInfo.processIdentifier != 1 {
+            // `ContainerNode.enter` does not take the flags of a node that runs below a shell.
+            if flags.isEmpty, notes.isEmpty, !InstalledService.exists, ContainerNode.isAnyRunning {
                 notes.append("warning: the node's flags are unknown, and were not checked. If it has any, pass them to this command")
             }
             return try Exporter.readToCheck(arguments: flags, environment: environment)

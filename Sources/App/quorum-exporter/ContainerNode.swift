@@ -12,7 +12,7 @@ enum ContainerNode {
     /// - Parameter notes: gets a line that says whether the node is checked.
     /// - Returns: the node's flags for `serve`, or nil if no node is found or the node is ignored.
     static func enter(notes: inout [String]) -> [String]? {
-        guard let arguments else { return nil }
+        guard let arguments = arguments(of: 1) else { return nil }
         let own: [String: String] = ProcessInfo.processInfo.environment
         if let variables, InstalledService.options(in: own).contains(where: { variables[$0] != own[$0] }) { return nil }
         // Either step can fail if the node runs as another user. With only CAP_SYS_ADMIN, this process can read the node's variables, but
@@ -26,8 +26,17 @@ enum ContainerNode {
         return arguments
     }
 
-    private static var arguments: [String]? {
-        guard var command = words(in: "cmdline") else { return nil }
+    /// Whether any process of this PID namespace is a node.
+    static var isAnyRunning: Bool {
+        let entries: [String] = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
+        return entries.compactMap { Int($0) }.contains { pid in
+            // Compare the name first, because reading the command line of a process that hangs on a disk can block.
+            FileManager.default.contents(atPath: "/proc/\(pid)/comm") == Data("quorum-exporter\n".utf8) && arguments(of: pid) != nil
+        }
+    }
+
+    private static func arguments(of pid: Int) -> [String]? {
+        guard var command = words(in: "cmdline", of: pid) else { return nil }
         if command.dropFirst().first == "--" { command.removeFirst(2) }
         guard command.first?.split(separator: "/").last == "quorum-exporter" else { return nil }
         let routed: [String] = CommandRouting.withCommand(Array(command.dropFirst()))
@@ -36,15 +45,14 @@ enum ContainerNode {
 
     /// The environment variables of PID 1, or nil if this process may not read them.
     private static var variables: [String: String]? {
-        words(in: "environ")?.reduce(into: [:]) { variables, word in
+        words(in: "environ", of: 1)?.reduce(into: [:]) { variables, word in
             if let equals = word.firstIndex(of: "=") { variables[String(word[..<equals])] = String(word[equals...].dropFirst()) }
         }
     }
 
-    private static func words(in file: String) -> [String]? {
+    private static func words(in file: String, of pid: Int) -> [String]? {
         // Each entry in these files ends with a NUL byte.
-        FileManager.default.contents(atPath: "/proc/1/\(file)")?.split(separator: 0, omittingEmptySubsequences: false).dropLast().map {
-            String(decoding: $0, as: UTF8.self)
-        }
+        let bytes: Data? = FileManager.default.contents(atPath: "/proc/\(pid)/\(file)")
+        return bytes?.split(separator: 0, omittingEmptySubsequences: false).dropLast().map { String(decoding: $0, as: UTF8.self) }
     }
 }

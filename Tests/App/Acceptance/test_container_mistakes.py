@@ -156,6 +156,15 @@ def test_check_config_warns_unless_it_finds_the_containers_node(start_container,
     assert status == 2 and "modules.yml" in text and "flags are unknown" not in text
 
 
+def test_check_config_of_variables_has_no_warning_where_no_node_runs(binary, tmp_path):
+    need_mounts()
+    program = tmp_path / "quorum-exporter"
+    program.symlink_to(binary)
+    shell = ["unshare", "--pid", "--fork", "--mount-proc", "sh", "-c", '"$@"; exit', "-"]
+    status, text = said(*shell, program, "check-config", QUORUM_STORAGE_PATH=str(tmp_path / "data"))
+    assert status == 0 and "flags are unknown" not in text
+
+
 @pytest.mark.parametrize("lacking", ["-sys_ptrace,-sys_admin,-perfmon", "-sys_ptrace"])
 def test_check_config_warns_if_it_may_not_look_into_the_containers_node(start_container, tmp_path, lacking):
     *enter, program, command = start_container([], "--cluster.member=inside")
