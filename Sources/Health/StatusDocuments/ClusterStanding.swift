@@ -48,7 +48,8 @@ public struct ClusterStanding: Sendable {
         }
         // The member follows no leader while it waits, so it never learns that an awaited voter was removed or replaced.
         return "It runs, but its store went back, and has not healed, although no voter is missing. "
-            + "If this lasts for a minute, give it a new store: see \"A lost disk\" in docs/recovery.md."
+            + "Check that it can connect to each voter. "
+            + "If it can, and this lasts for a minute, give it a new store: see \"A lost disk\" in docs/recovery.md."
     }
 
     /// How many more voters must respond before this node reaches a majority.

@@ -141,7 +141,8 @@ def test_the_leader_advises_a_new_store_once_the_awaited_voter_is_no_member(unhu
     cluster.succeed("members", "remove", "e")
     if is_replaced:
         cluster.join_empty("e")
-    cluster.says("a", "no voter is missing. If this lasts for a minute, give it a new store")
+    cluster.says("a", "no voter is missing. Check that it can connect to each voter.")
+    cluster.says("a", "If it can, and this lasts for a minute, give it a new store")
     cluster.says("b", "Do that also if e was removed or replaced")
     cluster.kill("b")
     cluster.succeed("members", "remove", "b")
