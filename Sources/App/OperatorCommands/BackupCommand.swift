@@ -53,6 +53,9 @@ public struct BackupCommand: ParsableCommand {
             if !node.hint.isEmpty { WatchCommand.warn(node.hint) }
             return (BackupFile.encode(state), state)
         }
+        if !takesStored, outcome.foundNoListener, options.storage() != nil, case .failed(let reason) = outcome {
+            throw CommandFailure(description: node.explanation(of: reason) + "\nTo back up a stopped node, add --stored.")
+        }
         let bytes: [UInt8] = try Administration.body(outcome, of: node)
         do {
             return (bytes, try BackupFile.decode(bytes))

@@ -219,7 +219,8 @@ def back_up(binary, path, *flags):
 
 def test_a_stopped_node_is_backed_up_only_with_stored(saved, binary, tmp_path, start_cluster):
     path = shutil.copytree(saved / "a", tmp_path / "stopped")
-    assert "no node listens" in back_up(binary, path).stderr and not (tmp_path / "copy").exists()
+    refusal = back_up(binary, path).stderr
+    assert "no node listens" in refusal and "add --stored" in refusal and not (tmp_path / "copy").exists()
     result = back_up(binary, path, "--stored")
     assert result.returncode == 0 and "from its store" in result.stderr, result.stderr
     assert recover(binary, tmp_path / "a", "--from", tmp_path / "copy", "--yes").returncode == 0
