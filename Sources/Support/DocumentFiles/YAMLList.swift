@@ -151,7 +151,7 @@ import CYaml
         case .list(let maps):
             var entries: [ListEntry] = []
             for map in maps.reversed() {
-                guard case .map(let more) = map.content else { break }
+                guard case .map(let more) = map.content else { continue }
                 entries += more
             }
             return entries

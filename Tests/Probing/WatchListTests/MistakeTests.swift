@@ -90,6 +90,11 @@ import Testing
         #expect(reading.targets.map { $0.labels.map(\.value) } == [["r7", "z"], ["r8", "z"], ["r7", "z"]])
     }
 
+    @Test func aMergeKeepsTheMapsOnBothSidesOfAValueThatIsNoMap() throws {
+        let reading = try read("- targets: [a]\n  labels: {<<: [{rack: r7}, ~, {rack: r8, zone: z}]}")
+        #expect(reading.targets.map { $0.labels.map(\.value) } == [["r7", "z"]])
+    }
+
     /// Whatever is in a file, its reading ends with targets or with lines that name the place.
     @Test(arguments: ["a.yml", "a.json"], 0..<4 as Range<UInt64>)
     func aDamagedFileIsAListOfMistakesAtWorst(name: String, seed: UInt64) throws {
