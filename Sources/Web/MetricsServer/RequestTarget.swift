@@ -19,9 +19,8 @@ struct RequestTarget {
     private static func withoutAuthority(_ target: String) -> Substring {
         guard !target.hasPrefix("/") else { return target[...] }
         for scheme in ["http://", "https://"] where target.lowercased().hasPrefix(scheme) {
-            let rest = target.dropFirst(scheme.count)
-            guard let slash = rest.firstIndex(of: "/") else { return "/" }
-            return rest[slash...]
+            let rest = target.dropFirst(scheme.count).drop { $0 != "/" && $0 != "?" }
+            return rest.hasPrefix("/") ? rest : "/" + rest
         }
         return target[...]
     }

@@ -66,6 +66,15 @@ import Testing
         }
     }
 
+    @Test func `an absolute target without a path keeps its query`() async throws {
+        let echo = Route(.get, "/") { request in .text(request.queryValue("target") ?? "none") }
+        try await withServer([echo]) { server async throws in
+            #expect(try await server.get("http://x:1?target=db").text == "db\n")
+            #expect(try await server.get("http://x:1?target=shop/cart").text == "shop/cart\n")
+            #expect(try await server.get("http://x:1").text == "none\n")
+        }
+    }
+
     @Test func `requests in one packet are answered in order`() async throws {
         try await withServer([textRoute("/a", "one"), textRoute("/b", "two")]) { server async throws in
             var client = try await server.connect()
