@@ -39,7 +39,8 @@ enum ProberRehearsal {
                 let stage = report.exceptions.first { $0.target == target }?.stage
                 guard stage != twin.stage else { continue }
                 let words = [stage, twin.stage].map { $0.map { "\($0)" } ?? "reached" }
-                throw Violation("prober-history", "after \(step) steps, a prober calls a server \(words[0]), and its probes say \(words[1])")
+                throw Violation(
+                    "prober-history", "after \(step) steps, a prober calls a server \(words[0]), and its probes say \(words[1])")
             }
         }
     }
