@@ -178,9 +178,13 @@ public struct SetupChange {
                 .map(directory.shown)
         }
         guard !lines.isEmpty else { return }
+        let composeFiles: Int = lines.count { $0.hasSuffix("/" + ComposeFile.name) }
+        var destinations: [String] = []
+        if composeFiles < lines.count { destinations.append(directory.shown(SetupDescription.fileName)) }
+        if composeFiles > 0 { destinations.append("compose.override.yaml beside each \(ComposeFile.name)") }
         throw SetupError(
             (["these files were edited or added after init wrote their directory:"] + lines.map { "  " + $0 } + [
-                "Move what you want to keep to \(directory.shown(SetupDescription.fileName)), and delete them. Nothing was written."
+                "Move what you want to keep to \(destinations.joined(separator: " or to ")), and delete them. Nothing was written."
             ]).joined(separator: "\n"))
     }
 }

@@ -77,6 +77,20 @@ def test_an_update_adds_docker_once_and_loses_no_edit_of_a_copied_compose_file(b
     assert text.startswith(former) and text.count("docker: true") == 1 and (setup / "b/compose.yaml").read_text() == COMPOSE
 
 
+def test_an_edit_of_a_generated_compose_file_belongs_in_the_override(binary, tmp_path):
+    succeed(tmp_path, binary, "init", *MACHINES, "--docker")
+    compose, flags = tmp_path / "setup/a/compose.yaml", tmp_path / "setup/a/etc/default/prometheus-alertmanager"
+    edit(compose, "20s", "30s")
+    assert "keep to compose.override.yaml beside" in attempt(tmp_path, binary, "init", "--update").stderr
+    edit(flags, "ARGS", "FLAGS")
+    assert "keep to setup/setup.yml or to compose.override.yaml" in attempt(tmp_path, binary, "init", "--update").stderr
+    override = compose.rename(compose.with_name("compose.override.yaml"))
+    assert "keep to setup/setup.yml, and" in attempt(tmp_path, binary, "init", "--update").stderr
+    flags.unlink()
+    succeed(tmp_path, binary, "init", "--update")
+    assert compose.read_text() == COMPOSE and "30s" in override.read_text()
+
+
 @pytest.mark.parametrize(("line", "flags", "cause"), [
     ("docker: podman", [], "docker is not a boolean"), ("docker: false", ["--docker"], "Write docker: true"),
     ("...", ["--docker"], "Write docker: true"), ("", ["--docker", "--check"], "--check does not take it")])
