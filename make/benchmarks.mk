@@ -1,7 +1,7 @@
 # Measurements for docs/performance.md.
 
 .PHONY: lab bench bench-slow-disks bench-long-list bench-sites bench-watch bench-record bench-real-sites bench-connections
-.PHONY: bench-page bench-public-page bench-dashboard bench-prometheus bench-instructions bench-notifications
+.PHONY: bench-page bench-public-page bench-dashboard bench-prometheus bench-instructions bench-notifications bench-names
 
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
@@ -54,6 +54,10 @@ bench-real-sites: servers $(PROGRAM_READY)
 bench-connections: servers $(PROGRAM_READY)
 	@$(call require,python3 iproute2 nftables conntrack util-linux openssl)
 	python3 -B Tests/Probing/Acceptance/bench_connections.py $(PROGRAM) $(BENCH_CONNECTIONS_OPTIONS)
+
+## times the verdicts and counts the DNS queries while names fail (root)
+bench-names: $(CHECK_READY) $(AVAHI)
+	QUORUM_STRICT=1 $(CHECK) -s Tests/Probing/Acceptance/bench_names.py
 
 ## times the cluster's own notifications, with Debian's Alertmanager and the newest one
 bench-notifications: test-tools $(PROGRAM_READY) $(NEWEST) $(PYTHON_READY)
