@@ -54,7 +54,7 @@ class Scene:
         for host in (LIVE, FAR, ROUTER):
             serve(stack, socketserver.TCPServer((host, 80), lambda *_: None))
         for host in ("127.0.0.1", "127.0.0.11", ROUTER):
-            start_name_server(stack, self.respond, host)
+            start_name_server(stack, self.respond, host, may_block=False)
         (directory / "resolv.conf").write_text(situation.resolver)
         launcher = lan.network.launcher
         if situation.uses_multicast:

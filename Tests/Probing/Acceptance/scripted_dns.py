@@ -28,7 +28,8 @@ class Query:
         return self.message[:2] + header + self.message[12:] + b"".join(answers)
 
 
-def start_name_server(stack: ExitStack, respond: Callable[[Query], list[bytes]], host: str = "127.0.0.1") -> None:
+def start_name_server(stack: ExitStack, respond: Callable[[Query], list[bytes]], host: str = "127.0.0.1", may_block: bool = True) -> None:
+    """If `respond` may block, each datagram gets a thread. On a busy machine, starting those limits the queries a second."""
     class Datagram(socketserver.BaseRequestHandler):
         def handle(self) -> None:
             with suppress(OSError):
@@ -45,5 +46,5 @@ def start_name_server(stack: ExitStack, respond: Callable[[Query], list[bytes]],
                         self.wfile.write(len(message).to_bytes(2))
                         self.wfile.write(message)
 
-    serve(stack, socketserver.ThreadingUDPServer((host, 53), Datagram))
+    serve(stack, (socketserver.ThreadingUDPServer if may_block else socketserver.UDPServer)((host, 53), Datagram))
     serve(stack, socketserver.ThreadingTCPServer((host, 53), Stream))
