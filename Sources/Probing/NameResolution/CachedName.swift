@@ -12,8 +12,9 @@ struct CachedName {
     var usedAt: Int64 = 0
     /// The name with the search domain under which it was last found.
     private(set) var qualifiedName: String?
-    /// Whether the latest addresses were Docker's own response about a container.
+    /// Whether the latest addresses had the TTL and the subnet of a container in Docker.
     var isContainer: Bool = false
+    var containerChecks: [AddressChoice.Family: ContainerCheck.Outcome] = [:]
     var wildcardChecks: [LocalNameQueries.Question: LocalNameQueries.WildcardCheck] = [:]
     /// When the latest lookup was requested, which also identifies it.
     private(set) var askedAt = CachedName.never

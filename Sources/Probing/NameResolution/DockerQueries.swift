@@ -12,6 +12,7 @@ final class DockerQueries: NameQueries {
     private let host: String
     private let servers: any NameQueries
     private let upstream: UpstreamCheck
+    private let containers: ContainerCheck
     private let resolver: Resolver
     /// Whether the host got SERVFAIL although the upstream server responds to other queries, which means that the name does not exist.
     private var isMissing: Bool = false
@@ -24,10 +25,11 @@ final class DockerQueries: NameQueries {
 
     private var cached: CachedName { resolver.cache.withLock { $0.names[host] } ?? CachedName() }
 
-    init(for host: String, servers: any NameQueries, upstream: UpstreamCheck, resolver: Resolver) {
+    init(for host: String, servers: any NameQueries, upstream: UpstreamCheck, containers: ContainerCheck, resolver: Resolver) {
         self.host = host
         self.servers = servers
         self.upstream = upstream
+        self.containers = containers
         self.resolver = resolver
     }
 
@@ -39,6 +41,7 @@ final class DockerQueries: NameQueries {
                 // The TTL alone does not identify a container, because a forwarded record can have the same TTL. So check the subnet too.
                 let isContainer: Bool = ttl == DockerQueries.containerTTLSeconds && Subnet.areAttached(addresses)
                 resolver.cache.withLock { $0.names[host]?.isContainer = isContainer }
+                if isContainer { confirmContainer(name, family, addresses: Set(addresses)) }
                 return completion(isContainer ? .found(addresses, ttlSeconds: 0) : reply)
             }
             if name == host, reply == .serverFailure { return explainServerFailure(completion) }
@@ -56,17 +59,26 @@ final class DockerQueries: NameQueries {
         return replies.mapValues { _ in searchFailure }
     }
 
+    /// Costs one query whenever the name's addresses have changed. The lookup does not wait for it.
+    private func confirmContainer(_ name: String, _ family: AddressChoice.Family, addresses: Set<NetworkAddress>) {
+        guard cached.containerChecks[family]?.addresses != addresses else { return }
+        resolver.cache.withLock { $0.names[host]?.containerChecks[family] = ContainerCheck.Outcome(addresses: addresses) }
+        containers.check(name, family) { [self] isOwnResponse in
+            let outcome: ContainerCheck.Outcome? = isOwnResponse.map { ContainerCheck.Outcome(addresses: addresses, isOwnResponse: $0) }
+            resolver.cache.withLock { $0.names[host]?.containerChecks[family] = outcome }
+        }
+    }
+
     private func explainServerFailure(_ completion: @escaping (Reply) -> Void) {
         let name: CachedName = cached
         func reportMissing() {
             isStoppedContainer = name.isContainer
             completion(.noName)
         }
-        // SERVFAIL for a known container means that it has stopped, because Docker resolves running containers without the upstream server.
-        // But a name with a domain can be a LAN host that was mistaken for a container, as on a macvlan network. Such a name loses its
-        // addresses only once the upstream server is shown to work.
-        let hasDomain: Bool = name.qualifiedName?.dropLast().contains(".") == true
-        let isSurelyGone: Bool = name.isContainer && (!hasDomain || name.families.isEmpty)
+        // A running container would get Docker's own response, whatever the state of the upstream server. But an unconfirmed name can be
+        // a LAN name that only looks like a container, as on a macvlan network. So it loses its addresses only after a control query.
+        let isConfirmed: Bool = name.families.allSatisfy { name.containerChecks[$0]?.isOwnResponse == true }
+        let isSurelyGone: Bool = name.isContainer && (isConfirmed || name.families.isEmpty)
         if isMissing || isSurelyGone { return reportMissing() }
         let mayBeContainer: Bool = name.qualifiedName == nil && !host.contains(".")
         // If the name is not a container's, pass the error on, so that the name keeps its cached addresses. Checking the upstream server

@@ -11,6 +11,7 @@ final class LookupQueue {
     private let reader = DispatchQueue(label: "resolver files")
     private var servers: NameServers
     private var upstream: UpstreamCheck
+    private let containers: ContainerCheck
     /// The lookups that wait to start, as a queue made of two stacks. The cache's size bounds the queue.
     private var incoming: [(host: String, askedAt: Int64)] = []
     private var outgoing: [(host: String, askedAt: Int64)] = []
@@ -41,6 +42,7 @@ final class LookupQueue {
         files = ResolverFiles(resolver.settings)
         servers = NameServers(files.configuration, on: loop)
         upstream = UpstreamCheck(servers)
+        containers = ContainerCheck(on: loop)
         followFiles()
     }
 
@@ -116,7 +118,8 @@ final class LookupQueue {
         let candidates: [String] = configuration.candidates(for: host)
         let shortcut: NameLookup.Shortcut? = resolver.cache.withLock { $0.shortcut(for: host, among: candidates) }
         let docker: DockerQueries? =
-            configuration.asksDocker ? DockerQueries(for: host, servers: servers, upstream: upstream, resolver: resolver) : nil
+            configuration.asksDocker
+            ? DockerQueries(for: host, servers: servers, upstream: upstream, containers: containers, resolver: resolver) : nil
         let unicast: any NameQueries = docker ?? servers
         let queries: any NameQueries = LocalNameQueries(for: host, files: files, servers: unicast, resolver: resolver) ?? unicast
         NameLookup(

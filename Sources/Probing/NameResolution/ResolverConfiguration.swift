@@ -6,6 +6,8 @@ struct ResolverConfiguration: Equatable {
     private(set) var domains: [String]
     private var ndots = 1
 
+    static let dockerServer: String = "127.0.0.11"
+
     private static let maximumServers = 6
     private static let maximumDomains = 32
 
@@ -31,7 +33,7 @@ struct ResolverConfiguration: Equatable {
     var asksResolved: Bool { servers.first == "127.0.0.53" }
 
     /// Whether the first server is the one that Docker gives the containers of a user-defined network.
-    var asksDocker: Bool { servers.first == "127.0.0.11" }
+    var asksDocker: Bool { servers.first == ResolverConfiguration.dockerServer }
 
     /// The distinct names to query, in order.
     func candidates(for host: String) -> [String] {

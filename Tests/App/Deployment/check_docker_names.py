@@ -66,6 +66,20 @@ def test_a_dead_upstream_server_takes_no_target_down(host, lan):
     assert not [name for name, target in targets.items() for one in target["transitions"] if one["to"] == "down" and one["count"]]
 
 
+def test_a_forwarded_name_that_looks_like_a_container_stays_up_while_the_upstream_server_is_dead(host):
+    """As on a macvlan network, `nas` is on the node's own subnet, and has a TTL of 600 s."""
+    host.sh("""dnsmasq --conf-file=/dev/null --no-resolv --no-hosts --local=/#/ --host-record=nas,172.30.0.1,600 \\
+            --bind-interfaces --listen-address=172.30.0.1 --pid-file=/run/upstream.pid
+        docker rm --force node; echo '[{targets: ["shop.site:80", "nas:80"], labels: {module: tcp}}]' >config/targets.yml
+        docker run --detach --name node --hostname node --network site --publish 10310:10310 --volume "$PWD/config:/config:ro" \\
+            --dns 172.30.0.1 quorum-exporter serve --watch.file=/config/targets.yml""")
+    host.wait_for_targets({"shop.site:80": "up", "nas:80": "up"})
+    host.sh("""kill $(cat /run/upstream.pid); sleep 10
+        docker pause node; docker stop shop; docker run --detach --name other --network site --ip 172.30.0.10 box; docker unpause node""")
+    targets = host.wait_for_targets({"shop.site:80": "down", "nas:80": "up"})
+    assert not [one for one in targets["nas:80"]["transitions"] if one["to"] == "down" and one["count"]]
+
+
 @pytest.mark.parametrize("signal", ["STOP", "KILL"])
 def test_a_stopped_container_is_down_while_the_upstream_server_is_dead(signal, host):
     host.sh(f"""kill -{signal} $(cat /run/resolved.pid)

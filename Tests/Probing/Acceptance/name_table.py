@@ -18,7 +18,7 @@ import pytest
 from check_mdns import LAN, ROUTER
 from network import ip
 from programs import Cluster, Prometheus, serve
-from scripted_dns import AAAA, NXDOMAIN, SERVFAIL, A, Query, record, start_name_server
+from scripted_dns import AAAA, NXDOMAIN, QUESTION_NAME, SERVFAIL, A, Query, record, start_name_server
 
 # The first two are on the node's own subnet, as containers are.
 LIVE, DEAD, FAR = "10.7.0.2", "10.7.0.9", "127.0.0.2"
@@ -48,6 +48,8 @@ class Scene:
         self.neighbours = [f"old{number}" for number in range(situation.dead_neighbours)]
         # These fail with the hosts, and are never repaired.
         self.fellows, self.fellows_zone = [f"fellow{number}" for number in range(situation.fellows)], None
+        self.has_containers = situation.has_containers
+        self.asked: set[str] = set()
         self.limiter, self.prometheus = None, None
         lan = LAN(stack, directory)
         ip("link add site type bridge", f"address add {LIVE}/24 dev site", f"address add {DEAD}/24 dev site", "link set site up")
@@ -78,6 +80,7 @@ class Scene:
 
     def respond(self, query: Query) -> list[bytes]:
         self.queries.append(time.monotonic())
+        self.asked.add(query.name)
         if self.limiter and self.limiter.refuses():
             return [query.response(code=REFUSED)]
         host, dot, domain = query.name.partition(".")
@@ -88,7 +91,10 @@ class Scene:
         if not isinstance(known, list):
             return [] if known is None else [query.response(code=known)]
         packed = [socket.inet_pton(socket.AF_INET6 if ":" in text else socket.AF_INET, text) for text in known]
-        return [query.response(*[record(query.kind, data, self.ttl) for data in packed if len(data) == {A: 4, AAAA: 16}.get(query.kind)])]
+        # Docker compresses only the responses that it forwards.
+        owner = query.message[12:-4] if self.has_containers and not domain.endswith("lan") else QUESTION_NAME
+        size = {A: 4, AAAA: 16}.get(query.kind)
+        return [query.response(*[record(query.kind, data, self.ttl, owner) for data in packed if len(data) == size])]
 
     def states(self) -> set[str]:
         return {target["state"] for name, target in self.node.targets().items() if name in self.hosts}
@@ -165,13 +171,16 @@ class Situation:
     resolver: str = "nameserver 127.0.0.1\nsearch a.test lan\n"
     suffix: str = ""
     uses_multicast: bool = False
+    has_containers: bool = False
     # So many other names refuse from the start.
     dead_neighbours: int = 0
 
 
 REFUSE = filtering("reject with tcp reset")
 BOTH_FAMILIES, ONLY_IPV6 = {"{}.lan": [LIVE, "::1"]}, {"{}.lan": ["::1"]}
-CONTAINER = {"zone": {"{}": [LIVE]}, "ttl": 600, "resolver": DOCKER}
+# On a macvlan network, a LAN name can have the subnet and the TTL of a container.
+FORWARDED = {"zone": {"{}": [LIVE]}, "ttl": 600, "resolver": DOCKER}
+CONTAINER = FORWARDED | {"has_containers": True}
 REFUSING, MOVED = serving({"{}.lan": ["127.0.0.9"]}), {"{}.a.test": [LIVE]}
 ONE_OF_100 = {"returns": True, "repair": MOVED, "return_limit": 22, "counts": (1,), "fellows": 99, "limits": (2000, 1700)}
 # The former record stays, so only a whole search finds the new one.
@@ -207,13 +216,16 @@ TABLE = {
     "a container stops": Situation(serving({"{}": SERVFAIL}), **CONTAINER),
     "a container stops beside a wildcard": Situation(serving({"{}": SERVFAIL, "{}.lan": [FAR]}), **CONTAINER),
     "containers swap addresses": Situation(serving({"{}": [DEAD]}), **CONTAINER),
-    "Docker forwards a TTL of 600": Situation(serving({"{}": [FAR]}), "up", (0, 0), **CONTAINER | {"zone": {"{}": [FAR]}}),
+    "Docker forwards a TTL of 600": Situation(serving({"{}": [FAR]}), "up", (0, 0), **FORWARDED | {"zone": {"{}": [FAR]}}),
     "Docker's upstream fails for LAN names": Situation(
         serving({"{}": SERVFAIL, "{}.lan": SERVFAIL}), "up", (600, 400), zone={"{}": [LIVE]}, resolver=DOCKER),
     # Docker responds about a running container before it forwards anything.
     "Docker's upstream fails for all names": Situation(serving({"{}": [LIVE]}, SERVFAIL), "up", (800, 800), **CONTAINER),
     "Docker's upstream fails for a LAN name with a TTL of 600": Situation(
-        serving({}, SERVFAIL), "up", (800, 500), suffix=".lan", **CONTAINER | {"zone": {"{}.lan": [LIVE]}}),
+        serving({}, SERVFAIL), "up", (800, 500), suffix=".lan", **FORWARDED | {"zone": {"{}.lan": [LIVE]}}),
+    "Docker's upstream fails for such a name without a dot": Situation(serving({}, SERVFAIL), "up", (800, 500), **FORWARDED),
+    "a container with a dot stops while Docker's upstream fails": Situation(
+        serving({}, SERVFAIL), limits=(800, 500), suffix=".site", **CONTAINER | {"zone": {"{}.site": [LIVE]}}),
     "a container stops while Docker's upstream fails": Situation(serving({}, SERVFAIL), limits=(800, 500), **CONTAINER),
 }
 ROWS = [(name, count) for name in TABLE for count in TABLE[name].counts]
