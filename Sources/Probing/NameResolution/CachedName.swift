@@ -30,7 +30,7 @@ struct CachedName {
     /// Whether a probe has failed since the latest lookup began.
     private var isDoubted: Bool = false
     /// Whether the latest probe has demanded a lookup, because its target is about to page.
-    private var isRechecked: Bool = false
+    private(set) var isRechecked: Bool = false
     /// The number of queries that the `SearchBudget` was charged for the latest lookup.
     private var chargedQueries: Int = 0
     /// Whether the latest lookup has found the name in another search domain, or in a family that had no address.
@@ -73,6 +73,8 @@ struct CachedName {
 
     /// The address families in which the name has addresses.
     var families: [AddressChoice.Family] { AddressChoice.Family.allCases.filter { !self[$0].addresses.isEmpty } }
+
+    var addresses: [NetworkAddress] { v4.addresses + v6.addresses }
 
     var isInFlight: Bool { isAwaited(v4) || isAwaited(v6) }
 

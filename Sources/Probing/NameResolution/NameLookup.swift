@@ -20,6 +20,8 @@ final class NameLookup {
     private let wasFound: Bool
     /// The address families in which `expected` has addresses.
     private let families: [AddressChoice.Family]
+    /// The cached addresses, if this lookup is the whole search before a page.
+    private let addressesBeforePage: [NetworkAddress]?
     private let asksResolved: Bool
     private let queries: any NameQueries
     private let ended: (Replies, _ foundAs: String?) -> Void
@@ -33,12 +35,14 @@ final class NameLookup {
     /// How long to wait for AAAA after NXDOMAIN for A. Some servers say NXDOMAIN for a missing type, and some never respond to AAAA.
     /// Source: RFC 4074, §4.1 and §4.2.
     private static let graceAfterNoName = 500 * MonotonicClock.millisecond
+    /// How long the search before a page may take to reach the name's known record.
+    private static let headStart: Int64 = 200 * MonotonicClock.millisecond
 
     /// Prepares a lookup of `host`, which `start` begins.
     ///
     /// - Parameters:
     ///   - ended: runs once, as soon as one family has addresses or the search is over.
-    ///   - late: gets the other family's reply if `ended` did not.
+    ///   - late: gets the other family's reply if `ended` did not, and the known record's addresses while a search is slow.
     init(
         of host: String, cached: CachedName, shortcut: Shortcut?, configuration: ResolverConfiguration, queries: any NameQueries,
         ended: @escaping (Replies, String?) -> Void, late: @escaping (Replies) -> Void
@@ -50,6 +54,7 @@ final class NameLookup {
         expected = cached.qualifiedName ?? (candidates.first == host ? host : nil)
         wasFound = cached.qualifiedName != nil
         families = cached.families
+        addressesBeforePage = cached.isRechecked && shortcut == nil ? cached.addresses : nil
         asksResolved = configuration.asksResolved
         self.queries = queries
         self.ended = ended
@@ -59,6 +64,25 @@ final class NameLookup {
     /// Begins the lookup. Neither `ended` nor `late` runs before this returns.
     func start() {
         if steps.isEmpty { queries.schedule(after: 0, askNext) } else { askNext() }
+        if addressesBeforePage != nil { queries.schedule(after: NameLookup.headStart, askAhead) }
+    }
+
+    /// Whether the search is still waiting for a search domain that comes before the known record's.
+    private var isBeforeKnownRecord: Bool { !replies.values.contains(where: \.isFound) && steps.contains { $0.name == expected } }
+
+    /// Asks for the known record out of turn, because a search domain that times out would hide its repair until after the page.
+    private func askAhead() {
+        guard isBeforeKnownRecord, let expected, let addressesBeforePage else { return }
+        for family in families {
+            queries.query(expected, family, known: .thisFamily) { [self] reply in
+                guard case .found(let addresses, _) = reply else { return }
+                // Unchanged addresses must not end this probe's wait for the search. They only let the next probe begin its own lookup.
+                let isUnchanged: Bool = addresses.allSatisfy(addressesBeforePage.contains)
+                queries.schedule(after: isUnchanged ? MonotonicClock.second : 0) { [self] in
+                    if isBeforeKnownRecord { late([family: reply]) }
+                }
+            }
+        }
     }
 
     private func askNext() {

@@ -4,7 +4,7 @@ import Testing
 
 /// Fewer queries can cost freshness, and freshness can cost queries. So each situation checks both, with one name and with fifty.
 ///
-/// `check_names.py` has the same situations on real nodes, and those with mDNS and Docker.
+/// `check_names.py` has the same situations on real nodes, and those with mDNS and Docker. `bench_names.py` measures them there.
 struct NameTableTests {
     struct Situation: Sendable, CustomTestStringConvertible {
         let testDescription: String
@@ -130,6 +130,43 @@ struct NameTableTests {
         serve(["lan": ["127.0.0.2"]], for: [hosts[17]], on: names)
         names.pass(seconds: 5)
         #expect(names.results(of: [hosts[17]]) == [true])
+    }
+
+    /// The searches before the pages begin between the outage's 25th and 30th second, so the repair comes before or during each.
+    @Test(arguments: [24, 30]) func aSearchDomainThatHangsBeforeThePageDoesNotHideARepair(after seconds: Int64) {
+        let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
+        serve(["lan": ["127.0.0.9"]], for: hosts, on: names)
+        names.pass(seconds: 24)
+        names.hangingDomain = "a.test"
+        names.pass(seconds: seconds - 24)
+        serve(["lan": ["127.0.0.2"]], for: hosts, on: names)
+        names.pass(seconds: 35 - seconds)
+        #expect(names.results(of: hosts).count { $0 == true } == 50)
+    }
+
+    /// One query for each probe, and the rest of a whole search once a minute.
+    @Test func aHealthyNameInTheSecondSearchDomainCostsFifteenQueriesAMinute() {
+        let (names, _) = start(50, with: ["lan": ["127.0.0.2"]])
+        #expect(names.pass(seconds: 60) == 50 * 15)
+    }
+
+    @Test(arguments: [("lan", 1_100), ("a.test", 1_200)]) func fiftyVanishedNamesThatReturnCostFewQueries(domain: String, limit: Int) {
+        let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
+        serve([:], for: hosts, on: names)
+        let duringOutage: Int = names.pass(seconds: 20)
+        serve([domain: ["127.0.0.2"]], for: hosts, on: names)
+        let queries: [Int] = [duringOutage + names.pass(seconds: 40), names.pass(seconds: 60)]
+        #expect(queries[0] <= limit && queries[1] <= 850, "\(queries)")
+    }
+
+    @Test func fiveHundredNamesThatFailOverAreSeenByTheirNextProbes() {
+        let (names, hosts) = start(500, with: ["lan": ["127.0.0.2"]])
+        serve(["lan": ["127.0.0.9"]], for: hosts, on: names)
+        let duringOutage: Int = names.pass(seconds: 20)
+        serve(["lan": ["127.0.0.2"]], for: hosts, on: names)
+        let duringRepair: Int = names.pass(seconds: 5)
+        #expect(names.results(of: hosts).count { $0 == true } == 500)
+        #expect(duringOutage + duringRepair + names.pass(seconds: 35) <= 10_000)
     }
 
     @Test func fiftyHostsThatMoveToAnEarlierDomainFailOnlyOneProbe() {

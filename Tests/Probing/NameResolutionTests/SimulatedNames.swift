@@ -9,6 +9,8 @@ final class SimulatedNames: NameQueries {
     var zone: [String: [String]] = [:]
     /// The error for every query.
     var fault: Reply?
+    /// Queries below this search domain time out after 7 s.
+    var hangingDomain: String?
     var hasRoutes = true
     /// For how many milliseconds a failing probe runs.
     var failureTakes: Int64 = 1
@@ -17,6 +19,7 @@ final class SimulatedNames: NameQueries {
     private var cache = NameCache()
     private var queries = 0
     private var pending: [() -> Void] = []
+    private var timers: [Int64: [() -> Void]] = [:]
     private var targets: [Target] = []
     private let configuration = ResolverConfiguration(Array("search a.test lan".utf8))
 
@@ -41,12 +44,17 @@ final class SimulatedNames: NameQueries {
 
     func query(_ name: String, _ family: AddressChoice.Family, known: NameServers.Known, completion: @escaping (Reply) -> Void) {
         queries += 1
+        if let hangingDomain, name.hasSuffix(hangingDomain) {
+            return schedule(after: 7 * Self.second) { completion(.failed(NameServers.noResponse)) }
+        }
         let addresses = zone[name]?.compactMap(NetworkAddress.init(numeric:)).filter { $0.isIPv6 == (family == .v6) }
         let reply: Reply = fault ?? addresses.map { $0.isEmpty ? .noData : .found($0, ttlSeconds: 0) } ?? .noName
         pending.append { completion(reply) }
     }
 
-    func schedule(after delay: Int64, _ body: @escaping () -> Void) { pending.append(body) }
+    func schedule(after delay: Int64, _ body: @escaping () -> Void) {
+        if delay == 0 { pending.append(body) } else { timers[(now + delay) / Self.step, default: []].append(body) }
+    }
 
     /// The result of each host's latest probe.
     func results(of hosts: [String]) -> [Bool?] { targets.filter { hosts.contains($0.host) }.map(\.succeeds) }
@@ -56,6 +64,8 @@ final class SimulatedNames: NameQueries {
         let before = queries
         for _ in 0..<seconds * Self.second / Self.step {
             now += Self.step
+            pending += timers.removeValue(forKey: now / Self.step) ?? []
+            while !pending.isEmpty { pending.removeFirst()() }
             for index in targets.indices { advance(&targets[index]) }
         }
         return queries - before
@@ -86,11 +96,12 @@ final class SimulatedNames: NameQueries {
     }
 
     private func lookUp(_ host: String) {
+        let askedAt: Int64 = now
         let shortcut = cache.shortcut(for: host, among: configuration.candidates(for: host))
         func record(_ replies: NameLookup.Replies) {
             var routable: Set<NetworkAddress> = []
             for case .found(let addresses, _) in replies.values where hasRoutes { routable.formUnion(addresses) }
-            cache.record(replies, of: host, routable: routable, askedAt: now, at: now)
+            cache.record(replies, of: host, routable: routable, askedAt: askedAt, at: now)
         }
         func ended(_ replies: NameLookup.Replies, foundAs name: String?) {
             if let name { cache.names[host]?.wasFound(as: name, at: now) }
