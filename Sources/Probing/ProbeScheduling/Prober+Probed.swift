@@ -66,11 +66,14 @@ extension Prober {
         ///
         /// - Returns: the lookup that this probe needs, if the target is about to page.
         mutating func begin(at now: MonotonicInstant) -> FreshLookup? {
+            // If the first probe after a maintenance fails, a short hold can end before the next probe.
+            let afterMaintenance: FreshLookup? = history.hasFailedLast && hasStaleFailure ? .knownRecords : nil
             began = now
             if !confirms { regular = now }
             isUnderWay = true
             recheckAt = nil
-            return history.hasFailedLast && announcedAt != .never ? takeLookup(at: now) : nil
+            let beforePage: FreshLookup? = history.hasFailedLast && announcedAt != .never ? takeLookup(at: now) : nil
+            return beforePage ?? afterMaintenance
         }
 
         /// Chooses the DNS lookup for a probe that begins after the target's page was announced; nil if the probe needs no extra lookup.

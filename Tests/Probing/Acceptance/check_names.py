@@ -77,6 +77,25 @@ def test_150_vanished_names_end_up_down_behind_a_rate_limit(cleanup, tmp_path, b
     eventually(lambda: expect_pages(scene, scene.hosts), pause=2)
 
 
+def test_names_that_return_at_the_end_of_their_maintenance_do_not_page_after_a_short_hold(cleanup, tmp_path, binary) -> None:
+    scene = Scene(cleanup, tmp_path, binary, Situation(REFUSE, hold=10, fellows=90, labels={"rack": "1", "__watch_interval__": "10s"}), 5)
+    scene.wait_for_start()
+    scene.node.succeed("maintenance", "on", "--label=rack=1", "--for=1h", "--reason=move")
+    healthy, scene.zone, scene.fellows_zone = scene.zone, {}, {}
+    # The pause between the lookups of a missing name grows to its maximum.
+    time.sleep(65)
+    scene.asked.clear()
+
+    def begins_a_pause() -> None:
+        assert "host2.lan" in scene.asked
+    eventually(begins_a_pause)
+    # So the hold has room for only one probe, which comes within that pause.
+    time.sleep(6)
+    scene.zone = healthy
+    scene.node.succeed("maintenance", "off", "--label=rack=1")
+    expect_recovery_without_a_page(scene)
+
+
 @pytest.mark.parametrize("zone, otherwise, state", [
     ({"{}": SERVFAIL}, NXDOMAIN, "down"),
     ({"{}": SERVFAIL, "{}.lan": SERVFAIL}, NXDOMAIN, "no result"),
