@@ -107,9 +107,9 @@ public final class ProbeRun {
     public var connectTimeout: Duration { .nanoseconds(request.connectTimeout) }
     var loop: IOLoop { worker.loop }
     var hasConnected: Bool { connections > 0 }
-    /// Whether the run may close its connections with a TCP reset, which frees their entries in a firewall's connection table sooner. Only
-    /// successful scheduled probes may, because only they are frequent enough to fill that table.
-    var mayReset: Bool { outcome == .success && isScheduled && worker.environment.resets.isOn }
+    /// Only successful scheduled probes reset their connections or wait for the server to close, because only they are frequent enough to
+    /// fill a firewall's connection table or to use up the local ports.
+    var isScheduledSuccess: Bool { outcome == .success && isScheduled }
 
     /// Caches a value for all probes of a target, such as its parsed address. Each target can cache only one value.
     public func prepared<Value: Sendable>(_ make: () -> Value) -> Value {

@@ -2,6 +2,7 @@
 
 import json
 import re
+import subprocess
 import time
 from collections import Counter
 from contextlib import ExitStack
@@ -55,12 +56,12 @@ def test_a_reset_causes_no_new_line(round_trip, accept_late, cleanup, tmp_path, 
 
 
 @pytest.mark.parametrize("round_trip", [0, 0.02])
-def test_by_default_haproxy_in_tcp_mode_sees_ordinary_closes(round_trip, cleanup, tmp_path, binary):
+def test_by_default_haproxy_in_tcp_mode_counts_no_abort(round_trip, cleanup, tmp_path, binary):
     prober, site = Sites(cleanup, tmp_path, "ab", round_trip=round_trip).hosts.values()
     servers = LoggingServers(cleanup, site, accept_late=False)
     servers.start_haproxy(cleanup)
     (tmp_path / "modules.yml").write_text(MODULES)
-    targets = [("http", "http", HTTP), ("web", "http", HTTP), ("web", "https", HTTPS), ("web", "https", HTTP2)]
+    targets = [("http", "http", HTTP), ("web", "http", HTTP), ("web", "https", HTTPS), ("web", "https", HTTP2)] * 10
     groups = [{"targets": [f"{scheme}://{site.address}:{port + 1000}/"], "labels": {"member": str(number), "module": module}}
               for number, (module, scheme, port) in enumerate(targets)]
     (tmp_path / "targets.json").write_text(json.dumps(groups))
@@ -70,12 +71,25 @@ def test_by_default_haproxy_in_tcp_mode_sees_ordinary_closes(round_trip, cleanup
 
     def endings():
         found = Counter(re.findall(r"^ended (\d+) (..)$", servers.log("haproxy"), re.MULTILINE))
-        assert found.total() >= 80
+        assert found.total() >= 800
         return found
     found = eventually(endings)
     print(found)
     # The first letter says who has broken the connection off, and C is the client.
-    aborts = Counter(port for port, state in found.elements() if state.startswith("C"))
-    assert aborts[str(HTTP + 1000)] == 0, found
-    # With TLS, the server's close_notify can arrive after the client's close. The client's kernel then resets, as for any program.
-    assert aborts.total() < found.total() / 8, found
+    assert not [state for _, state in found if state.startswith("C")], found
+
+
+def test_probes_of_one_http2_server_do_not_use_up_the_local_ports(cleanup, tmp_path, binary):
+    """The side that closes first keeps its port for a minute. The prober's network namespace has only 200 ports."""
+    prober, site = Sites(cleanup, tmp_path, "ab", round_trip=0.1).hosts.values()
+    LoggingServers(cleanup, site, accept_late=False)
+    subprocess.run([*prober.launcher, "sh", "-c", "echo 40000 40199 >/proc/sys/net/ipv4/ip_local_port_range"], check=True)
+    (tmp_path / "modules.yml").write_text(MODULES)
+    (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"https://{site.address}:{HTTP2}/{number}" for number in range(50)]}]))
+    node = Cluster(cleanup, tmp_path, binary, "--watch.file=web=targets.json", "--probe.config-file=modules.yml",
+                   names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
+
+    def have_succeeded():
+        assert node.metrics().get('quorum_target_probes_total{result="up"}', 0) >= 300
+    eventually(have_succeeded, pause=2)
+    assert node.metrics().get('quorum_target_probes_total{result="none"}', 0) == 0

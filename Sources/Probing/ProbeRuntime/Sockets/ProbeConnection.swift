@@ -242,8 +242,10 @@ public final class ProbeConnection {
             let count: Int = unsafe recv(socket.descriptor, &run.worker.scratch, ProbeWorker.bytesPerTurn, 0)
             run.traffic.receivedBytes += max(0, count)
         }
+        let usedTLS: Bool = !layers.isEmpty
         (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
-        guard run.mayReset, socket.address != nil, !awaitsResponse, outgoing.isEmpty else { return .orderly }
+        guard run.isScheduledSuccess, socket.address != nil, !awaitsResponse, outgoing.isEmpty else { return .orderly }
+        guard run.worker.environment.resets.isOn else { return usedTLS && isResetExpected ? .orderlyAfterServer : .orderly }
         if isResetExpected { return .resetAfterServer }
         return writes == 0 && run.traffic.receivedBytes == 0 ? run.worker.closer.mannerOfUnusedConnection(of: run.request) : .orderly
     }

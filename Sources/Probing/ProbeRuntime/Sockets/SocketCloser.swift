@@ -17,6 +17,9 @@ final class SocketCloser {
 
     enum Manner {
         case orderly
+        /// Lets a server that has got a TLS close_notify close first. Otherwise the kernel would respond to the server's own close_notify
+        /// with a reset, or keep the local port for a minute, so that many probes of one server could use up the ports.
+        case orderlyAfterServer
         case reset
         /// Resets after a short wait for a server that has responded and may be about to close. Without the wait, two FINs could cross,
         /// which is an orderly close.
@@ -36,6 +39,8 @@ final class SocketCloser {
 
     /// How long `resetAfterServer` waits. A server that closes by itself does so right after its response.
     private static let waitForServer: Int64 = 50 * MonotonicClock.millisecond
+    /// How much longer `orderlyAfterServer` waits for a server that is distant or busy.
+    private static let waitForSlowServer: Int64 = MonotonicClock.second
     private static let longestTrial: Int64 = MonotonicClock.second
     private static let betweenTrials: Int64 = 300 * MonotonicClock.second
 
@@ -53,6 +58,7 @@ final class SocketCloser {
     func close(_ descriptor: Int32, _ manner: Manner) {
         switch manner {
         case .orderly: break
+        case .orderlyAfterServer: return closeAfterServer(descriptor, waits: [SocketCloser.waitForServer, SocketCloser.waitForSlowServer])
         case .reset where hasServerClosed(descriptor), .resetAfterServer where hasServerClosed(descriptor):
             var abort: linger = linger(l_onoff: 1, l_linger: 0)
             unsafe setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &abort, socklen_t(MemoryLayout<linger>.size))
@@ -78,6 +84,19 @@ final class SocketCloser {
         for (descriptor, timer) in exchange(&waiting, with: [:]) {
             loop.cancel(timer)
             close(descriptor, .orderly)
+        }
+    }
+
+    /// Looks at the socket after each wait, which takes fewer system calls than watching it.
+    private func closeAfterServer(_ descriptor: Int32, waits: ArraySlice<Int64>) {
+        guard let wait = waits.first, budget.isPlentiful, !hasServerClosed(descriptor) else {
+            // Closing with unread bytes would reset the connection.
+            recv(descriptor, nil, ProbeWorker.bytesPerTurn, Int32(MSG_TRUNC))
+            return close(descriptor, .orderly)
+        }
+        waiting[descriptor] = loop.schedule(at: loop.now + wait) { [self] in
+            waiting[descriptor] = nil
+            closeAfterServer(descriptor, waits: waits.dropFirst())
         }
     }
 
