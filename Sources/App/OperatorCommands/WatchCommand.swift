@@ -150,17 +150,17 @@ extension WatchCommand {
         for file in files where !file.contains(where: "*?[".contains) && WatchFiles(patterns: [file]).paths().isEmpty {
             throw CommandFailure(description: "\(file): there is no such file")
         }
-        let servers: LoadedTargets
+        let loaded: LoadedTargets
         do throws(WatchMistakes) {
-            servers = try WatchFiles(patterns: files, modules: modules).read()
+            loaded = try WatchFiles(patterns: files, modules: modules).read()
         } catch {
             throw CommandFailure(description: error.description)
         }
-        guard allowsEmpty || !servers.list.targets.isEmpty else {
+        guard allowsEmpty || !loaded.list.targets.isEmpty else {
             throw CommandFailure(
                 description: "\(files.joined(separator: ", ")): the list is empty. --empty removes all targets")
         }
-        return (TargetListDocument(servers.list), servers.warnings + servers.guesses.map(\.description))
+        return (TargetListDocument(loaded.list), loaded.warnings + loaded.guesses.map(\.description))
     }
 
     static func warn(_ line: String) { tell("warning: " + line) }

@@ -3,7 +3,7 @@ import Foundation
 import Testing
 
 extension EndToEnd {
-    /// Servers that have nothing installed are watched by three real nodes.
+    /// Three real nodes probe targets that have nothing installed.
     @Suite(.serialized) struct Watching {
         /// Servers on ports of this machine, in two racks, and a copy of their list for each node.
         private final class Servers {

@@ -169,13 +169,13 @@ struct FallbackSurveyTests {
     @Test func `a lost IPv6 stays lost while two sites take turns at the same two addresses`() throws {
         let watch = IPv6Watch()
         let now = MonotonicInstant(nanoseconds: 0)
-        var findings: [Bool] = []
+        var results: [Bool] = []
         for (name, address) in [("a", "2001:db8::1"), ("b", "2001:db8::2"), ("a", "2001:db8::2"), ("b", "2001:db8::1")] {
             let site = IPv6Watch.Site(name: name, hop: Hop(host: nil, address: try #require(NetworkAddress(numeric: address))))
             _ = watch.judgeSilence(of: site, since: now, pause: .seconds(60), hasWarned: false, at: now)
-            findings.append(watch.isLost(at: now))
+            results.append(watch.isLost(at: now))
         }
-        #expect(findings == [false, true, true, true])
+        #expect(results == [false, true, true, true])
     }
 
     @Test func `a name and the host to which it redirects are one site`() throws {

@@ -39,7 +39,7 @@ struct Askers {
         case (.proof(let continuation), _): continuation.resume(returning: .failed(.leadershipLost))
         case (.command(let continuation), .command(let outcome)): continuation.resume(returning: outcome)
         case (.command(let continuation), _): continuation.resume(returning: .unknown(OperatorWords.leaderLost))
-        case (.lookup(let continuation), .lookup(let finding)): continuation.resume(returning: finding)
+        case (.lookup(let continuation), .lookup(let outcome)): continuation.resume(returning: outcome)
         case (.lookup(let continuation), _): continuation.resume(returning: .nothing("this node is stopping"))
         case (.stop(let continuation), _): continuation.resume()
         }

@@ -167,7 +167,7 @@ actor NodeDriver {
             case .requestProbes(let requests): watcher?.ask(requests)
             case .answerProof(let ticket, let outcome): askers.answer(ticket, .proof(outcome))
             case .answerCommand(let ticket, let outcome): askers.answer(ticket, .command(outcome))
-            case .answerLookup(let ticket, let finding): askers.answer(ticket, .lookup(finding))
+            case .answerLookup(let ticket, let outcome): askers.answer(ticket, .lookup(outcome))
             case .stopAnnounced: askers.answerStops()
             case .publish(let snapshot):
                 logCatchingUp(snapshot)

@@ -42,14 +42,14 @@ struct FileCheck {
         guard !files.isEmpty else { return }
         do throws(WatchMistakes) {
             let names: ListModules = modules.map { ListModules(definedInFile: $0.definedNames) } ?? .allInFile
-            let servers: LoadedTargets = try WatchFiles(patterns: files, modules: names).read()
-            let count: Int = servers.list.targets.count
-            summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
-            targets = servers.list.targets
-            found += servers.findings(of: "")
-            if !imports { found.append(TargetAudit.brokenDependencies(among: servers.list.targets)) }
+            let loaded: LoadedTargets = try WatchFiles(patterns: files, modules: names).read()
+            let count: Int = loaded.list.targets.count
+            summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(loaded.list.countsByModule)")
+            targets = loaded.list.targets
+            found += loaded.findings(of: "")
+            if !imports { found.append(TargetAudit.brokenDependencies(among: loaded.list.targets)) }
             guard let modules else { return }
-            let audit: TargetAudit = TargetAudit(targets: servers.list.targets, modules: modules, thresholds: thresholds)
+            let audit: TargetAudit = TargetAudit(targets: loaded.list.targets, modules: modules, thresholds: thresholds)
             found += audit.forecast + audit.findings()
         } catch {
             found.append(Finding(.listRefused, remarks: error.remarks))

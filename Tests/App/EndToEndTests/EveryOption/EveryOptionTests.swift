@@ -214,7 +214,7 @@ extension EndToEnd {
             }
             let own = try await eventually("the target is up", within: .hangLimit, every: .milliseconds(200)) {
                 let numbers = try await subject.numbers()
-                return numbers.value("quorum_member_up", ["member": subject.watched, "rack": "r1"]) == 1 ? numbers : nil
+                return numbers.value("quorum_member_up", ["member": subject.target, "rack": "r1"]) == 1 ? numbers : nil
             }
             let founders = try await numbers(of: cluster.node("a"))
             // The founders have findings if the machine of the test is short of disk space. Decisions depend on the moment.

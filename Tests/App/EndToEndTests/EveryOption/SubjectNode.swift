@@ -11,8 +11,8 @@ struct SubjectNode {
     let hosts = ["127.0.0.1", "127.0.0.2"]
     let socket: String
     let recording: String
-    /// The server that its list names.
-    let watched: String
+    /// The target in its list.
+    let target: String
     /// All flags of `serve`.
     let flags: [String]
 
@@ -65,7 +65,7 @@ struct SubjectNode {
         let servers = cluster.folder + "/servers.yml"
         let page = "http://127.0.0.1:\(cluster.node("a").webPort)/-/healthy"
         try Data("- targets: [\"\(page)\"]\n  labels: {rack: r1}\n".utf8).write(to: URL(filePath: servers))
-        watched = page
+        target = page
         let founders = cluster.nodes(except: process).map(\.clusterAddress).joined(separator: ",")
         flags =
             hosts.map { "--web.listen-address=\($0):\(cluster.node("d").webPort)" } + [

@@ -142,7 +142,7 @@ struct TargetLists {
         guard let list = wanted.flatMap({ lists[$0] }) else { return }
         let own = zip(targetSet.rows, targetSet.targets).filter { !$0.0.isImported }.map(\.1)
         guard own.sorted(by: { $0.name < $1.name }) == list.targets else {
-            throw fail("at \(index), other servers are watched than the list in force has")
+            throw fail("at \(index), the target set differs from the active list")
         }
     }
 

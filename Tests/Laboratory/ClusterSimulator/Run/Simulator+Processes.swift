@@ -257,7 +257,7 @@ extension Simulator {
             guard !hasClones, !isShowingTwins else { break }
             throw Violation("twins", "\(machines[slot].name) says without a reason: \(line)")
         case .publish(let state): machines[slot].published = state
-        case .answerLookup(let ticket, let finding): lookupAnswer = (ticket, finding)
+        case .answerLookup(let ticket, let outcome): lookupAnswer = (ticket, outcome)
         case .watch(let order): watch(order, from: slot)
         case .requestProbes(let requests): ask(requests, of: slot)
         case .transition, .unwatched, .targetSetEvent, .trust: break

@@ -51,7 +51,7 @@ struct StoryNews {
         case .answerCommand(_, let outcome): "answers: \(outcome)"
         case .answerProof(_, .proven(let state)): "serves the view of entry \(state.appliedIndex)"
         case .answerProof(_, .failed(let reason)): "serves no view: \(reason)"
-        case .answerLookup(_, let finding): "finds \(finding)"
+        case .answerLookup(_, let outcome): "finds \(outcome)"
         case .watch(let order): "probes \(order.targetSet.rows.count) servers as prober \(order.turn) of \(order.proberCount)"
         case .requestProbes(let requests):
             "is asked for probes of \(requests.awaited.count + requests.rechecks.count + requests.lookups.count) servers"
