@@ -5,7 +5,7 @@ import RaftCore
 /// for how long the cluster had no view.
 struct ViewAge: Sendable {
     /// The round that this node has proposed and not yet applied, with the time of the proposal. There is at most one, because each round
-    /// is derived from the view that the previous one produced.
+    /// is derived from the view that the previous one produced. It is nil unless this node leads.
     private var roundInFlight: (index: LogIndex, at: MonotonicInstant)?
     private var pace: CommitPace = CommitPace()
     /// The term and the time of the last applied round. The time is when this node proposed the round or, for another node's round, when
