@@ -9,7 +9,8 @@ struct Evaluation {
     private(set) var readValues: [ReadValue] = []
     private let source: [UInt8]
     private var variables: [Value] = []
-    /// The cached results of subexpressions in loops that read no loop variable. Otherwise each iteration would read the body again.
+    /// The cached results of subexpressions that are inside a loop but do not depend on a loop variable. Without this cache, each iteration
+    /// would read the body again.
     private var known: [ObjectIdentifier: (result: Result<Value, Fault>, readValues: [ReadValue])] = [:]
 
     init(_ body: JSONBody, source: [UInt8]) { (self.body, self.source) = (body, source) }

@@ -155,7 +155,8 @@ struct CachedName {
     }
 
     /// Records a failed probe and expires the addresses, because the host may have moved. If no probe has failed in the last minute, the
-    /// next lookup searches all domains, so that a moved host is found before it is declared down.
+    /// next lookup searches all domains, so that a moved host is found before it is declared down. A name that was just searched is not
+    /// searched again.
     /// - Returns: whether the caller must start a lookup.
     mutating func doubt(at now: Int64) -> Bool {
         if failedAt == CachedName.never || now - failedAt >= CachedName.absenceLife {
@@ -169,7 +170,8 @@ struct CachedName {
         return usedAt - askedAt >= MonotonicClock.second && askIfDue(.any, at: now)
     }
 
-    /// Makes the next probe look the name up, regardless of backoff and budget. Call this before a probe that can still prevent a page.
+    /// Makes the next probe look the name up, regardless of backoff and budget, unless the name was just searched. Call this before a probe
+    /// that can still prevent a page.
     /// - Parameter searches: whether to search all domains. Otherwise the lookup only asks for records that the name has or recently had.
     mutating func recheck(searches: Bool, at now: Int64) {
         guard !wasJustSearched(at: now) else { return }

@@ -46,7 +46,8 @@ struct NameCache {
     }
 
     /// Counts a lookup that went to the name servers.
-    /// - Returns: after a failure, a name that resolved earlier. The caller must look it up, to show whether the whole resolver is broken.
+    /// - Returns: after a failure, another name that resolved earlier, if a new lookup of it is due. The caller must look that name up, to
+    ///   show whether the whole resolver is broken.
     mutating func count(_ host: String, foundAs qualifiedName: String?, hasFailed: Bool, at now: Int64) -> String? {
         counted.lookups += 1
         if let qualifiedName {

@@ -11,7 +11,7 @@ public enum Resolution: Equatable, Sendable {
 /// Which addresses of a name a probe wants.
 public enum AddressChoice: Equatable, Sendable {
     case any
-    /// Both families, with this one first. The order is reversed if this family has no route, or its lookup failed.
+    /// Both families, with this one first. The order is reversed if this family has no route, or if only its lookup failed.
     case prefer(Family)
     case only(Family)
 

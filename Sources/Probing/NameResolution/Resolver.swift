@@ -54,7 +54,8 @@ public final class Resolver: Sendable {
         runningThread()?.execute { $0.add(host, askedAt: now) }
     }
 
-    /// Makes the next probe look the host up again instead of trusting a cached "not found". Call this when the target is about to page.
+    /// Makes the next probe look the host up again instead of trusting a cached "not found", unless the host was just looked up. Call this
+    /// when the target is about to page.
     /// - Parameter searches: whether the probe searches all domains and both families.
     public func recheck(_ host: String, searches: Bool) {
         cache.withLock { $0.names[host]?.recheck(searches: searches, at: MonotonicClock.now) }

@@ -20,8 +20,9 @@ struct ResolverFiles {
     /// Whether `nsswitch.conf` puts DNS before the hosts file.
     var prefersDNS: Bool { services.first { $0 == "dns" || $0 == "files" } == "dns" }
 
-    /// Reads the files again if any has changed. If reading fails, the last good content is kept.
-    /// - Returns: whether a file has changed.
+    /// Reads the files again if any has changed. A file that is missing or not permitted counts as empty. If reading fails in another way,
+    /// the last good content is kept.
+    /// - Returns: whether new content was loaded.
     mutating func reload() -> Bool {
         let paths = ["resolv.conf", "hosts", "nsswitch.conf"].map { settings.directory + "/" + $0 }
         let current = paths.map(FileStamp.init(path:))

@@ -21,7 +21,8 @@ struct CookieJar {
         var size: Int { name.utf8.count + value.utf8.count + path.count }
     }
 
-    /// Stores the cookie of one `Set-Cookie` header, or deletes the cookie if it has expired.
+    /// Stores the cookie of one `Set-Cookie` header, or deletes the cookie if it has expired. A cookie that is malformed, too large or
+    /// meant for another domain is ignored.
     ///
     /// - Parameters:
     ///   - host: the name by which the server was asked, in lower case.

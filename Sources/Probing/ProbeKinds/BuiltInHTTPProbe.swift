@@ -14,7 +14,8 @@ final class BuiltInHTTPProbe: CheckedKind {
     /// The status codes with which servers that speak only HTTP/2 turn down HTTP/1.1.
     private static let versionRefusals = [400, 403, 421, 426, 505]
 
-    /// The two variants of this probe. `staying` is used without `--watch.follow-redirects`, and `following` with it.
+    /// The two variants of this probe. `staying` is used without `--watch.follow-redirects`, and `following` with it. Both are the same if
+    /// the target's labels decide about redirects.
     private let staying: Way
     private let following: Way
 

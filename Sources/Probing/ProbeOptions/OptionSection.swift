@@ -123,7 +123,7 @@ public final class OptionSection {
 
     // MARK: Nodes
 
-    /// Reads a scalar option, and records it for `settings`. Returns nil if the key is absent.
+    /// Reads a scalar option, and records it for `settings`. Returns nil if the key is absent or has no value.
     ///
     /// - Parameters:
     ///   - allowed: describes the valid values in an error message.

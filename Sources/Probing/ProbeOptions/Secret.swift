@@ -44,8 +44,8 @@ enum PrivateKeys {
 
     static func mayHoldSecret(_ key: String) -> Bool { secret.contains(key) || key.hasSuffix("_file") }
 
-    /// Whether the header's name suggests a credential. Only such headers' values are masked, because masking all values would garble
-    /// failure messages.
+    /// Whether the header's name suggests a credential. Another header's value is masked only if it is given under `secrets` or `files`,
+    /// because masking all values would garble failure messages.
     static func isCredentialHeader(_ name: String) -> Bool { Redaction.suggestsSecret(name: name) }
 
     static func isPublicHeader(_ name: String) -> Bool { publicHeaders.contains(name.lowercased()) }

@@ -34,8 +34,9 @@ public final class ProbeEnvironment: Sendable {
     let allowsCompression: Bool
     let keepsErrorResponses: Bool
     let resets: ResetSwitch
-    /// Whether a probe fails if its name resolves to `0.0.0.0` or `::`, which is how DNS filters block a name. False for the servers that
-    /// the node itself uses, such as an Alertmanager, because they may really be on this machine.
+    /// Whether a probe drops `0.0.0.0` and `::` from a name's addresses, and fails if no address is left. DNS filters block a name with
+    /// these addresses. The value is false for the servers that the node itself uses, such as an Alertmanager, because they may really be
+    /// on this machine.
     let failsBlockedNames: Bool
     let traffic: TrafficMeter
     let tlsClients: TLSClients

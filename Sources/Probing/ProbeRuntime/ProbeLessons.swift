@@ -8,7 +8,8 @@ public struct ProbeLessons: Sendable {
     var lastWinners: [Hop] = []
     /// The state of the target's alternative addresses, and of gzip if probes avoid it; nil while the target has no such alternative.
     var survey: FallbackSurvey?
-    /// Whether the server's connections can safely end with a reset; nil until `SocketCloser` has tested that.
+    /// Whether the server's connections can safely end with a reset; nil until `SocketCloser` has tested that, and again after a failed
+    /// probe.
     var closing: SocketCloser.Lesson?
     /// The names that the latest failed probe has looked up.
     var doubtedNames: [String] = []

@@ -2,8 +2,9 @@ import ClusterHealth
 import RaftCore
 
 extension Prober {
-    /// The DNS lookup that a probe makes when its target is about to page. `knownRecords` asks only for records that the name has or
-    /// recently had. `wholeSearch` tries all search domains and both address families, which is costly, so only one probe does it.
+    /// The DNS lookup that a probe makes when its failing target is about to page or has just left maintenance. `knownRecords` asks only
+    /// for records that the name has or recently had. `wholeSearch` tries all search domains and both address families, which is costly, so
+    /// only one probe does it.
     public enum FreshLookup: Sendable { case knownRecords, wholeSearch }
 
     /// The scheduling state of one target.
@@ -64,7 +65,7 @@ extension Prober {
 
         /// Records the start of a probe.
         ///
-        /// - Returns: the lookup that this probe needs, if the target is about to page.
+        /// - Returns: the lookup that this probe needs, if a failing target is about to page or has just left maintenance.
         mutating func begin(at now: MonotonicInstant) -> FreshLookup? {
             // If the first probe after a maintenance fails, a short hold can end before the next probe.
             let afterMaintenance: FreshLookup? = history.hasFailedLast && hasStaleFailure ? .knownRecords : nil

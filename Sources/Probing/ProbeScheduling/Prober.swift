@@ -27,7 +27,8 @@ public struct Prober: Sendable {
     public private(set) var lateProbes: UInt64 = 0
     /// How often overdue probes were dropped, because the prober fell behind or had too many probes in flight.
     public private(set) var overruns: UInt64 = 0
-    /// The targets of the latest `takeDue` whose names must be looked up afresh, because they are about to page.
+    /// The targets of the latest `takeDue` whose names must be looked up afresh, because they are about to page or have just left
+    /// maintenance.
     public private(set) var freshLookups: [(target: TargetID, lookup: FreshLookup)] = []
 
     /// The targets' IDs in ascending order.
@@ -59,7 +60,8 @@ public struct Prober: Sendable {
     private(set) var lastShortage: MonotonicInstant?
     private(set) var overload: OverloadWatch
 
-    /// The default limit lets all targets be probed at once. A dead target whose timeout exceeds its interval is nearly always in flight.
+    /// The default limit lets all targets be probed at once. A lower limit would let dead targets take every slot, because a dead target
+    /// whose timeout exceeds its interval nearly always has a probe in flight.
     public static let standardMaximumAtOnce = TargetList.maximumTargets
     /// The most probes that begin together. The host handles events before it begins more.
     public static let maximumPerTurn = 256
@@ -373,7 +375,8 @@ public struct Prober: Sendable {
         queue.add(position, at: hastened(max(due, earliest, confirmation), of: position, at: now))
     }
 
-    /// Returns when to probe the target: at `due`, or earlier if the view has requested a probe.
+    /// Returns when to probe the target, normally at `due`. A settled target with a long interval is probed earlier if the view has
+    /// requested a probe, or if the target is about to page.
     private mutating func hastened(_ due: MonotonicInstant, of position: Int, at now: MonotonicInstant) -> MonotonicInstant {
         guard targets[position].rhythm.isLong, targets[position].history.isSettled else { return due }
         guard requests.isOpen(for: ids[position]) else { return targets[position].hasten(due, awaited: .never, at: now) }

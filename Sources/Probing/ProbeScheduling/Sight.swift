@@ -44,7 +44,8 @@ struct Sight: Sendable {
         seen += (isSeen ? 1 : 0) - (former == true ? 1 : 0)
     }
 
-    /// Recomputes `isBlind`, which means that fewer than a tenth of the probed targets respond.
+    /// Recomputes `isBlind`, which means that fewer than a tenth of the probed targets respond. `isBlind` is false until half of the
+    /// targets, and at least `fewTargets`, have a result.
     ///
     /// - Returns: whether `isBlind` has just turned false, so that the prober no longer counts as cut off from these targets.
     mutating func update() -> Bool {

@@ -14,9 +14,9 @@ import ClusterHealth
 /// Status 429 or 503 or a refused connection cannot be packet loss, so each later success then counts as 8. Any other failure may have been
 /// chance, so early probes are tried once more.
 ///
-/// **Extra probes.** If the first success comes from an extra probe that the view has requested, 6 successes in a row are needed. A target
-/// that keeps crashing could pass two probes by luck, and would then count as up for a whole interval. The target's page waits for these
-/// probes, as it does for a flapping target.
+/// **Extra probes.** If the first success comes from an extra probe that the view has requested, at least 6 successes in a row are needed.
+/// A target that keeps crashing could pass two probes by luck, and would then count as up for a whole interval. The target's page waits for
+/// these probes, as it does for a flapping target.
 struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
     /// The problem of the last probe that failed.

@@ -59,8 +59,8 @@ struct ActiveTarget {
         return Self.otherExportersPorts.contains(endpoint.port) ? "the port \(endpoint.port)" : nil
     }
 
-    /// The labels that Prometheus gives to the target's `probe_success` after metric relabelling. Labels that identify the exporter, such
-    /// as `pod`, are dropped, because they change when the exporter moves.
+    /// The labels that Prometheus gives to the target's `probe_success` after metric relabelling. If service discovery found the exporter
+    /// instead of the target, the exporter's labels such as `pod` are dropped, because they change when the exporter moves.
     func probeLabels(after rules: [RelabelRule]) -> [String: String] {
         var result: [String: String] = labels
         result["__name__"] = "probe_success"

@@ -25,7 +25,7 @@ public struct ImportSettings: Sendable {
 
     public init(server: String) { self.server = server }
 
-    /// Whether a loopback address is the same machine for the server and for all nodes.
+    /// Whether Prometheus and all nodes run on one machine. Only then does a target's loopback address mean the same host to all of them.
     var sharesLoopback: Bool { Endpoint(server).isLoopback && (nodes.count <= 1 || nodes.allSatisfy { Endpoint($0.address).isLoopback }) }
 
     /// The endpoints at which Prometheus may scrape `/probe` on this cluster's nodes.

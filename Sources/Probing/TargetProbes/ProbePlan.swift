@@ -15,8 +15,9 @@ struct ProbePlan {
             timing = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: defaults)
             isLight = module.kind.isLight
             usesTCP = module.kind.usesTCP
-            // When a connection times out, the detail names the label that raises the limit. No flag is named after the connect timeout, so
-            // people would raise --watch.timeout in vain. An imported target gets no such advice, because it cannot have the label.
+            // When a built-in probe's connection times out, the detail names the label that raises the limit, unless the target has that
+            // label. No flag is named after the connect timeout, so people would raise --watch.timeout in vain. An imported target gets no
+            // such advice, because it cannot have the label.
             let lacksLabel: Bool = target.builtInModule != nil && target.timeoutMilliseconds == 0 && target.source.isEmpty
             request = ProbeRequest(
                 address: target.address, hostname: target.hostname, timeout: timing.timeout, connectTimeout: timing.connectTimeout,

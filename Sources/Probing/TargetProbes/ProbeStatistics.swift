@@ -8,7 +8,8 @@ public struct ProbeStatistics: Equatable, Sendable {
     public internal(set) var answered: UInt64 = 0
     /// The counts of failures, indexed by `TargetProblem.Kind.rawValue`.
     private var failures = [UInt64](repeating: 0, count: 256)
-    /// Probes that say nothing about their target: not permitted, or this machine lacked something.
+    /// The probes that had no result, for example because this machine lacked a permission or a socket. A probe whose DNS resolver failed
+    /// counts in `failed(.nameServer)` instead.
     public internal(set) var withoutResult: UInt64 = 0
     /// The probes in `withoutResult` that the prober had no time or no socket for, plus one for each time that it dropped overdue probes.
     public internal(set) var overloaded: UInt64 = 0

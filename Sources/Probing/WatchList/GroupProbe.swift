@@ -55,8 +55,8 @@ struct GroupProbe {
     }
 
     private mutating func readModule(_ texts: inout [String: LabelText], _ context: ListContext, _ notes: inout FileNotes) {
-        // With `__param_target` or `__param_hostname`, always take the module from the module file, if there is one. A built-in probe would
-        // ignore these labels, and so probe blackbox_exporter's address or the wrong site.
+        // With `__param_target` or `__param_hostname`, take the module from the module file, if there is one. A built-in probe would ignore
+        // these labels, and so probe blackbox_exporter's address or the wrong site. Only `builtin:NAME` still selects a built-in probe.
         let needsFile: Bool = context.modules.hasFile && (texts["__param_target"] != nil || texts["__param_hostname"] != nil)
         let modules: ListModules = needsFile ? .allInFile : context.modules
         let unknown = "is no known probe; allowed: \(BuiltInModule.names), or a module of --probe.config-file"

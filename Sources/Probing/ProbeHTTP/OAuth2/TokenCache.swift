@@ -69,8 +69,8 @@ final class TokenCache: Sendable {
 
     func withRefusals<Value: Sendable>(_ body: (inout TokenRefusals) -> Value) -> Value { state.withLock { body(&$0.refusals) } }
 
-    /// Reports that a probe has failed with token `number`, which may have been revoked. If the back-off allows it, a new token is
-    /// requested in the background for the next probe.
+    /// Reports that a probe has failed with token `number`, which may have been revoked. If that token is still the latest and the back-off
+    /// allows it, a new token is requested in the background for the next probe.
     func doubt(_ number: Int, in run: ProbeRun, _ options: OAuth2Options) {
         renew(in: run, options) { state in
             guard state.supply.latest?.number == number, state.refusals.allowsReplacementForFailure(at: .now) else { return false }

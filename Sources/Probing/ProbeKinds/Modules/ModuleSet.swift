@@ -27,7 +27,7 @@ public struct ModuleSet: Sendable {
     /// Reads the module file and the files that it refers to. This blocks on the disk.
     ///
     /// - Parameter text: stands in for the file's content, if given.
-    /// - Throws: the first error of each module.
+    /// - Throws: the first error of each module, up to `maximumErrors`.
     public init(_ file: OptionFile, text: String? = nil) throws(ModuleFileErrors) {
         let all = try Self.definitions(in: file, text: text)
         var errors: [Remark] = []

@@ -76,7 +76,8 @@ final class ResponseCheck: ResponseHandler {
     }
 
     /// Detects a gzip body that lacks `Content-Encoding`, because a check for a forbidden text would wrongly pass on the compressed bytes.
-    /// A check for a required text needs no detection: it should fail, because browsers cannot show such a page either.
+    /// A check for a required text needs no detection: it should fail, because browsers cannot show such a page either. A body whose
+    /// `Content-Type` marks it as a download is left compressed.
     private func undeclaredCoding(of content: ResponseBody.Content, _ head: ResponseHead) -> ContentCoding? {
         guard rules.content.onlyForbidsText, content.bytes.starts(with: [0x1F, 0x8B]) else { return nil }
         let type: String = head.headers["Content-Type"]?.lowercased() ?? ""

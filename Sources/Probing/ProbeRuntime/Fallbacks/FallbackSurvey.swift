@@ -48,11 +48,13 @@ public struct FallbackSurvey: Sendable {
         fileprivate let isInherited: Bool
         /// When DNS last gave the address.
         fileprivate var givenAt: MonotonicInstant
-        /// Whether the address is in the latest DNS response, and the probes still pass its host.
+        /// Whether the address is in the latest DNS response. For a host that a redirect led to, the probes must also still be redirected
+        /// there.
         fileprivate var isPresent: Bool = true
         fileprivate var workedAt: MonotonicInstant?
         fileprivate var failingSince: MonotonicInstant?
-        /// Whether the entry's last result is a failure that the target's users would see too.
+        /// Whether the entry's last result is a failure that the target's users would see too. Failures while the whole target is down are
+        /// ignored.
         fileprivate var isSuspect: Bool = false
         fileprivate var failedVisits: UInt8 = 0
         fileprivate var isInRecord: Bool = false
@@ -172,8 +174,8 @@ public struct FallbackSurvey: Sendable {
         mayVisit = verdict.isSuccess && !verdict.isVisit
         if verdict.problem?.kind == .nameNotFound, verdict.address == nil { keep([], of: nil, at: verdict.ended) }
         if verdict.isSuccess { for hop in verdict.route { record(verdict, of: .address(hop), isUp: true) } }
-        // Mark the hosts that this probe did not pass as absent. A failed probe may just have stopped early, so its route is used only if
-        // the entries pile up, as with a site that redirects to a new name each time.
+        // Mark the hosts that this probe was not redirected to as absent. A failed probe may just have stopped early, so its route is used
+        // only if the entries pile up, as with a site that redirects to a new name each time.
         if verdict.isSuccess || entries.count > Self.maximumAbsent { leaveHosts(outside: verdict.route) }
         forget(at: verdict.ended)
         guard verdict.isSuccess, avoidsGzip != entries.contains(where: { $0.way == .gzip }) else { return }

@@ -24,8 +24,9 @@ final class Dialer {
     private var failure: (error: SocketError, address: NetworkAddress?)?
 
     static let headStart = 250 * MonotonicClock.millisecond
-    /// The delay after which a built-in probe with a short timeout opens a second connection. The first attempt to succeed or fail counts.
-    /// The kernel repeats a lost SYN only after a second, which would leave a distant target too little of the default 1.25 s.
+    /// The delay after which a built-in probe with a short timeout opens a second connection, if sockets are plentiful. The first attempt
+    /// to succeed or fail counts. The kernel repeats a lost SYN only after a second, which would leave a distant target too little of the
+    /// default 1.25 s.
     private static let secondAttemptDelay: Int64 = 600 * MonotonicClock.millisecond
     private static let shortTimeout: Int64 = 2_000 * MonotonicClock.millisecond
 

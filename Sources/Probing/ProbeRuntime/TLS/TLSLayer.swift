@@ -37,7 +37,8 @@ final class TLSLayer {
         .alert(.noApplicationProtocol): "no application protocol (ALPN) in common with the server",
     ]
 
-    /// Creates a session for one connection. Returns nil if `serverName` cannot be sent in a handshake.
+    /// Creates a session for one connection. Returns nil if `serverName` cannot be sent in a handshake, or if OpenSSL cannot create the
+    /// session.
     init?(_ client: TLSClient, serverName: String, alpn: [String], acceptsCommonName: Bool) {
         // Certificates have names without the final dot, and addresses without brackets or a zone.
         let name = serverName.utf8.last == UInt8(ascii: ".") ? String(serverName.dropLast()) : serverName
