@@ -3,8 +3,9 @@ import DocumentFiles
 import RegularExpressions
 
 extension Routing {
-    /// Parses the YAML configuration that Alertmanager's status contains, or returns nil if the text is not a valid configuration. The text
-    /// is Alertmanager's own serialisation, not the user's file, so each item of a `matchers` list holds exactly one matcher.
+    /// Parses the YAML configuration that Alertmanager's status contains. Returns nil if the text is not a valid configuration, or if a
+    /// route's matcher cannot be parsed. The text is Alertmanager's own serialisation, not the user's file, so each item of a `matchers`
+    /// list holds exactly one matcher.
     init?(configuration: String) {
         let root: ListNode
         do {

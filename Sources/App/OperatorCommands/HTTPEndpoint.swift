@@ -25,8 +25,8 @@ package struct HTTPEndpoint: Sendable {
         client.leavesLookupToProxy = true
     }
 
-    /// Resolves the host in advance with the system's resolver. If that finds no address, the HTTP client does its own lookup later, and
-    /// reports the error.
+    /// Resolves the host in advance with the system's resolver, unless the client uses a Unix socket or may use a proxy. If the resolver
+    /// finds no address, the HTTP client does its own lookup later, and reports the error.
     mutating func lookUp(_ host: String) {
         if client.looksUpFirstHost { client.knownAddresses = SystemLookup(host).addresses }
     }

@@ -9,7 +9,8 @@ package import WatchList
 /// The part of `check-config` that needs the cluster's data.
 package enum HeldListCheck {
     /// Returns a finding if `--watch.protect` keeps the node's current target files from replacing the active list, or will do so once the
-    /// node reads them. Returns nil otherwise, and also if the node belongs to no cluster yet.
+    /// node reads them. Returns advice if the lists cannot be compared. Returns nil otherwise, and also if the node belongs to no cluster
+    /// yet.
     package static func finding(_ configuration: NodeConfiguration, modules: ListModules) -> Finding? {
         guard configuration.watch.protectsList, !configuration.watch.files.isEmpty else { return nil }
         do {

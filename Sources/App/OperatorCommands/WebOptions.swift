@@ -30,7 +30,7 @@ struct WebOptions: ParsableArguments {
 extension AskedNode {
     /// Parses the value of `--url`, and returns the node at that URL.
     ///
-    /// - Throws: `ValidationError` if the text is not a valid URL for a node.
+    /// - Throws: `ValidationError` if the text is not a valid URL for a node, or if `options` has an invalid proxy.
     static func at(url text: String, options: HTTPClientOptions? = nil, looksUp: Bool = false) throws -> AskedNode {
         let invalid = "--url: \"\(text)\" is not http://host:port or https://host:port with an optional path"
         guard let url = HTTPURL(text), !text.contains(where: " ?#".contains), !url.host.contains(":") || text.contains("[") else {

@@ -3,7 +3,7 @@ import DocumentFiles
 /// Collects the user's files to copy to one machine: the files that its settings name, and any files that those files name.
 ///
 /// A relative path must name a file beside setup.yml. For an absolute path inside `destination`, a file of that name beside setup.yml is
-/// copied if it exists. In all other cases, the machine must have its own copy.
+/// copied if it exists. The machine must have its own copy of any other file that `init` does not generate.
 struct Attachments {
     private let directory: SetupDirectory
     /// The directory on the machine that gets the files, such as `/etc/quorum-exporter`.

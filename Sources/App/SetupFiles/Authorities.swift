@@ -28,7 +28,8 @@ struct Authorities {
 
     /// How long a new CA is valid. The certificates that it signs last as long as the CA.
     static let days: Int = 3_650
-    /// An update renews a certificate that has fewer days left than this. Renewal thus begins well before the nodes warn of the expiry.
+    /// An update renews a certificate that has fewer days left than this, if its CA lasts longer. Renewal thus begins well before the nodes
+    /// warn of the expiry.
     static let renewalDays: Int64 = 90
     /// The host name in every gossip certificate. Peers share one name, because they dial each other by IP address.
     static let gossipName: String = "alertmanager-gossip"
@@ -86,8 +87,8 @@ struct Authorities {
 
     /// Loads a CA from the directory, or creates it if the set-up has never had it.
     ///
-    /// - Parameter file: the name of the nodes' copy of the CA certificate. If such a copy exists, a missing CA is an error, because a new
-    ///   CA would lock out those machines.
+    /// - Parameter file: the name of the nodes' copy of the CA certificate. If such a copy exists, a missing CA is an error (except with
+    ///   `--check`), because a new CA would lock out those machines.
     private mutating func load(_ kind: Kind, name: String, trustedAs file: String? = nil) throws {
         let known: [String]? = recorded?.byDirectory[kind.directory]
         if let stored = try stored(kind.path) {

@@ -25,7 +25,7 @@ struct OwnerMatcher: Equatable, Sendable {
     /// The matcher in Alertmanager's syntax.
     var text: String { name + comparison + quoted }
 
-    /// Whether the matcher accepts the usual page of every target, as `severity=critical` does. Such a matcher would reject
+    /// Whether the matcher accepts the usual page of every target, as `severity=critical` does. Such a matcher may reject
     /// `QuorumServerWaiting`, the warning that is sent in place of a page.
     var fitsEveryPage: Bool { name == "severity" && accepts("critical") || name == "alertname" && accepts("QuorumServerDown") }
 

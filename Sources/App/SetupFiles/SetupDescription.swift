@@ -6,7 +6,8 @@ public struct SetupDescription: Sendable {
     let machines: [Machine]
     var initialMembers: [String]
     public var usesDocker: Bool = false
-    /// The values to write, by their keys in setup.yml. For a missing key, the file gets only a commented example.
+    /// The values to write, by their keys in setup.yml. For a missing key, the file gets a commented example. The heading `settings:` is
+    /// never commented out.
     var parts: YAMLValue = .nothing
     /// The secret files that `parts` refers to. Each contains one URL.
     private(set) var secrets: [SetupFile] = []

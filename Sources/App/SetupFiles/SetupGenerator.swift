@@ -12,7 +12,8 @@ struct SetupGenerator {
     var skipped: Set<String> = []
     /// The lines with secrets in the `attached` files, in the form of `Attachments.secrets`.
     var attachedSecrets: [String: [Int]] = [:]
-    /// The content of each machine's `--web.config.file`, from which Prometheus's scrape settings are derived.
+    /// The content of each machine's `--web.config.file`, from which Prometheus's scrape settings are derived. A file that only the machine
+    /// has is left out.
     var webFiles: [String: YAMLValue] = [:]
 
     /// Creates a generator, and loads or creates the plan's CAs.

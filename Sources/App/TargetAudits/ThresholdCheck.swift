@@ -17,7 +17,7 @@ package struct ThresholdCheck: Sendable {
         (self.timing, self.thresholds) = (timing, thresholds)
     }
 
-    /// Returns the warnings. Targets with the same threshold and timeout share one line, which names the first of them.
+    /// Returns at most `maximumLines` warnings. Targets with the same warning share one line, which names the first of them.
     func warnings(about targets: [Target], _ modules: ModuleSet) -> [String] {
         var causes: [(text: String, first: String, count: Int)] = []
         for target in targets {

@@ -9,8 +9,8 @@ enum ContainerNode {
     /// The node must be PID 1, or have been started by the init process of `docker run --init`. It must also run as the same user as this
     /// command. The node is ignored if this command's variables set different options, because the node's flags would override those.
     ///
-    /// - Parameter notes: gets a line that says whether the node is checked.
-    /// - Returns: the node's flags for `serve`, or nil if no node is found or the node is ignored.
+    /// - Parameter notes: gets a line that says whether the node is checked, unless no node is found or the node is ignored.
+    /// - Returns: the node's flags for `serve`, or nil if no node is found, or if the node is ignored or runs as another user.
     static func enter(notes: inout [String]) -> [String]? {
         guard let arguments = arguments(of: 1) else { return nil }
         let own: [String: String] = ProcessInfo.processInfo.environment

@@ -108,7 +108,8 @@ struct InitCommand: ParsableCommand {
         print((lines + restore(change.lostModes) + change.outsideWarnings(in: path)).map(\.printable).joined(separator: "\n"))
     }
 
-    /// The set-up's directory: `--output` without a trailing slash, or `.` if `--update` is run from inside that directory.
+    /// The set-up's directory: `--output` without a trailing slash. The directory is `.` if `--update` is run from inside a set-up, and
+    /// `--output` is the default `setup`, which does not exist there.
     private var path: String {
         let manager: FileManager = FileManager.default
         let isInside: Bool = ["setup.yml", "ca/cluster"].contains { manager.fileExists(atPath: $0) }

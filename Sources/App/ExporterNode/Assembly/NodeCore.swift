@@ -22,7 +22,8 @@ struct NodeCore {
     let transport: ClusterTransport
     let watcher: TargetWatcher
     let modules: ActiveModules
-    /// The targets that were in the store at startup. Nil unless the node serves `/probe`.
+    /// The targets that were in the store at startup. Nil if the node does not serve `/probe`, if the store is new or has a bad entry, or
+    /// if no target has `quorum_probers`.
     let storedTargets: StoredTargetSet?
     let listensForMembers: Bool
 

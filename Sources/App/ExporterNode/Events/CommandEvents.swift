@@ -6,8 +6,8 @@ import NodeReplica
 import RaftCore
 import Synchronization
 
-/// Records an event for each operator command that has changed something, or whose outcome is unknown. Every route except `GET` routes
-/// counts as a command, so a newly added command is recorded automatically.
+/// Records an event for each operator command that succeeds or whose outcome is unknown, unless it is a dry run or its handler calls
+/// `affectsNothing`. Every route except `GET` routes counts as a command, so a newly added command is recorded automatically.
 struct CommandEvents: Sendable {
     let admin: AdminRoutes
     let member: String
@@ -43,7 +43,8 @@ struct CommandEvents: Sendable {
         present.isNothing.withLock { $0 = true }
     }
 
-    /// Wraps a route so that its commands are recorded as events. A `GET` route is returned unchanged.
+    /// Wraps a route so that its commands are recorded as events. The route is returned unchanged if it is a `GET` route, or if event
+    /// recording is turned off.
     ///
     /// - Parameter isTrusted: whether only operators reach the route, so that the client may say who its user is.
     func recording(_ route: Route, isTrusted: Bool = true) -> Route {

@@ -49,8 +49,8 @@ extension RecordedEvent {
         response = probe.response
     }
 
-    /// Returns two parts of the message about a failed probe. `step` names the phase, such as " while connecting", and is empty if the
-    /// cause implies the phase. `preposition` goes before the address.
+    /// Returns two parts of the message about a failed probe. `step` names the phase, such as " while connecting", and is empty unless the
+    /// probe has timed out or lost its connection in a known phase. `preposition` goes before the address.
     private static func words(for problem: TargetProblem, in phase: String?) -> (step: String, preposition: String) {
         if problem.kind == .status { return ("", "from") }
         if problem.kind == .refused { return ("", "by") }

@@ -18,8 +18,9 @@ struct AuditService: Service {
     let thresholds: ThresholdCheck
     let findings: FindingBoard
 
-    /// The interval between two checks. A finding of `audit` is reported only if two checks in a row have it. When a user changes the
-    /// target list together with a file such as the module file, the changes arrive one after the other, and may not match for a moment.
+    /// The interval between two checks. A finding of `audit` is reported only if the previous check had one of the same kind. When a user
+    /// changes the target list together with a file such as the module file, the changes arrive one after the other, and may not match for
+    /// a moment.
     private static let interval: Duration = .seconds(2)
 
     func run() async throws {

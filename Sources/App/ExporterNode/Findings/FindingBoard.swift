@@ -19,7 +19,7 @@ final class FindingBoard: Sendable {
         var byDetector: [String: [Finding]] = [:]
         var tracker: FindingTracker
         /// The keys of the other members' findings that already existed when this process caught up with the cluster, and that still exist.
-        /// Nil until the process has caught up.
+        /// Nil until the process has caught up. The value stays nil if the store was empty at startup, or if event recording is turned off.
         var inherited: [String]?
 
         var own: [Finding] { byDetector.sorted { $0.key < $1.key }.flatMap(\.value) }

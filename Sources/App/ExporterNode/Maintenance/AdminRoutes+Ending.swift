@@ -82,8 +82,8 @@ extension AdminRoutes {
         }
     }
 
-    /// Returns a hint to append to a refusal. If the first chosen target is covered by a maintenance that was planned by labels, the hint
-    /// says how to cancel that plan. Otherwise the hint is empty.
+    /// Returns a hint to append to a refusal. If the first upcoming plan for the first chosen target selects by labels, the hint says how
+    /// to cancel that plan. Otherwise the hint is empty.
     private func hint(about chosen: Maintained) -> String {
         let targetSet: TargetSet = driver.snapshot.view.targetSet
         guard case .targets(let names, _) = chosen, let target = targetSet.targets.first(where: { $0.name == names[0] }),

@@ -174,7 +174,7 @@ final class TargetWatcher: Sendable {
 
     /// Returns the probe loop, and starts it on first use.
     ///
-    /// - Returns: nil while there is nothing to probe, or no thread to probe it.
+    /// - Returns: nil until there is a target and a thread to probe it, and after `stop`.
     private func loop(for order: WatchOrder, _ state: inout State) -> ProbeLoop? {
         guard !state.isStopped else { return nil }
         if let loop = state.loop { return loop }
