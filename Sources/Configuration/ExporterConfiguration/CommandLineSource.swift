@@ -46,7 +46,8 @@ struct CommandLineSource {
         }
     }
 
-    /// Returns the value of a flag that is written without `=value`: `true` for a boolean option, and otherwise the next argument.
+    /// Returns the value of a flag that is written without `=value`: `true` for a boolean option, and otherwise the next argument. Returns
+    /// nil if that argument is missing or begins with `--`.
     private func implied(_ option: OptionDescription, _ rest: inout ArraySlice<String>) -> String? {
         if option.shape == .boolean { return "true" }
         guard let next = rest.first, !next.hasPrefix("--") else { return nil }

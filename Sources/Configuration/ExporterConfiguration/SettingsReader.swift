@@ -83,7 +83,7 @@ extension SettingsReader {
     private static let maximumServers: Int = 8
     private static let maximumURLBytes: Int = 256
 
-    /// Returns the server URLs of a repeatable option, without duplicates.
+    /// Returns the server URLs of a repeatable option, without duplicates. A URL that exceeds a limit is an error, and ends the list.
     ///
     /// - Parameter endpoints: API paths to remove from the end of a URL, with a warning. Other programs need such a path in the URL, but
     ///   the node appends it itself.

@@ -86,8 +86,8 @@ extension DueAlert {
         "alertname", "severity", "member", "quorum_posted", "quorum_summary", "quorum_display_name", "quorum_url",
     ]
 
-    /// The labels of this alert's `quorum_alert_due` series. A target's label whose name is already taken gets the prefix `exported_`, as
-    /// in the alerts that the cluster posts itself.
+    /// The labels of this alert's `quorum_alert_due` series. A target's label `severity` is left out. Any other label whose name is already
+    /// taken gets the prefix `exported_`, as in the alerts that the cluster posts itself.
     fileprivate func labels(_ facts: ViewFacts) -> Labels {
         let decisions: DecisionFacts = facts.decisions
         let isPosted: Bool = decisions.delivers && posting.applies(in: facts.view, sendsWarnings: decisions.sendsWarnings)

@@ -9,7 +9,7 @@ struct LostTargets {
 
     let samples: [Sample]
 
-    /// Builds the samples from the probers' latest reports.
+    /// Builds the samples from the latest reports of the probers that are ready.
     ///
     /// - Complexity: O(targets + exceptions × log targets)
     init(_ reports: [TargetReport], _ members: [NamedMember], _ targets: [TargetFacts]) {

@@ -17,8 +17,8 @@ public struct ViewFacts: Sendable {
     /// The certificates of targets that are probed by HTTPS.
     public var targetCertificates: [TargetCertificate] = []
     public var decisions: DecisionFacts = DecisionFacts()
-    /// Whether this node has finished at least one probe of the target. A target that still waits for its first probe is not reported as
-    /// having no data.
+    /// Whether the target has a verdict, or this node has finished a probe of it. A target that still waits for its first probe is not
+    /// reported as having no data.
     public var isProbed: @Sendable (TargetID) -> Bool = { _ in true }
 
     /// The default of `linkMatrixMaximumMembers`.

@@ -12,7 +12,7 @@ struct RenderedView {
     /// The compressed form of `pieces`; nil until a client asks for gzip.
     private(set) var deflated: [DeflatedBlock]?
 
-    /// The cache key of a rendered view: everything that its families depend on.
+    /// The cache key of a rendered view. `ViewFacts.isProbed` is not in the key, so its changes show only once the key changes too.
     struct State: Equatable {
         let format: TextFormat
         let term: Term

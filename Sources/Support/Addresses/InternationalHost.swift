@@ -2,8 +2,10 @@ import Foundation
 
 /// Encodes host names such as `bücher.test` for DNS.
 public enum InternationalHost {
-    /// Returns the host's ASCII (Punycode) form, after lower-casing and Unicode composition. Returns nil for a name that needs any other
-    /// IDNA mapping, because a guessed mapping could name another host.
+    /// Returns the host's ASCII (Punycode) form, after lower-casing and Unicode composition. An ASCII host is returned unchanged.
+    ///
+    /// - Returns: nil if an encoded label exceeds 63 bytes. Also nil if the name needs any other IDNA mapping, because a guessed mapping
+    ///   could name another host.
     static func encoded(_ host: Substring) -> String? {
         guard host.utf8.contains(where: { $0 >= 0x80 }) else { return String(host) }
         var labels: [String] = []

@@ -67,7 +67,7 @@ public struct CertificateAuthority: Sendable {
     /// Issues a member's certificate, for its connections to other members and for its web port.
     ///
     /// - Parameter hosts: the names and IP addresses under which browsers and Prometheus reach the member. If the list is empty, the
-    ///   member's name is used.
+    ///   member's name is used, provided that it is a valid host name.
     public func issueMember(_ name: String, hosts: [String], days: Int, now: Int64) throws(CertificateError) -> IssuedCertificate {
         let reached = hosts.isEmpty ? [name].filter(CertificateHost.isName) : hosts
         return try issue(name, CertificateNames.node(name, cluster: cluster), reached, "serverAuth,clientAuth", days, now)

@@ -1,7 +1,7 @@
 /// Finds the known name that is closest to a misspelt one.
 public enum NearestName {
-    /// Returns the candidate with the smallest edit distance from `name`. Returns nil if that candidate is too different for a useful
-    /// guess, such as one without a letter in common.
+    /// Returns the candidate that ends in `.name` or `-name`, if exactly one does. Otherwise returns the candidate with the smallest edit
+    /// distance from `name`, or nil if that candidate is too different for a useful guess.
     public static func of(_ name: String, among candidates: [String]) -> String? {
         let limit = max(2, name.count / 3)
         let byTail = candidates.filter { $0.hasSuffix("." + name) || $0.hasSuffix("-" + name) }

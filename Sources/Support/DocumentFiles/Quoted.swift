@@ -1,7 +1,8 @@
 import Redaction
 
 extension String {
-    /// The string without one pair of surrounding quotes. People copy quoted values from PromQL into settings that no shell unquotes.
+    /// The string without one pair of surrounding quotes. People copy quoted values from PromQL into settings that no shell unquotes. The
+    /// string is unchanged if the same quote also occurs inside it.
     public var unquoted: String {
         guard let mark = first, "\"'".contains(mark), dropFirst().firstIndex(of: mark) == indices.last else { return self }
         return String(dropFirst().dropLast())

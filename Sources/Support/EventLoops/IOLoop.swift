@@ -146,7 +146,7 @@ public final class IOLoop {
         let before = now
         let timeout = due.isEmpty ? timers.first.map { IOLoop.milliseconds(until: $0.deadline, from: before) } ?? -1 : 0
         var count = unsafe quorum_poll_wait(poll, &ready, timeout)
-        // Stopping and continuing the process interrupts the wait.
+        // After SIGSTOP and SIGCONT, `epoll_wait` fails with EINTR. Poll again to collect the events that arrived meanwhile.
         let wasInterrupted = count < 0
         if wasInterrupted { count = unsafe quorum_poll_wait(poll, &ready, 0) }
         let (after, wanted) = (now, Int64(timeout) * MonotonicClock.millisecond)
@@ -158,7 +158,8 @@ public final class IOLoop {
         wokeAt = after
         let seenThrough = count == 0 && !wasInterrupted ? before + wanted : before
         dispatch(Int(count))
-        // A full batch means that more descriptors may be ready. epoll reports them round-robin, so this many further calls reach them all.
+        // A full batch means that more descriptors may be ready. epoll reports them round-robin, so one further call for each `ready.count`
+        // watches reaches them all.
         for _ in 0..<watches.count / ready.count where count == ready.count {
             count = unsafe quorum_poll_wait(poll, &ready, 0)
             dispatch(Int(count))

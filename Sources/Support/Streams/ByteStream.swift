@@ -122,7 +122,8 @@ public final class ByteStream {
     /// Whether the peer has ended TLS with `close_notify`.
     public var hasTLSEnded: Bool { session?.hasEnded ?? false }
 
-    /// Queues bytes for sending. Bytes queued within one loop iteration are written together. With TLS, they wait for the handshake.
+    /// Queues bytes for sending. Bytes queued within one loop iteration are written together. With TLS, they wait for the handshake. The
+    /// bytes are dropped after `endOutput`, `close` or a write error.
     public func send(_ bytes: [UInt8]) {
         guard isOpen, output == .open else { return }
         queue.append(bytes)

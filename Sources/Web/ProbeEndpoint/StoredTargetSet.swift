@@ -10,7 +10,8 @@ package struct StoredTargetSet: Sendable {
     private let lastIndex: LogIndex
     private let index: VerdictIndex = VerdictIndex()
 
-    /// Rebuilds the target set from the store. Returns nil if no target names its probers with `quorum_probers`.
+    /// Rebuilds the target set from the store. Returns nil if the store is new or has a bad entry, or if no target names its probers with
+    /// `quorum_probers`.
     ///
     /// - Complexity: O(entries)
     package init?(_ stored: RecoveredState) {

@@ -9,7 +9,7 @@ package final class VerdictIndex: Sendable {
 
     /// Finds the verdict for a `/probe` request. Returns nil if no matching target has a current verdict.
     ///
-    /// If several sites use the same private address, the target that this node probes is preferred.
+    /// Several sites may use the same private address. So if this node probes any of the matching targets, the others are ignored.
     ///
     /// Check labels such as `quorum_status` change what a module tests, so a target with such labels normally does not match. An imported
     /// target does match, because its labels come from the same Prometheus job that sends the request.

@@ -59,8 +59,8 @@ extension ClusterHealthView {
         return appliesOwnHolds ? "\(own) before it pages" : "--alert.for until every member is upgraded, and then \(own)"
     }
 
-    /// When and why a target went down. Both normally come from its `Outage`. A target that failed during maintenance has no `Outage`, so
-    /// its row in the target set is used instead.
+    /// When and why a target went down; nil if the target is not down. Both values normally come from its `Outage`. A target that failed
+    /// during maintenance has no `Outage`, so its row in the target set is used instead.
     func failure(ofTargetAt position: Int) -> (since: WallTime, reason: String)? {
         guard let problem = targetSet.rows[position].problem else { return nil }
         return outage(ofTargetAt: position).map { ($0.since, $0.reason) } ?? (targetSet.rows[position].sinceWall, problem.label)

@@ -62,8 +62,10 @@ package struct TargetTitles: Sendable {
         }
     }
 
-    /// Like `positions(meantBy:)`, but also finds a renamed target by the old name that its alert still has. After the alert is resolved,
-    /// the old name works while the history keeps its `ClosedPage`. So `maintenance off` accepts the name that `maintenance on` accepted.
+    /// Like `positions(meantBy:)`, but also finds a renamed target by the old name that its alert still has.
+    ///
+    /// A user may copy the old name from the alert into `maintenance on`, and give it to `maintenance off` after the alert is resolved. The
+    /// old name therefore works for as long as the history keeps the alert's `ClosedPage`.
     package func positions(meantBy text: String, in view: ClusterHealthView) -> [Int] {
         let meant: [Int] = positions(meantBy: text)
         if meant.contains(where: { targets[$0].name == text }) { return meant }
