@@ -171,7 +171,8 @@ groups:
             unless ignoring (__type__, __unit__) last_over_time(up[5m]) == 0)
           * on (cluster, job) group_left (url, exported_url)
             topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) up == 1 or up)
-          unless on (cluster, job) (quorum_view_term and last_over_time(quorum_view_term[75s]) unless ignoring (__type__, __unit__) up == 0)
+          unless on (cluster, job) (quorum_view_term and last_over_time(quorum_view_term[75s])
+            unless ignoring (__type__, __unit__) last_over_time(up[5m]) == 0)
         for: 2m
         keep_firing_for: 1m
         labels: {severity: critical, url: "", exported_url: ""}
@@ -200,8 +201,8 @@ groups:
 
       - alert: QuorumLeaderTooOld
         expr: |
-          max by (cluster, job) (quorum_view_term unless ignoring (__type__, __unit__) up == 0)
-          unless on (cluster, job) (quorum_view_cluster_time_seconds unless ignoring (__type__, __unit__) up == 0)
+          max by (cluster, job) (quorum_view_term unless ignoring (__type__, __unit__) last_over_time(up[5m]) == 0)
+          unless on (cluster, job) (quorum_view_cluster_time_seconds unless ignoring (__type__, __unit__) last_over_time(up[5m]) == 0)
         for: 1m
         keep_firing_for: 2m
         labels: {severity: critical}

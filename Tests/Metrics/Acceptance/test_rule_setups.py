@@ -125,6 +125,15 @@ def test_nodes_that_die_while_prometheus_restarts_stay_dead_when_they_leave_disc
     evaluate(inputs, firing(int(not posts_itself), 'alertname="QuorumNoLeader"', 165, 600) + firing(0, 'alertname="QuorumNoView"', 0, 600))
 
 
+@pytest.mark.parametrize(("scraped", "alert", "second"), [
+    ("quorum_raft_has_leader", "QuorumNoView", 240), ("quorum_view_term", "QuorumLeaderTooOld", 180)])
+def test_a_leader_that_dies_while_prometheus_restarts_has_no_view_when_it_leaves_discovery(evaluate, scraped, alert, second):
+    """Its successor is not scraped, or is too old."""
+    inputs = [series("up"), series(scraped), series("up", lambda now: int(now < 120), end=150, instance="b")]
+    inputs += [series(name, end=120, ends_stale=False, instance="b") for name in ["quorum_view_term", "quorum_view_cluster_time_seconds"]]
+    evaluate(inputs, firing(0, f'alertname="{alert}"', 0, second) + firing(1, f'alertname="{alert}"', second, 600))
+
+
 @pytest.mark.parametrize("posts_itself", [False, True])
 @pytest.mark.parametrize("delay", [0, 30, 59])
 def test_a_lost_quorum_pages_once_behind_slow_federation(evaluate, delay, posts_itself):
