@@ -220,6 +220,15 @@ def test_stores_on_cordoned_and_tainted_workers_are_saved(site, kubernetes, clea
     site.wait_until_whole(KEPT)
 
 
+def test_a_kubectl_function_reads_stores_on_workers_that_the_pods_no_longer_select(site):
+    install_with_data(site)
+    patch = json.dumps({"spec": {"template": {"spec": {"nodeSelector": {"pool": "another"}}}}})
+    site.run(f"{STOP}\n{KUBECTL} patch statefulset quorum-exporter --patch '{patch}'")
+    # As for `microk8s kubectl`, only the function reaches the cluster.
+    function = 'export OWN=$KUBECONFIG KUBECONFIG=/dev/null; kubectl() { KUBECONFIG=$OWN command kubectl "$@"; }; export -f kubectl'
+    assert site.run(f"{function}\npackaging/kubernetes/recover quorum").count("targets: 1") == 3
+
+
 def test_a_hung_exec_stops_a_recovery_and_an_unused_claim_stops_no_update(site, cleanup):
     install(site)
     with site.wrapped_kubectl('[[ $* != *" exec "* ]] || exec sleep 3600'):
