@@ -179,9 +179,22 @@ services:
       - |
         cat /project/*compose.override.y*ml 2>/dev/null | awk '
           { sub(/#.*/, ""); column = match($$0, /[^[:space:]]/) }
-          column && column <= service { service = 0 }
-          !service && /^ +(node|alertmanager):/ { service = column }
-          service && /[ {,]dns(_search|_opt)?:/ { exit 1 }' && exit
+          !column { next }
+          # A block is one of the two services, or an extension with an anchor. Only its first line and its own keys count.
+          column <= block { block = 0 }
+          block && !keys { keys = column }
+          !block && /^( +(node|alertmanager):|x-.*&)/ {
+            block = column; keys = 0
+            anchor = column == 1 && match($$0, /&[[:alnum:]_-]+/) ? substr($$0, RSTART + 1, RLENGTH - 1) : ""
+          }
+          !block || (column != block && column != keys) { next }
+          # Of a map in braces, only the outermost keys count.
+          column == block || /^ *[{]/ { sub(/[{]/, " ") }
+          { while (gsub(/[{][^{}]*[}]/, "")) continue }
+          /[ ,]dns(_search|_opt)?:/ { if (!anchor) exit 1; has_dns[anchor] = 1 }
+          !anchor && (column == block || /<<:/) {
+            for (name in has_dns) if ($$0 ~ "[*]" name "($$|[^[:alnum:]_-])") exit 1
+          }' && exit
         echo "compose.override.yaml: dns, dns_search and dns_opt have no effect on node or alertmanager. Move them to the service dns." >&2
         exit 1
     volumes: [".:/project:ro"]

@@ -30,8 +30,8 @@ def with_alertmanager(additions):
     return f"echo 'alertmanager: {additions}' >>setup/setup.yml; {INIT} --update"
 
 
-def with_override(services):
-    return f"printf 'services:\\n{services}\\n' >setup/a/compose.override.yaml"
+def with_override(services, extensions=""):
+    return f"printf '{extensions}\\nservices:\\n{services}\\n' >setup/a/compose.override.yaml"
 
 
 def with_webhook(settings):
@@ -54,7 +54,8 @@ def printed_commands(steps):
     ("cp setup/b/.env setup/a/", "ADDRESS=10.77.0.12 in .env is not an address of this machine"),
     (with_webhook("{url_file: /run/pager url}"), "cannot read /run/pager url."),
     (with_override("  node:\n    cpus: 1\n\n    dns: [10.77.0.1]"), "Move them to the service dns"),
-], ids=["flag", "ca_file", "key", "targets", "no address", "name", "loopback", "another machine", "url_file", "dns key"])
+    (with_override("  node:\n    <<: *names", "x-names: &names\n  dns: [10.77.0.1]"), "Move them to the service dns"),
+], ids=["flag", "ca_file", "key", "targets", "no address", "name", "loopback", "another machine", "url_file", "dns key", "dns anchor"])
 def test_the_check_fails_with_the_cause(host, edit, cause):
     host.sh(f"{THREE}; {edit}")
     assert cause in host.refuse(CHECK)
@@ -66,7 +67,8 @@ def test_the_check_fails_with_the_cause(host, edit, cause):
     "printf 'ADDRESS=10.77.0.1\\nBEHIND_NAT=true\\n' >setup/a/.env",
     "echo https://hooks.example/ >setup/pager.url; " + with_webhook("{url_file: /etc/prometheus/pager.url}"),
     with_override("  node:\n    cpus: 1 # dns: below\n  dns:\n    dns: [10.77.0.1]"),
-], ids=["feature", "ipv6", "nat", "url_file", "dns key"])
+    with_override("  node:\n    extra_hosts:\n      dns: 10.77.0.1\n  dns: *names", "x-names: &names {dns: [10.77.0.1]}"),
+], ids=["feature", "ipv6", "nat", "url_file", "dns key", "dns host and anchor"])
 def test_the_check_accepts(host, edit):
     assert "All checks have passed" in host.sh(f"{THREE}; {edit}; {CHECK}")
 
