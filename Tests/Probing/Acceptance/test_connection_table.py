@@ -30,6 +30,10 @@ class RoomyServer(socketserver.ThreadingTCPServer):
     request_queue_size = 128
 
 
+class IPv6Server(RoomyServer):
+    address_family = socket.AF_INET6
+
+
 def handle(client, _, server):
     """Notes how a connection has ended, if the server has waited for that."""
     if server.name == "greets":
@@ -121,6 +125,33 @@ def test_fifty_quiet_servers_that_return_with_a_greeting_can_write_it(cleanup, t
         assert len(greeter.endings) >= 150
         return set(greeter.endings)
     assert eventually(endings, 30) == {6}
+
+
+def with_few_ports(stack, directory, binary, module):
+    """Fifty targets of one server, and 200 local ports. Linux would otherwise reuse a port on loopback at once."""
+    prober = Sites(stack, directory, "ab").hosts["a"]
+    settings = "cd /proc/sys/net/ipv4; echo 0 >tcp_tw_reuse; echo 40000 40199 >ip_local_port_range"
+    subprocess.run([*prober.launcher, "sh", "-ec", settings], check=True)
+    with prober.visit():
+        server = serve(stack, IPv6Server(("::1", 8000), handle))
+    server.name, server.endings = "slow-close", []
+    groups = [{"targets": ["[::1]:8000"], "labels": {"member": f"t{number}", "module": module}} for number in range(50)]
+    (directory / "targets.json").write_text(json.dumps(groups))
+    return Cluster(stack, directory, binary, "--watch.file=targets.json", "--watch.interval=2s",
+                   names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
+
+
+def probes_after(count, node):
+    """The results that have occurred in at least so many probes."""
+    def check():
+        counts = {key.split('"')[1]: value for key, value in node.metrics().items() if key.startswith("quorum_target_probes_total")}
+        assert sum(counts.values()) >= count
+        return {result for result, value in counts.items() if value}
+    return eventually(check)
+
+
+def test_a_prober_without_a_free_port_does_not_blame_its_ipv6_targets(cleanup, tmp_path, binary):
+    assert probes_after(300, with_few_ports(cleanup, tmp_path, binary, "tcp")) == {"up", "none"}
 
 
 class SmallTable:

@@ -50,6 +50,8 @@ final class ProbeSocket {
         guard let address else { throw SocketError(EAFNOSUPPORT) }
         if let source { try bind(to: source, isStream: isStream) }
         let code = unsafe address.withSocketAddress(port: port) { unsafe Glibc.connect(descriptor, $0, $1) == 0 ? 0 : errno }
+        // `EADDRNOTAVAIL` means either that IPv6 is turned off, or that no local port is free.
+        if code == EADDRNOTAVAIL, address.isIPv6, address.isRoutable { throw SocketError(code) }
         guard code == 0 || code == EINPROGRESS else { throw SocketError(code, isIPv6: address.isIPv6) }
         try watch(isStream: isStream)
     }
