@@ -91,7 +91,7 @@ def test_only_a_scheduled_success_is_reset_and_only_if_the_server_expects_it(res
         assert all(states[port].total() >= 5 for port in PORTS.values()), states
         usual = {name: states[port].most_common(1)[0][0] for name, port in PORTS.items()}
         # The kernel itself resets a connection on which bytes arrive after the close.
-        is_reset = {name: (resets and RESETS.get(name)) or name in ("says-more", "greets") for name in PORTS}
+        is_reset = {name: (resets and RESETS.get(name)) or name == "greets" for name in PORTS}
         assert usual == {name: "CLOSE" if is_reset[name] else "TIME_WAIT" for name in PORTS}, states
     eventually(usual_states, 30)
     endings = dict.fromkeys(["tcp", "asks", "half-closes", "no-date", "keeps-open"], {b""}) | {"quits": {b"QUIT\n"}, "greets": {6}}
@@ -152,6 +152,10 @@ def probes_after(count, node):
 
 def test_a_prober_without_a_free_port_does_not_blame_its_ipv6_targets(cleanup, tmp_path, binary):
     assert probes_after(300, with_few_ports(cleanup, tmp_path, binary, "tcp")) == {"up", "none"}
+
+
+def test_http_servers_close_first_so_that_the_ports_last(cleanup, tmp_path, binary):
+    assert probes_after(300, with_few_ports(cleanup, tmp_path, binary, "http")) == {"up"}
 
 
 class SmallTable:

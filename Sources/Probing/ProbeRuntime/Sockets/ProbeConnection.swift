@@ -245,7 +245,7 @@ public final class ProbeConnection {
         let usedTLS: Bool = !layers.isEmpty
         (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
         guard run.isScheduledSuccess, socket.address != nil, !awaitsResponse, outgoing.isEmpty else { return .orderly }
-        guard run.worker.environment.resets.isOn else { return usedTLS && isResetExpected ? .orderlyAfterServer : .orderly }
+        guard run.worker.environment.resets.isOn else { return isResetExpected ? .orderlyAfterServer(usedTLS: usedTLS) : .orderly }
         if isResetExpected { return .resetAfterServer }
         return writes == 0 && run.traffic.receivedBytes == 0 ? run.worker.closer.mannerOfUnusedConnection(of: run.request) : .orderly
     }

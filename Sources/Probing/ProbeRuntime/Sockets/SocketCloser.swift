@@ -17,9 +17,9 @@ final class SocketCloser {
 
     enum Manner {
         case orderly
-        /// Lets a server that has got a TLS close_notify close first. Otherwise the kernel would respond to the server's own close_notify
-        /// with a reset, or keep the local port for a minute, so that many probes of one server could use up the ports.
-        case orderlyAfterServer
+        /// Lets an HTTP server close first. Otherwise the kernel would respond to the server's TLS close_notify with a reset, or keep the
+        /// local port for a minute, so that many probes of one server could use up the ports.
+        case orderlyAfterServer(usedTLS: Bool)
         case reset
         /// Resets after a short wait for a server that has responded and may be about to close. Without the wait, two FINs could cross,
         /// which is an orderly close.
@@ -39,8 +39,10 @@ final class SocketCloser {
 
     /// How long `resetAfterServer` waits. A server that closes by itself does so right after its response.
     private static let waitForServer: Int64 = 50 * MonotonicClock.millisecond
-    /// How much longer `orderlyAfterServer` waits for a server that is distant or busy.
+    /// How much longer `orderlyAfterServer` waits for the close_notify to reach a server that is distant or busy. Without TLS, nothing
+    /// prompts the server to close, and a longer wait could block a server that handles one connection at a time.
     private static let waitForSlowServer: Int64 = MonotonicClock.second
+    private static let waits: [Int64] = [waitForServer, waitForSlowServer]
     private static let longestTrial: Int64 = MonotonicClock.second
     private static let betweenTrials: Int64 = 300 * MonotonicClock.second
 
@@ -58,7 +60,7 @@ final class SocketCloser {
     func close(_ descriptor: Int32, _ manner: Manner) {
         switch manner {
         case .orderly: break
-        case .orderlyAfterServer: return closeAfterServer(descriptor, waits: [SocketCloser.waitForServer, SocketCloser.waitForSlowServer])
+        case .orderlyAfterServer(let usedTLS): return closeAfterServer(descriptor, waits: SocketCloser.waits.prefix(usedTLS ? 2 : 1))
         case .reset where hasServerClosed(descriptor), .resetAfterServer where hasServerClosed(descriptor):
             var abort: linger = linger(l_onoff: 1, l_linger: 0)
             unsafe setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &abort, socklen_t(MemoryLayout<linger>.size))
