@@ -150,8 +150,8 @@ public final class ProbeLoop: Sendable {
     /// Whether almost no target responds to this machine.
     public var isIsolated: Bool { results.withLock { $0.isIsolated } }
 
-    /// How many TCP connections the targets' intervals call for. Redirects and confirming probes do not count.
-    public var connectionsPerSecond: Double { results.withLock { $0.connectionsPerSecond } }
+    /// How many TCP connections the targets' intervals call for, with their redirects. Confirming probes do not count.
+    public var connectionsPerSecond: Double { results.withLock { $0.connectionsPerSecond + $0.measurements.redirectsPerSecond } }
 
     /// Whether the IPv6 addresses that used to work no longer respond to this machine.
     public var hasLostIPv6: Bool { environment.ipv6.isLost(at: MonotonicInstant(nanoseconds: MonotonicClock.now)) }

@@ -49,6 +49,18 @@ public struct ProbeMeasurements: Sendable {
         var conclusive: Latest?
         var timing: TargetTiming
         var certificate: (shown: ShownCertificates, shownAt: MonotonicInstant)?
+        /// How many HTTP requests the latest successful probe made after its first, such as for redirects.
+        var furtherRequests: UInt8 = 0
+    }
+
+    /// How many connections each second the targets' redirects need, judged by each target's latest success.
+    /// - Complexity: O(n)
+    var redirectsPerSecond: Double {
+        var sum: Double = 0
+        for position in entries.indices where entries[position].furtherRequests > 0 {
+            sum += Duration.seconds(entries[position].furtherRequests) / entries[position].timing.interval
+        }
+        return sum
     }
 
     /// The target's latest result; nil until its first probe has ended.
@@ -129,6 +141,7 @@ public struct ProbeMeasurements: Sendable {
         let hasChanged: Bool = latest.result.obstacle == nil && !latest.hasCause(of: entries[position].conclusive)
         (entries[position].latest, entries[position].recent) = (latest, recent)
         if latest.result.obstacle == nil { entries[position].conclusive = latest }
+        if latest.result.isSuccess { entries[position].furtherRequests = UInt8(clamping: latest.result.traffic.httpRequests - 1) }
         if let problem = latest.result.problem { entries[position].lastFailure = Failure(problem, latest.result) }
         let now = latest.result.ended
         if let shown = latest.certificates {

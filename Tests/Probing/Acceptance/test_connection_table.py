@@ -41,6 +41,8 @@ def handle(client, _, server):
     request = client.recv(4096)
     if request.startswith(b"PING"):
         client.sendall(b"PONG\n")
+    elif request.startswith(b"GET /moved"):
+        return client.sendall(b"HTTP/1.1 302 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")
     elif request:
         date = b"" if server.name == "no-date" else b"Date: Thu, 01 Jan 2026 00:00:00 GMT\r\n"
         client.sendall(b"HTTP/1.1 %d X\r\n%sContent-Length: 2\r\n\r\nok" % (500 if server.name == "fails" else 200, date))
@@ -210,6 +212,18 @@ def test_without_the_option_a_node_resets_only_above_half_of_the_limit(cleanup, 
         small.expect("TIME_WAIT", findings=0)
     changes = ["resolved" in line for line in small.node.log().splitlines() if "end with TCP resets" in line]
     assert changes == [False, True] * len(reliefs)
+
+
+def test_redirects_count_towards_the_limit(cleanup, tmp_path, binary):
+    small = SmallTable(cleanup, tmp_path, binary)
+    small.set_limit("4000\n")
+    small.expect("TIME_WAIT", findings=0)
+    moved = [f"http://{small.site.address}:8000/moved{number}" for number in range(10)]
+    (tmp_path / "targets.json").write_text(json.dumps([{"targets": moved, "labels": {"module": "web"}}]))
+
+    def has_counted_them():
+        assert "The probes open 2,400 connections" in small.node.get("/api/v1/status")
+    eventually(has_counted_them, 60)
 
 
 @pytest.mark.parametrize("value, state", [("true", "CLOSE"), ("false", "TIME_WAIT")])
