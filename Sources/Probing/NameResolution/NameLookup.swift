@@ -22,6 +22,8 @@ final class NameLookup {
     private let families: [AddressChoice.Family]
     /// The cached addresses, if this lookup is the whole search before a page.
     private let addressesBeforePage: [NetworkAddress]?
+    /// Whether the name is missing, and its target is about to page.
+    private let isMissingBeforePage: Bool
     private let asksResolved: Bool
     private let queries: any NameQueries
     private let ended: (Replies, _ foundAs: String?) -> Void
@@ -31,6 +33,7 @@ final class NameLookup {
     private var replies: Replies = [:]
     private var firstFailure: Reply?
     private var isExpectedAbsent = false
+    private var hasEnded: Bool = false
 
     /// How long to wait for AAAA after NXDOMAIN for A. Some servers say NXDOMAIN for a missing type, and some never respond to AAAA.
     /// Source: RFC 4074, §4.1 and §4.2.
@@ -42,7 +45,7 @@ final class NameLookup {
     ///
     /// - Parameters:
     ///   - ended: runs once, as soon as one family has addresses or the search is over.
-    ///   - late: gets the other family's reply if `ended` did not, and the known record's addresses while a search is slow.
+    ///   - late: gets the other family's reply if `ended` did not, and the known record's replies while the search before a page is slow.
     init(
         of host: String, cached: CachedName, shortcut: Shortcut?, configuration: ResolverConfiguration, queries: any NameQueries,
         ended: @escaping (Replies, String?) -> Void, late: @escaping (Replies) -> Void
@@ -55,6 +58,7 @@ final class NameLookup {
         wasFound = cached.qualifiedName != nil
         families = cached.families
         addressesBeforePage = cached.isRechecked && shortcut == nil ? cached.addresses : nil
+        isMissingBeforePage = cached.isRechecked && wasFound && families.isEmpty
         asksResolved = configuration.asksResolved
         self.queries = queries
         self.ended = ended
@@ -85,11 +89,22 @@ final class NameLookup {
         }
     }
 
+    /// Reports the known record's absence if the other search domains are slow, so that the next probe can ask for that record again.
+    /// Probes do not wait for a lookup for more than a second anyway.
+    private func reportAbsenceIfSlow() {
+        queries.schedule(after: MonotonicClock.second) { [self] in if !hasEnded { late([.v4: .noName, .v6: .noName]) } }
+    }
+
+    private func end(_ replies: Replies, foundAs name: String?) {
+        hasEnded = true
+        ended(replies, name)
+    }
+
     private func askNext() {
         (round, replies) = (round + 1, [:])
         guard let (name, asked) = steps.popFirst() else {
             let reply = isExpectedAbsent ? .noName : firstFailure ?? .noName
-            return ended([.v4: reply, .v6: reply], nil)
+            return end([.v4: reply, .v6: reply], foundAs: nil)
         }
         for family in AddressChoice.Family.allCases where !asked.contains(family) { replies[family] = .noData }
         for family in asked {
@@ -102,20 +117,21 @@ final class NameLookup {
         guard round == self.round, replies[family] == nil else { return }
         guard !replies.values.contains(where: \.isFound) else { return late([family: reply]) }
         replies[family] = reply
-        if reply.isFound { return ended(replies, name) }
+        if reply.isFound { return end(replies, foundAs: name) }
         guard let v4 = replies[.v4] else { return }
         guard let v6 = replies[.v6] else {
             guard v4 == .noName else { return }
             return queries.schedule(after: NameLookup.graceAfterNoName) { self.received(.noName, for: .v6, of: name, in: round) }
         }
         if v4 != .noName, let failure = [v4, v6].first(where: { $0.error != nil }) {
-            if wasFound, name == expected { return ended(replies, nil) }
+            if wasFound, name == expected { return end(replies, foundAs: nil) }
             // systemd-resolved refuses a name without a dot instead of asking DNS. Ignore that error, so that the replies for the search
             // domains tried earlier decide the result.
             let isLeftToSearch: Bool = asksResolved && round > 1 && !name.contains(".")
             if !isLeftToSearch { firstFailure = firstFailure ?? failure }
         } else if name == expected {
             isExpectedAbsent = true
+            if isMissingBeforePage { reportAbsenceIfSlow() }
         }
         askNext()
     }

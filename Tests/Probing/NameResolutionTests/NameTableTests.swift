@@ -123,10 +123,12 @@ struct NameTableTests {
         #expect(names.results(of: hosts) == [nil])
     }
 
-    @Test func aNameThatReturnsJustAfterTheSearchBeforeItsPageIsSeenByTheNextProbe() {
+    @Test(arguments: [nil, "a.test"]) func aNameThatReturnsJustAfterTheSearchBeforeItsPageIsSeenByTheNextProbe(hanging: String?) {
         let (names, hosts) = start(50, with: ["lan": ["127.0.0.2"]])
         serve([:], for: hosts, on: names)
-        names.pass(seconds: 28)
+        names.pass(seconds: 24)
+        names.hangingDomain = hanging
+        names.pass(seconds: 4)
         serve(["lan": ["127.0.0.2"]], for: [hosts[17]], on: names)
         names.pass(seconds: 5)
         #expect(names.results(of: [hosts[17]]) == [true])
