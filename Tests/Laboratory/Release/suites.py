@@ -61,8 +61,9 @@ SUITES: dict[str, Suite] = {
         0.8, (*MACHINES, *python("check_kubernetes*")), examples=("docs/containers.md", "docs/kubernetes.md"), is_local=True),
     "test-docker": Suite(1, (*MACHINES, PACKAGE_TESTS, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(0.17, (STORES,), examples=("docs/node-down.md", "docs/own-alerts.md", "docs/prometheus.md")),
+    # It starts many nodes at once, and one site needs 4 s of a timeout of 5 s. So on two cores, no busy suite may join it.
     "test-fallbacks": Suite(
-        0.4, python("check_mdns check_fallbacks check_names check_server_logs check_replaced_server test_connection_table")),
+        1.4, python("check_mdns check_fallbacks check_names check_server_logs check_replaced_server test_connection_table")),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),
