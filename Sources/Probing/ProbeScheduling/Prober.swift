@@ -27,8 +27,7 @@ public struct Prober: Sendable {
     public private(set) var lateProbes: UInt64 = 0
     /// How often overdue probes were dropped, because the prober fell behind or had too many probes in flight.
     public private(set) var overruns: UInt64 = 0
-    /// The targets of the latest `takeDue` whose names must be looked up afresh, because they are about to page or have just left
-    /// maintenance.
+    /// The targets of the latest `takeDue` that need a fresh lookup, because they are about to page or have just left maintenance.
     public private(set) var freshLookups: [(target: TargetID, lookup: FreshLookup)] = []
 
     /// The targets' IDs in ascending order.
