@@ -25,7 +25,7 @@ PAGES = [
     "/api/v1/targets", "/api/v1/targets?fold=true", "/api/v1/targets?limit=x", "/api/v1/grid?group=rack", "/api/v1/uptime",
     "/api/v1/uptime?group=rack", "/api/v1/target?name=c", "/api/v1/target?name=closed", "/api/v1/target?name=secure",
     "/api/v1/target?name=nobody", "/probe", "/api/v1/uptime?from=2020-01-01", "/api/v1/uptime?outages=true",
-    "/api/v1/timeline", "/api/v1/timeline?target=closed",
+    "/api/v1/timeline", "/api/v1/timeline?target=closed", "/api/v1/target?name=patient",
 ]
 PUBLIC_PAGES = [
     "/", "/status.json", "/logo", "/badge/state.svg?title=Shop", "/badge/uptime.svg?title=Shop&for=7d", "/badge/state.svg?title=Nobody",
@@ -64,6 +64,7 @@ class Cluster:
             self.start(name)
         self.observe("label quorum_target_list_info by=file", "json /api/v1/status .targets.groups[].reason string")
         self.observe("label quorum_page_waiting role=target", "json /api/v1/target .target.page.reason string")
+        self.observe("metric quorum_page_own_hold gauge", "json /api/v1/target .hold string")
         self.observe("label quorum_finding kind=modules_differ", "label quorum_finding kind=maintenance_files_differ")
         self.administer()
         self.plan()
@@ -115,7 +116,8 @@ class Cluster:
             window = {"reason": f"patching {name == 'c'}", "labels": {"rack": "up"}, "time_intervals": [{"months": [LATER.strftime("%m")]}]}
             (directory / f"{name}-windows.yml").write_text(json.dumps({"windows": [window]}))
         (directory / "targets.json").write_text(json.dumps(groups))
-        (directory / "https.json").write_text(json.dumps(groups[:1]))
+        patient = {"targets": [self.closed], "labels": {"member": "patient", "quorum_alert_for": "1h"}}
+        (directory / "https.json").write_text(json.dumps([groups[0], patient]))
         (directory / "logo.svg").write_text('<svg xmlns="http://www.w3.org/2000/svg"/>')
         (directory / "web.yml").write_text("tls_server_config: {cert_file: d.pem, key_file: d.key}")
 
