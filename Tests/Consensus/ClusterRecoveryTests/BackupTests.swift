@@ -128,6 +128,17 @@ import WireFormat
         #expect(OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name } == ["dead"])
     }
 
+    /// Release 1.4.0 made it.
+    @Test func aReleasedBackupOpensWithTheTargetsOwnHolds() throws {
+        let state = try BackupFile.decode(try Self.fixture("backup-ec91297b.txt"))
+        let view: ClusterHealthView = state.view
+        #expect(state.position.index == LogIndex(123))
+        let down: [OpenOutages.Item] = OpenOutages(undecided: view).targets
+        #expect(down.map { view.targetSet.targets[$0.position].name } == ["dead", "hasty", "patient"])
+        #expect(down.map { view.activeOwnHolds.milliseconds(at: $0.position) } == [nil, 1_000, 3_600_000])
+        #expect(down.map { $0.details.page != nil } == [true, true, false])
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

@@ -254,6 +254,15 @@ import Zlib
         #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
     }
 
+    /// Release 1.4.0 wrote it, and `ClusterRecoveryTests` has its backup.
+    @Test func aStoreOpensWithTheTargetsOwnHolds() throws {
+        let view: ClusterHealthView = try lastView(in: "store-ec91297b.gz.txt")
+        let down: [OpenOutages.Item] = OpenOutages(undecided: view).targets
+        #expect(down.map { view.targetSet.targets[$0.position].name } == ["dead", "hasty", "patient"])
+        #expect(down.map { view.activeOwnHolds.milliseconds(at: $0.position) } == [nil, 1_000, 3_600_000])
+        #expect(down.map { $0.details.page != nil } == [true, true, false])
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

@@ -86,6 +86,13 @@ struct ReleasedRecordTests {
         #expect(events.contains { $0.summary.contains("not reached by a") })
     }
 
+    /// Release 1.4.0 wrote it.
+    @Test func `a released record opens with targets that have their own holds`() throws {
+        let events: [RecordedEvent] = try events(of: "ec91297b", at: 1_799_037_716_000)
+        #expect(events.filter { $0.kind == .down }.flatMap(\.subjects).sorted() == ["dead", "hasty", "patient"])
+        #expect(events.contains { $0.summary == "started, with version 1.4.0" })
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
