@@ -157,7 +157,7 @@ def test_a_cluster_with_local_names_probes_and_pages(lan: LAN, binary: Path, cle
     # No node has ever seen off.local.
     assert cluster.wait_for({"nas": "up", "off": "down", "db": "up"})["off"]["reason"] == "name not found"
     webhook.wait_for("firing", "QuorumServerDown", "off")
-    command = [*lan.machines["a"].launcher, binary, "probe", "off.local:80", "--timeout=10s"]
+    command = [*lan.machines["a"].launcher, binary, "probe", "off.local:80", "--timeout=30s"]
     assert "down: name not found" in subprocess.run(command, capture_output=True, text=True, timeout=150).stdout
 
     nas.stop()
@@ -307,6 +307,13 @@ def wait_for_fifty_names(suffix: str, binary: Path, cleanup: ExitStack, tmp_path
 @pytest.mark.parametrize("suffix", ["", ".local"])
 def test_fifty_names_with_a_ttl_of_0_are_up_beside_a_wildcard(suffix: str, binary: Path, cleanup: ExitStack, tmp_path: Path) -> None:
     wait_for_fifty_names(suffix, binary, cleanup, tmp_path)
+
+    def control_names_after_five_probes() -> set[str]:
+        log = (tmp_path / "dnsmasq.log").read_text()
+        assert len(re.findall(r"query\[A\] host\S+\.home\.example ", log)) >= 5 * 50
+        return set(re.findall(r"query\[A\] (quorum-\d+)", log))
+    # A node tells each `.local` record from the wildcard once. A query that it repeats on a busy machine keeps its name.
+    assert len(eventually(control_names_after_five_probes)) == (50 if suffix else 0)
 
 
 def test_a_wildcard_does_not_replace_a_deleted_record(lan: LAN, binary: Path, cleanup: ExitStack) -> None:

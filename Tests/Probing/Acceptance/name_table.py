@@ -216,7 +216,8 @@ TABLE = {
     "a container stops": Situation(serving({"{}": SERVFAIL}), **CONTAINER),
     "a container stops beside a wildcard": Situation(serving({"{}": SERVFAIL, "{}.lan": [FAR]}), **CONTAINER),
     "containers swap addresses": Situation(serving({"{}": [DEAD]}), **CONTAINER),
-    "Docker forwards a TTL of 600": Situation(serving({"{}": [FAR]}), "up", (0, 0), **FORWARDED | {"zone": {"{}": [FAR]}}),
+    # A node that asked again before the TTL's end would get a dead address.
+    "Docker forwards a TTL of 600": Situation(serving({"{}": [DEAD]}), "up", (0, 0), **FORWARDED | {"zone": {"{}": [FAR]}}),
     "Docker's upstream fails for LAN names": Situation(
         serving({"{}": SERVFAIL, "{}.lan": SERVFAIL}), "up", (600, 400), zone={"{}": [LIVE]}, resolver=DOCKER),
     # Docker responds about a running container before it forwards anything.
