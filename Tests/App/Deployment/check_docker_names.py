@@ -83,7 +83,7 @@ def test_a_forwarded_name_that_looks_like_a_container_stays_up_while_the_upstrea
 @pytest.mark.parametrize("signal", ["STOP", "KILL"])
 def test_a_stopped_container_is_down_while_the_upstream_server_is_dead(signal, host):
     host.sh(f"""kill -{signal} $(cat /run/resolved.pid)
-        docker stop shop; docker run --detach --name other --network site --ip 172.30.0.10 box""")
+        docker pause node; docker stop shop; docker run --detach --name other --network site --ip 172.30.0.10 box; docker unpause node""")
     assert expect(host, "down", "up")["shop:80"]["reason"] == "name not found"
     host.sh("docker rm --force other; docker start shop")
     expect(host, "up", "up")

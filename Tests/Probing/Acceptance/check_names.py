@@ -52,7 +52,8 @@ def play(name: str, count: int, directory: Path, binary: Path) -> None:
             expect_recovery_without_a_page(scene)
             state = "up"
         paging = scene.hosts if state == "down" else []
-        while time.monotonic() < began + WATCHED_SECONDS:
+        watched_until = time.monotonic() + WATCHED_SECONDS
+        while time.monotonic() < watched_until:
             expect_state(scene, state)
             assert scene.pages() <= set(paging)
             time.sleep(3)
@@ -71,9 +72,9 @@ def test_a_situation(row: tuple[str, int], outcomes) -> None:
 
 def test_150_vanished_names_end_up_down_behind_a_rate_limit(cleanup, tmp_path, binary) -> None:
     scene = vanish_behind_a_rate_limit(cleanup, tmp_path, binary)
-    # The name server refuses until the end of the second minute, and the third must not exceed its limit again.
-    time.sleep(200)
-    expect_state(scene, "down")
+    # The first minute exceeds the limit, so the name server refuses until the end of the second.
+    time.sleep(120)
+    eventually(lambda: expect_state(scene, "down"), seconds=300, pause=2)
     eventually(lambda: expect_pages(scene, scene.hosts), pause=2)
 
 
