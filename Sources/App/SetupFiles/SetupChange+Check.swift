@@ -37,11 +37,12 @@ extension SetupChange {
         let changed: [String] = machineNames.filter(parts.contains)
         let gone: [String] = formerMachines.filter { !machineNames.contains($0) }
         let others: [String] = ["alertmanager", "prometheus"].filter(parts.contains)
-        return advice + own + [
-            changed.isEmpty ? "No machine would change." : "These machines would change: " + changed.joined(separator: ", ")
-        ]
-            + (gone.isEmpty ? [] : ["These machines would leave: " + gone.joined(separator: ", ")])
-            + others.map { "The files in \(directory.shown($0)) would change." }
+        // Without the casts, Swift 6.2 gives up on the types of this sum.
+        return advice + own
+            + ([changed.isEmpty ? "No machine would change." : "These machines would change: " + changed.joined(separator: ", ")]
+                as [String])
+            + ((gone.isEmpty ? [] : ["These machines would leave: " + gone.joined(separator: ", ")]) as [String])
+            + (others.map { "The files in \(directory.shown($0)) would change." } as [String])
     }
 
     /// Returns one `NodeFiles` for each group of machines that read their files with the same settings.

@@ -31,7 +31,7 @@ enum MisspeltVariables {
     /// `QUORUM_WEB_PORT_80_TCP`.
     private static func isOfService(_ name: String, _ value: String) -> Bool {
         let words: [Substring] = name.split(separator: "_")
-        let hasServiceWords: Bool = zip(words, words.dropFirst()).contains { word, next in
+        let hasServiceWords: Bool = zip(words, words.dropFirst()).contains { (word: Substring, next: Substring) -> Bool in
             word == "SERVICE" && (next == "HOST" || next == "PORT") || word == "PORT" && UInt16(next) != nil
         }
         return hasServiceWords || words.last == "PORT" && ["tcp://", "udp://", "sctp://"].contains(where: value.hasPrefix)
