@@ -2,7 +2,7 @@ public import ClusterHealth
 public import Findings
 public import Remarks
 
-/// How one node runs: complete, checked, and never changed.
+/// One node's complete configuration, validated and immutable.
 ///
 /// Only the loading functions create a configuration, so its users need not validate it again.
 public struct NodeConfiguration: Equatable, Sendable {
@@ -162,7 +162,7 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let level: Level
         public let format: Format
 
-        /// The least important messages that are logged.
+        /// The minimum severity that a message needs to be logged.
         public enum Level: String, CaseIterable, Sendable { case debug, info, warn, error }
 
         /// How lines are written.

@@ -3,7 +3,7 @@ import Exposition
 import RaftCore
 
 extension Catalog {
-    /// The metrics about targets. They have no series until a list is active. The state of each target is in `states`.
+    /// The metrics about targets. They have no series until there is a target list or a target source. Each target's state is in `states`.
     static let targets: [Metric<ScrapedView>] = [
         .gauge(
             "quorum_targets", help: "Targets in each state",

@@ -119,7 +119,7 @@ extension Prober {
             }
         }
 
-        /// Returns the earliest of `due`, the recheck and the probe that the view awaits. The last two are extra probes.
+        /// Returns when to probe next: at `due`, or earlier for an extra probe, which is a recheck or a probe that the view awaits.
         ///
         /// An extra probe does not count as regular, so a rate limit that refuses it neither raises a warning nor shifts the rhythm.
         mutating func hasten(_ due: MonotonicInstant, awaited: MonotonicInstant, at now: MonotonicInstant) -> MonotonicInstant {

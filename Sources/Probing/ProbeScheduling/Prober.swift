@@ -303,7 +303,7 @@ public struct Prober: Sendable {
 
     /// Whether the prober is ready to judge targets, provided that it meets its deadlines.
     var isFit: Bool { isWarm && !widest.contains { sights[$0].isBlind } }
-    /// Whether the report has results.
+    /// Whether this prober's report to the leader may include results.
     var isReady: Bool { isWarm || isRecovering }
     private var isWarm: Bool { owed == 0 || readyBy == nil }
 

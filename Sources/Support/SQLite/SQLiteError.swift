@@ -14,7 +14,7 @@ public struct SQLiteError: Error, CustomStringConvertible {
         case diskFull
         /// An I/O error, a missing file or permission, or no memory. The file's content may be intact.
         case system
-        /// The file is damaged, or the statement does not fit it.
+        /// Any other error, such as a damaged file, or a statement that does not match the file's schema.
         case content
     }
 

@@ -38,7 +38,7 @@ public struct FallbackSurvey: Sendable {
 
     public struct Entry: Sendable {
         public let way: Way
-        /// When the last probe of this address, or with gzip, ended; nil before the first.
+        /// When the last probe that tested `way` ended; nil before the first.
         public fileprivate(set) var ended: MonotonicInstant?
         public fileprivate(set) var problem: TargetProblem?
         public fileprivate(set) var certificates: ShownCertificates?

@@ -74,7 +74,7 @@ public struct VisibleText: Sendable {
         state = hidesContent ? .skipping(until: Array("</\(name)".utf8)) : .text
         guard !Self.inline.contains(String(name.drop { $0 == "/" })) else { return }
         if bytes.last == UInt8(ascii: " ") { bytes.removeLast() }
-        // Masking recognises a value by the `:` or `=` after its name, so both must stay on one line.
+        // Keep a name and its value on one line, because masking recognises a value by the `:` or `=` after its name.
         let endsName: Bool = bytes.last.map(":=".utf8.contains) ?? false
         let followsCell: Bool = (name == "td" || name == "dd") && bytes.last.map { $0 != UInt8(ascii: "\n") } == true
         if followsCell, !endsName, bytes.count + 1 < limit { bytes.append(UInt8(ascii: ":")) }
