@@ -27,6 +27,17 @@ def expect_pages(scene: Scene, hosts: list[str]) -> None:
     assert scene.pages() == set(hosts)
 
 
+def expect_lasting_state(scene: Scene, state: str) -> None:
+    """The state lasts, and the targets page if and only if it is "down"."""
+    paging = scene.hosts if state == "down" else []
+    watched_until = time.monotonic() + WATCHED_SECONDS
+    while time.monotonic() < watched_until:
+        expect_state(scene, state)
+        assert scene.pages() <= set(paging)
+        time.sleep(3)
+    eventually(lambda: expect_pages(scene, paging), pause=2)
+
+
 def expect_recovery_without_a_page(scene: Scene) -> None:
     paged: set[str] = set()
 
@@ -51,13 +62,7 @@ def play(name: str, count: int, directory: Path, binary: Path) -> None:
             scene.fellows_zone, scene.zone = scene.zone, situation.repair or situation.zone
             expect_recovery_without_a_page(scene)
             state = "up"
-        paging = scene.hosts if state == "down" else []
-        watched_until = time.monotonic() + WATCHED_SECONDS
-        while time.monotonic() < watched_until:
-            expect_state(scene, state)
-            assert scene.pages() <= set(paging)
-            time.sleep(3)
-        eventually(lambda: expect_pages(scene, paging), pause=2)
+        expect_lasting_state(scene, state)
 
 
 @pytest.fixture(scope="module")
@@ -70,12 +75,12 @@ def test_a_situation(row: tuple[str, int], outcomes) -> None:
     outcomes[row].result()
 
 
-def test_150_vanished_names_end_up_down_behind_a_rate_limit(cleanup, tmp_path, binary) -> None:
+def test_150_vanished_names_stay_down_behind_a_rate_limit(cleanup, tmp_path, binary) -> None:
     scene = vanish_behind_a_rate_limit(cleanup, tmp_path, binary)
     # The first minute exceeds the limit, so the name server refuses until the end of the second.
     time.sleep(120)
     eventually(lambda: expect_state(scene, "down"), seconds=300, pause=2)
-    eventually(lambda: expect_pages(scene, scene.hosts), pause=2)
+    expect_lasting_state(scene, "down")
 
 
 def test_names_that_return_at_the_end_of_their_maintenance_do_not_page_after_a_short_hold(cleanup, tmp_path, binary) -> None:
