@@ -148,7 +148,9 @@ public struct Node: Sendable {
     }
 
     /// The next queued input of the replica, or nil if there is none.
-    public var nextStep: ReplicaInput? { hasEnded ? nil : steps.first }
+    ///
+    /// The getter changes nothing. It is `mutating` because the caller would otherwise copy the whole node, which takes 8 kB.
+    public var nextStep: ReplicaInput? { mutating get { hasEnded ? nil : steps.first } }
 
     /// Passes the next queued input to the replica.
     ///
