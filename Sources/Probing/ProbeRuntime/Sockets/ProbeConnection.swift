@@ -33,6 +33,8 @@ public final class ProbeConnection {
     private var isScheduled = false
     /// Whether the server has sent no data since this side's last bytes, so that it may not have read them yet.
     private var awaitsResponse: Bool = false
+    /// Whether the server has closed its side and all its bytes are read. Knowing that saves up to three system calls at the close.
+    private var isDrained: Bool = false
     private var writes = 0
     /// Bytes sent since the kernel stopped taking more.
     private var backlog = 0
@@ -153,6 +155,7 @@ public final class ProbeConnection {
             run.traffic.receivedBytes += count
             // After a short read, wait for the next event. But keep reading after a hang-up, because that is not reported again.
             if count < ProbeWorker.bytesPerTurn, !ready.contains(.hangUp) { ready.remove(.read) }
+            isDrained = count < ProbeWorker.bytesPerTurn && ready.contains(.hangUp)
             decrypt(worker.scratch[..<count])
         } else if code == EAGAIN {
             ready.remove(.read)
@@ -238,14 +241,17 @@ public final class ProbeConnection {
         layers.last?.shutDown()
         flush()
         // Closing with unread bytes would reset the connection, which servers log.
-        if ending == nil, writes > 0 || ready.contains(.read) {
+        if ending == nil, !isDrained, writes > 0 || ready.contains(.read) {
             let count: Int = unsafe recv(socket.descriptor, &run.worker.scratch, ProbeWorker.bytesPerTurn, 0)
             run.traffic.receivedBytes += max(0, count)
+            isDrained = count == 0
         }
         let usedTLS: Bool = !layers.isEmpty
         (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
         guard run.isScheduledSuccess, socket.address != nil, !awaitsResponse, outgoing.isEmpty else { return .orderly }
-        guard run.worker.environment.resets.isOn else { return isResetExpected ? .orderlyAfterServer(usedTLS: usedTLS) : .orderly }
+        guard run.worker.environment.resets.isOn else {
+            return isResetExpected && !isDrained ? .orderlyAfterServer(usedTLS: usedTLS) : .orderly
+        }
         if isResetExpected { return .resetAfterServer }
         return writes == 0 && run.traffic.receivedBytes == 0 ? run.worker.closer.mannerOfUnusedConnection(of: run.request) : .orderly
     }
