@@ -147,7 +147,7 @@ public enum OptionTable {
         help: "Makes the built-in HTTP probe follow redirects, so that a redirect to a dead page counts as down.",
         parse: ValueParsers.boolean)
     static let watchResetConnections: ConfigurationOption<Bool> = ConfigurationOption(
-        "watch.reset-connections", "", .boolean, derived: "only if the connection table could fill",
+        "watch.reset-connections", "", .boolean, derived: "only if the connection table or the local ports could run out",
         help: "Ends most successful probes with a TCP reset, so that firewalls forget their connections sooner.",
         parse: ValueParsers.boolean)
     static let watchInterval = ConfigurationOption(

@@ -14,8 +14,9 @@ public struct ProbeSettings: Sendable {
     public var allowsCompression: Bool = true
     /// Whether results have the beginning of an HTTP error response.
     public var keepsErrorResponses: Bool = false
-    /// `resets` and `traffic` are references, so all copies of the settings share them.
+    /// `resets`, `ports` and `traffic` are references, so all copies of the settings share them.
     public let resets: ResetSwitch = ResetSwitch()
+    public let ports: LocalPorts = LocalPorts()
     public let traffic: TrafficMeter = TrafficMeter()
 
     public init(userAgent: String = "quorum-exporter", authorities: String? = nil, nameServer: String? = nil) {
@@ -34,6 +35,7 @@ public final class ProbeEnvironment: Sendable {
     let allowsCompression: Bool
     let keepsErrorResponses: Bool
     let resets: ResetSwitch
+    let ports: LocalPorts
     /// Whether a probe drops `0.0.0.0` and `::` from a name's addresses, and fails if no address is left. DNS filters block a name with
     /// these addresses. The value is false for the servers that the node itself uses, such as an Alertmanager, because they may really be
     /// on this machine.
@@ -51,7 +53,7 @@ public final class ProbeEnvironment: Sendable {
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
         keepsErrorResponses = settings.keepsErrorResponses
-        resets = settings.resets
+        (resets, ports) = (settings.resets, settings.ports)
         failsBlockedNames = settings.systemScope != .allNames
         (allowsCompression, traffic) = (settings.allowsCompression, settings.traffic)
         tlsClients = TLSClients(systemFile: settings.authorities)

@@ -21,7 +21,7 @@ public final class ProbeWorker {
     public init(_ loop: IOLoop, _ environment: ProbeEnvironment) {
         self.loop = loop
         self.environment = environment
-        closer = SocketCloser(loop, budget: environment.sockets)
+        closer = SocketCloser(loop, budget: environment.sockets, ports: environment.ports)
     }
 
     /// Starts a thread that does nothing but probe.

@@ -87,7 +87,7 @@ def test_probes_of_one_http2_server_do_not_use_up_the_local_ports(cleanup, tmp_p
     (tmp_path / "modules.yml").write_text(MODULES)
     (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"https://{site.address}:{HTTP2}/{number}" for number in range(50)]}]))
     node = Cluster(cleanup, tmp_path, binary, "--watch.file=web=targets.json", "--probe.config-file=modules.yml",
-                   names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
+                   "--watch.reset-connections=false", names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
 
     def have_succeeded():
         assert node.metrics().get('quorum_target_probes_total{result="up"}', 0) >= 300

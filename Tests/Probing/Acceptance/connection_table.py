@@ -12,7 +12,7 @@ class ConnectionTable:
     def __init__(self, host: Host) -> None:
         need_programs("nft", "conntrack")
         self.host = host
-        rules = "add table ip t; add chain ip t out { type filter hook output priority 0; }; add rule ip t out ct state new accept"
+        rules = "add table inet t; add chain inet t out { type filter hook output priority 0; }; add rule inet t out ct state new accept"
         subprocess.run([*host.launcher, "nft", rules], check=True)
 
     def states(self) -> dict[int, Counter]:

@@ -1,6 +1,7 @@
 """Which probes end with a reset, so that a firewall forgets their connections soon. It needs root."""
 
 import json
+import re
 import socket
 import socketserver
 import subprocess
@@ -129,18 +130,20 @@ def test_fifty_quiet_servers_that_return_with_a_greeting_can_write_it(cleanup, t
     assert eventually(endings, 30) == {6}
 
 
-def with_few_ports(stack, directory, binary, module):
-    """Fifty targets of one server, and 200 local ports. Linux would otherwise reuse a port on loopback at once."""
+def with_few_ports(stack, directory, binary, module, *flags, kind="slow-close", count=50, interval="2s"):
+    """Many targets of one server, one of another, and 300 local ports. Linux would otherwise reuse a port on loopback at once."""
     prober = Sites(stack, directory, "ab").hosts["a"]
-    settings = "cd /proc/sys/net/ipv4; echo 0 >tcp_tw_reuse; echo 40000 40199 >ip_local_port_range"
+    settings = "cd /proc/sys/net/ipv4; echo 0 >tcp_tw_reuse; echo 40000 40299 >ip_local_port_range"
     subprocess.run([*prober.launcher, "sh", "-ec", settings], check=True)
-    with prober.visit():
-        server = serve(stack, IPv6Server(("::1", 8000), handle))
-    server.name, server.endings = "slow-close", []
-    groups = [{"targets": ["[::1]:8000"], "labels": {"member": f"t{number}", "module": module}} for number in range(50)]
+    for port in 8000, 8001:
+        with prober.visit():
+            server = serve(stack, IPv6Server(("::1", port), handle))
+        server.name, server.endings = kind, []
+    groups = [{"targets": [f"[::1]:{8000 + n // count}"], "labels": {"member": f"t{n}", "module": module}} for n in range(count + 1)]
     (directory / "targets.json").write_text(json.dumps(groups))
-    return Cluster(stack, directory, binary, "--watch.file=targets.json", "--watch.interval=2s",
+    node = Cluster(stack, directory, binary, "--watch.file=targets.json", f"--watch.interval={interval}", *flags,
                    names="a", launcher=lambda _: prober.launcher, hosts=[prober.address])
+    return node, ConnectionTable(prober)
 
 
 def probes_after(count, node):
@@ -153,11 +156,26 @@ def probes_after(count, node):
 
 
 def test_a_prober_without_a_free_port_does_not_blame_its_ipv6_targets(cleanup, tmp_path, binary):
-    assert probes_after(300, with_few_ports(cleanup, tmp_path, binary, "tcp")) == {"up", "none"}
+    node, _ = with_few_ports(cleanup, tmp_path, binary, "tcp", "--watch.reset-connections=false")
+    assert probes_after(400, node) == {"up", "none"}
 
 
 def test_http_servers_close_first_so_that_the_ports_last(cleanup, tmp_path, binary):
-    assert probes_after(300, with_few_ports(cleanup, tmp_path, binary, "http")) == {"up"}
+    node, _ = with_few_ports(cleanup, tmp_path, binary, "http", "--watch.reset-connections=false")
+    assert probes_after(400, node) == {"up"}
+
+
+@pytest.mark.parametrize("module, kind", [("tcp", "tcp"), ("http", "keeps-open")])
+def test_only_a_server_that_would_use_up_the_ports_is_reset(module, kind, cleanup, tmp_path, binary):
+    node, table = with_few_ports(cleanup, tmp_path, binary, module, kind=kind)
+    assert probes_after(400, node) == {"up"}
+    assert "CLOSE" not in table.states()[8001] and table.states()[8001]["TIME_WAIT"] >= 5
+    assert re.findall(r"the probes of (\S+) may now end with TCP resets", node.log()) == ["[::1]:8000"]
+
+
+def test_the_ports_last_for_almost_as_many_targets(cleanup, tmp_path, binary):
+    node, _ = with_few_ports(cleanup, tmp_path, binary, "tcp", kind="tcp", count=260, interval="5s")
+    assert probes_after(800, node) == {"up"}
 
 
 class SmallTable:

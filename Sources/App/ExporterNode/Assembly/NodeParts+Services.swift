@@ -27,6 +27,7 @@ extension NodeParts {
             files.maintenance,
             MountWatch(configuration, modules: core.modules, findings: findings),
             configuration.watch.resetsConnections == nil ? ConnectionTableWatch(watcher: core.watcher, findings: findings) : nil,
+            configuration.watch.resetsConnections == nil ? LocalPortWatch(watcher: core.watcher, findings: findings, logger: logger) : nil,
             WindowService(file: windows, driver: driver, findings: findings),
             AuditService(
                 driver: driver, modules: core.modules, windows: windows, watcher: core.watcher, thresholds: thresholds, findings: findings),

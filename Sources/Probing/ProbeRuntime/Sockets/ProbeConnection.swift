@@ -248,11 +248,15 @@ public final class ProbeConnection {
         }
         let usedTLS: Bool = !layers.isEmpty
         (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
-        guard run.isScheduledSuccess, socket.address != nil, !awaitsResponse, outgoing.isEmpty else { return .orderly }
-        guard run.worker.environment.resets.isOn else {
-            return isResetExpected && !isDrained ? .orderlyAfterServer(usedTLS: usedTLS) : .orderly
+        guard run.isScheduledSuccess, let server = socket.server, !awaitsResponse, outgoing.isEmpty else { return .orderly }
+        let environment: ProbeEnvironment = run.worker.environment
+        if isResetExpected {
+            if environment.resets.isOn { return .resetAfterServer }
+            return isDrained ? .orderly : .orderlyAfterServer(server, usedTLS: usedTLS)
         }
-        if isResetExpected { return .resetAfterServer }
-        return writes == 0 && run.traffic.receivedBytes == 0 ? run.worker.closer.mannerOfUnusedConnection(of: run.request) : .orderly
+        guard writes == 0, run.traffic.receivedBytes == 0 else { return .orderly }
+        if environment.resets.isOn { return run.worker.closer.mannerOfUnusedConnection(of: run.request, mayReset: true) }
+        let demand: LocalPorts.Demand = isDrained ? .low : environment.ports.countClose(to: server, at: run.loop.now)
+        return demand == .low ? .orderly : run.worker.closer.mannerOfUnusedConnection(of: run.request, mayReset: demand == .crowded)
     }
 }

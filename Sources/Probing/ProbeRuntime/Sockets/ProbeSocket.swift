@@ -8,6 +8,8 @@ final class ProbeSocket {
     let run: ProbeRun
     /// The remote address; nil for a Unix socket.
     let address: NetworkAddress?
+    /// The address and port that the socket connects to; nil for a Unix socket.
+    private(set) var server: LocalPorts.Server?
     /// The file descriptor, or -1 once the socket is closed.
     private(set) var descriptor: Int32
     var onEvents: ((IOLoop.Events) -> Void)?
@@ -48,6 +50,7 @@ final class ProbeSocket {
     /// Begins to connect, and reports to `onEvents` from then on. Streams are edge-triggered.
     func connect(port: UInt16, source: NetworkAddress?, isStream: Bool) throws(SocketError) {
         guard let address else { throw SocketError(EAFNOSUPPORT) }
+        server = LocalPorts.Server(address: address, port: port)
         if let source { try bind(to: source, isStream: isStream) }
         let code = unsafe address.withSocketAddress(port: port) { unsafe Glibc.connect(descriptor, $0, $1) == 0 ? 0 : errno }
         // `EADDRNOTAVAIL` means either that IPv6 is turned off, or that no local port is free.

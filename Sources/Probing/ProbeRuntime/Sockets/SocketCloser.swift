@@ -13,13 +13,15 @@ import Synchronization
 final class SocketCloser {
     private let loop: IOLoop
     private let budget: SocketBudget
+    private let ports: LocalPorts
     private var waiting: [Int32: IOLoop.Timer] = [:]
 
     enum Manner {
         case orderly
         /// Lets an HTTP server close first. Otherwise the kernel would respond to the server's TLS close_notify with a reset, or keep the
-        /// local port for a minute, so that many probes of one server could use up the ports.
-        case orderlyAfterServer(usedTLS: Bool)
+        /// local port for a minute, so that many probes of one server could use up the ports. If a crowded server does not close, this
+        /// resets.
+        case orderlyAfterServer(LocalPorts.Server, usedTLS: Bool)
         case reset
         /// Resets after a short wait for a server that has responded and may be about to close. Without the wait, two FINs could cross,
         /// which is an orderly close.
@@ -46,21 +48,25 @@ final class SocketCloser {
     private static let longestTrial: Int64 = MonotonicClock.second
     private static let betweenTrials: Int64 = 300 * MonotonicClock.second
 
-    init(_ loop: IOLoop, budget: SocketBudget) {
+    init(_ loop: IOLoop, budget: SocketBudget, ports: LocalPorts) {
         self.loop = loop
         self.budget = budget
+        self.ports = ports
     }
 
     /// Chooses how to close a connection on which neither side has sent anything.
-    func mannerOfUnusedConnection(of request: ProbeRequest) -> Manner {
-        if let lesson = request.lessons.withLock({ $0.closing }), loop.now < lesson.until { return lesson.isQuiet ? .reset : .orderly }
+    func mannerOfUnusedConnection(of request: ProbeRequest, mayReset: Bool) -> Manner {
+        if let lesson = request.lessons.withLock({ $0.closing }), loop.now < lesson.until {
+            return lesson.isQuiet && mayReset ? .reset : .orderly
+        }
         return budget.isPlentiful ? .trial(request) : .orderly
     }
 
     func close(_ descriptor: Int32, _ manner: Manner) {
         switch manner {
         case .orderly: break
-        case .orderlyAfterServer(let usedTLS): return closeAfterServer(descriptor, waits: SocketCloser.waits.prefix(usedTLS ? 2 : 1))
+        case .orderlyAfterServer(let server, let usedTLS):
+            return closeAfterServer(descriptor, server, waits: SocketCloser.waits.prefix(usedTLS ? 2 : 1))
         case .reset where hasServerClosed(descriptor), .resetAfterServer where hasServerClosed(descriptor):
             var abort: linger = linger(l_onoff: 1, l_linger: 0)
             unsafe setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &abort, socklen_t(MemoryLayout<linger>.size))
@@ -90,15 +96,18 @@ final class SocketCloser {
     }
 
     /// Looks at the socket after each wait, which takes fewer system calls than watching it.
-    private func closeAfterServer(_ descriptor: Int32, waits: ArraySlice<Int64>) {
-        guard let wait = waits.first, budget.isPlentiful, !hasServerClosed(descriptor) else {
+    private func closeAfterServer(_ descriptor: Int32, _ server: LocalPorts.Server, waits: ArraySlice<Int64>) {
+        let hasClosed: Bool = hasServerClosed(descriptor)
+        guard let wait = waits.first, budget.isPlentiful, !hasClosed else {
             // Closing with unread bytes would reset the connection.
             recv(descriptor, nil, ProbeWorker.bytesPerTurn, Int32(MSG_TRUNC))
-            return close(descriptor, .orderly)
+            guard !hasClosed, ports.countClose(to: server, at: loop.now) == .crowded else { return close(descriptor, .orderly) }
+            let hasWaited: Bool = waits.startIndex > 0
+            return close(descriptor, hasWaited ? .reset : .resetAfterServer)
         }
         waiting[descriptor] = loop.schedule(at: loop.now + wait) { [self] in
             waiting[descriptor] = nil
-            closeAfterServer(descriptor, waits: waits.dropFirst())
+            closeAfterServer(descriptor, server, waits: waits.dropFirst())
         }
     }
 
