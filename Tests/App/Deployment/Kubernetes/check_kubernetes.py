@@ -220,6 +220,7 @@ def test_a_survivor_that_has_restarted_is_recovered(site):
     eventually(lambda: site.get(f"pvc data-{pod(3)}"), pause=1)
     output = site.run(SURVIVOR)
     assert "Warning" not in output and len(re.findall(r"(?m)^\S+ +voter(, leads)? +up ", output)) == 3, output
+    assert [[peer["link_up"] for peer in site.status(number)["peers"]] for number in range(3)] == [[True, True]] * 3
     site.check_whole({FIRST: "maintenance"})
     assert [name for name, _ in site.identities("pvc").items() & claims.items()] == [f"data-{pod(1)}"]
     assert sorted(site.identities("pvc")) == [f"data-{pod(number)}" for number in range(3)]
