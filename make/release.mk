@@ -25,7 +25,7 @@ release-suites:
 	@$(PYTHON3) -B Tests/Laboratory/Release/suites.py $(MORE_SUITES)
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= 5b0d5d96
+FORMER ?= e648b971
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.
