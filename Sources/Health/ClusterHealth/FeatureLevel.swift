@@ -53,8 +53,15 @@ public enum FeatureLevel {
     /// stays possible.
     public static let ownHolds: UInt32 = 10
 
+    /// From this level on, a new leader takes over the alert about the finding `two_voters`. No log entry requires this level.
+    public static let twoVoters: UInt32 = 11
+
+    /// From this level on, probers know the modules of `Target.Database`. No log entry requires this feature, so a downgrade stays
+    /// possible.
+    public static let databases: UInt32 = twoVoters
+
     /// The level of this program. Programs that predate feature levels report 0.
-    public static let own: UInt32 = ownHolds
+    public static let own: UInt32 = twoVoters
 }
 
 extension TargetSetCommand {
@@ -71,6 +78,15 @@ extension TargetSetCommand {
         case .dropSource: FeatureLevel.modules
         case .plan, .cancel, .windows: FeatureLevel.plans
         case .notice: FeatureLevel.notices
+        }
+    }
+
+    /// The `FeatureLevel` that all members need before the leader accepts the command. Unlike `requiredLevel`, it is not stored.
+    var awaitedLevel: UInt32 {
+        switch self {
+        case .file(let list, _, _), .apply(let list, _): list.awaitedLevel
+        // A source's other changes must not wait for an old member, which has no result for a module that it does not know.
+        case .poll, .end, .maintain, .offer, .dropSource, .plan, .cancel, .windows, .notice: requiredLevel
         }
     }
 }
@@ -97,13 +113,14 @@ extension ClusterHealthView {
 
     /// The refusal for a command that some member's program would not understand. Nil if all members would understand it.
     public func levelRefusal(of command: TargetSetCommand) -> TargetSetRefusal? {
-        member(below: command.requiredLevel).map {
+        member(below: command.awaitedLevel).map {
             if case .notice = command { return .notice(.memberTooOld($0)) }
-            return switch command.requiredLevel {
+            return switch command.awaitedLevel {
             case FeatureLevel.targets: .memberTooOld($0)
             case FeatureLevel.modules: .memberLacksModules($0)
             case FeatureLevel.plans: .memberLacksPlans($0)
             case FeatureLevel.checks: .memberLacksChecks($0)
+            case FeatureLevel.databases: .memberLacksDatabases($0)
             default: .memberLacksProbers($0)
             }
         }

@@ -167,6 +167,8 @@ public struct OperatorWords: Equatable, Sendable {
             "the program of member \(name) is too old for the label \(Target.probersLabel). Install this version there first"
         case .memberLacksChecks(let name):
             "the program of member \(name) is too old for checks such as \(Target.Check.status.rawValue). Install this version there first"
+        case .memberLacksDatabases(let name):
+            "the program of member \(name) is too old for postgres_ping, mysql_ping and redis_ping. Install this version there first"
         case .tooManyPlans: "\(MaintenanceSchedule.maximumPlans) maintenances are planned, the maximum. Use --label for groups of targets"
         case .planIsOver: "the maintenance would have ended already, by the leader's clock"
         case .noSuchPlan: "the planned maintenance has just begun or was cancelled: see 'quorum-exporter maintenance list'"

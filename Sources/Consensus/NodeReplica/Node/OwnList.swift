@@ -87,7 +87,7 @@ struct OwnList: Equatable, Sendable {
         if let reason = reasonToHold(in: state) { return exchange(&isHoldLogged, with: true) ? nil : .warn(reason) }
         isHoldLogged = false
         (isBeingSent, sent) = (true, content.digest)
-        awaitsUpgrade = state.view.member(below: content.requiredLevel) != nil
+        awaitsUpgrade = state.view.member(below: content.awaitedLevel) != nil
         // If a member's version is too old for the list, use `.file` with the whole list instead of `.offer` with its digest. This node can
         // then see that the list needs a newer version, and refuses the command without sending it.
         let offers: Bool = !isNeeded && !awaitsUpgrade && leader != owner.id && state.view.member(leader, hasLevel: FeatureLevel.decisions)
@@ -136,7 +136,7 @@ struct OwnList: Equatable, Sendable {
     /// Whether the list was waiting for members with old versions, and the last of them has now been upgraded or removed.
     func isAwaitedUpgradeDone(in state: ReplicaSnapshot) -> Bool {
         guard awaitsUpgrade, let content else { return false }
-        return state.view.member(below: content.requiredLevel) == nil
+        return state.view.member(below: content.awaitedLevel) == nil
     }
 
     /// Whether telling the leader of the list would change nothing.

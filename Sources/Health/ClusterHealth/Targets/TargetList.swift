@@ -6,6 +6,8 @@ public struct TargetList: Equatable, Sendable {
     public let digest: ListDigest
     /// The least `FeatureLevel` that can hold the list.
     public let requiredLevel: UInt32
+    /// The least `FeatureLevel` that can also probe each target. The list becomes active only when all members have that level.
+    public let awaitedLevel: UInt32
     /// The sum of `Target.size`.
     public let size: Int
 
@@ -35,6 +37,7 @@ public struct TargetList: Equatable, Sendable {
         let plainLevel: UInt32 = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.targets : FeatureLevel.modules
         let levelWithoutChecks: UInt32 = sorted.contains { $0.proberNames != nil } ? FeatureLevel.probers : plainLevel
         requiredLevel = sorted.contains(where: \.hasChecks) ? FeatureLevel.checks : levelWithoutChecks
+        awaitedLevel = sorted.contains { $0.database != nil } ? FeatureLevel.databases : requiredLevel
     }
 
     public var isWithinLimits: Bool { targets.count <= TargetList.maximumTargets && size <= TargetList.maximumBytes }

@@ -65,6 +65,8 @@ public enum TargetSetRefusal: Error, Equatable, Sendable {
     case memberLacksProbers(String)
     /// The program of this member is below `FeatureLevel.checks`.
     case memberLacksChecks(String)
+    /// The program of this member is below `FeatureLevel.databases`.
+    case memberLacksDatabases(String)
     case tooManyPlans
     case planIsOver
     /// The plan to cancel has already begun, or was already cancelled.
