@@ -1,12 +1,12 @@
-# The targets of every day.
-# `make help` lists those of make/*.mk too, and CONTRIBUTING.md describes them.
+# The demo and the usual tests.
+# The other targets are in make/*.mk, and CONTRIBUTING.md describes them.
 
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
 
 include make/settings.mk
 
-.PHONY: demo test test-all test-rest test-some lint help
+.PHONY: demo test test-all test-rest test-some lint help help-all
 
 DEMO_OPTIONS ?= --watch
 
@@ -51,11 +51,16 @@ lint: linters
 	.ci/lint $(PYTHON)
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 
-# It prints each file's first line, and each target that has a line with two hashes above it.
-## lists the targets
+EVERYDAY := demo test test-all test-some lint build package image docs dashboard check-release
+
 help:
+	@$(MAKE) --no-print-directory help-all | grep $(foreach target,$(EVERYDAY),-e '^  $(target) ')
+	@printf '\n`make help-all` also lists the long suites, the benchmarks and the steps of a release.\n'
+
+# It prints each file's first line, and each target that has a line with two hashes above it.
+help-all:
 	@awk 'FNR == 1 { title = substr($$0, 3) } \
-		text { if (title) print (listed++ ? "\n" : "") title; sub(/:.*/, ""); printf "  %-20s%s\n", $$0, text; title = text = "" } \
+		text { if (title) print (listed++ ? "\n" : "") title; sub(/:.*/, ""); printf "  %-25s%s\n", $$0, text; title = text = "" } \
 		/^## / { text = substr($$0, 4) }' $(MAKEFILE_LIST)
 
 # A file comes after those whose variables it names as prerequisites.

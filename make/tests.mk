@@ -4,23 +4,20 @@
 
 RECEIVER_SUITES := test-receiver-faults test-receiver-faults-newest test-returns test-returns-newest
 
-.PHONY: test-plain test-prometheus3 test-receivers test-findings test-conditions test-c-ares test-notifications test-outage test-tokens
-.PHONY: test-repairs test-stores test-fallbacks test-waits test-page-waits test-large $(RECEIVER_SUITES)
+.PHONY: test-plain test-prometheus3-rules test-prometheus3-pages test-stores test-receivers $(RECEIVER_SUITES) test-findings test-repairs
+.PHONY: test-page-waits test-large test-fallbacks test-conditions test-c-ares test-rule-notifications test-mass-notification test-tokens
 
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 ## runs plain `swift build` and `swift test`
 test-plain: test-tools $(PYTHON_READY)
 	unset QUORUM_OPTIMISE QUORUM_COMMIT PYTHONPATH; swift build && swift test
 
-## tests the rules with Prometheus 3
-test-prometheus3: test-prometheus3-rules test-prometheus3-pages
-
-.PHONY: test-prometheus3-rules test-prometheus3-pages
-
 # It only computes, so `check-release` gives it the CPU time that the other suites leave.
+## tests the rules with Prometheus 3
 test-prometheus3-rules: test-tools $(NEWEST) test-bundle
 	QUORUM_SCRAPE_LABELS=1 GOGC=600 $(WITH_NEWEST) $(RUN_TESTS) '^AlertRuleTests\.'
 
+## follows targets' outages through Prometheus 3 to a receiver
 test-prometheus3-pages: test-tools $(NEWEST) test-bundle
 	$(WITH_NEWEST) $(RUN_TESTS) '/ServerNotifications/'
 
@@ -29,8 +26,6 @@ test-prometheus3-pages: test-tools $(NEWEST) test-bundle
 test-stores: $(CHECK_READY) $(NEWEST) .build-victoria/usr/bin/vmalert
 	PATH="$(abspath .build-victoria/usr/bin):$$PATH"; $(WITH_NEWEST) PYTHONPATH=Tests/Metrics/DashboardTests \
 		$(CHECK) --numprocesses=2 --dist=worksteal Tests/Metrics/Stores/check_*.py
-
-test-outage: test-stores
 
 ## tests each receiver with Debian's Alertmanager and the newest one
 test-receivers: $(RECEIVER_SUITES)
@@ -62,13 +57,12 @@ REPAIRS := Tests/Consensus/Acceptance/check_{restores,supervised,addresses,old_m
 test-repairs: $(CHECK_READY)
 	$(CHECK) --numprocesses=3 $(REPAIRS)
 
-## follows holds, dead gateways, reboots and 10,000 dead targets to a receiver (root)
-test-waits: test-page-waits test-large
-
 # The nodes and the routes keep their default times.
+## follows holds, dead gateways and reboots to a receiver (root)
 test-page-waits: $(CHECK_READY)
 	$(CHECK) Tests/App/Acceptance/check_page_waits.py
 
+## follows 10,000 dead targets, with and without a gateway, to a receiver (root)
 test-large: $(CHECK_READY)
 	$(CHECK) Tests/App/Acceptance/check_large_site.py
 
@@ -86,17 +80,14 @@ test-c-ares: servers test-bundle $(PYTHON_READY)
 	@$(call require,$(TEST_PACKAGES) chromium patchelf debian-archive-keyring)
 	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON)
 
-## follows deaths to their notifications, with the bundled times
-test-notifications: test-rule-notifications test-mass-notification
-
-.PHONY: test-rule-notifications test-mass-notification
-
 # Prometheus notifies within 90 s: about targets, and about nodes at three scrape intervals.
+## follows deaths through the rules to a receiver, with the bundled times
 test-rule-notifications: test-tools test-bundle
 	Tests/Metrics/Notifications/watched-servers --interval 30
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 
 # Three unoptimised nodes with 10,000 targets would overload two cores.
+## checks the cluster's own notification about 10,000 dead targets
 test-mass-notification: TESTED = $(PROGRAM)
 test-mass-notification: test-tools $(PYTHON_READY) $(PROGRAM_READY) $(NEWEST)
 	$(CHECK) Tests/Metrics/Notifications/check_mass_notification.py

@@ -1,4 +1,4 @@
-"""10,000 targets die, with and without a gateway. For `make test-waits`; it needs root."""
+"""10,000 targets die, with and without a gateway. For `make test-large`; it needs root."""
 
 import json
 import time

@@ -1,4 +1,4 @@
-"""No wait loses a page, and none ends too early. For `make test-waits`.
+"""No wait loses a page, and none ends too early. For `make test-page-waits`.
 
 The nodes and the Alertmanager keep their default times, so the stories mostly wait. All that are selected begin at once, each on a thread.
 """

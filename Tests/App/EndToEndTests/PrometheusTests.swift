@@ -71,11 +71,12 @@ extension EndToEnd {
             }
         }
 
-        /// `make test-notifications`: the rules as they are, at three scrape intervals at once. It takes six minutes.
+        /// `make test-rule-notifications`: the rules as they are, at three scrape intervals at once. It takes six minutes.
         @Test(
             .needs("/usr/bin/curl", "prometheus", "prometheus-alertmanager", "/usr/bin/python3"),
             .enabled(
-                if: ProcessInfo.processInfo.environment["QUORUM_MEASURE_NOTIFICATIONS"] != nil, "only `make test-notifications` runs it"))
+                if: ProcessInfo.processInfo.environment["QUORUM_MEASURE_NOTIFICATIONS"] != nil,
+                "only `make test-rule-notifications` runs it"))
         func aNotificationArrivesWithin90Seconds() async throws {
             let intervals = [5, 15, 30]
             let limit = Duration.seconds(90)

@@ -229,7 +229,8 @@ def test_the_engines_are_part_of_the_local_check_and_not_of_the_workflow() -> No
     assert engines.isdisjoint(json.loads(make("--silent", "release-suites")))
 
 
-@pytest.mark.parametrize(("suite", "directory"), [("test-prometheus3", ".build-prometheus3"), ("test-conditions", ".build-blackbox")])
+@pytest.mark.parametrize(
+    ("suite", "directory"), [("test-prometheus3-rules", ".build-prometheus3"), ("test-conditions", ".build-blackbox")])
 def test_a_suite_about_a_newer_program_finds_that_one_first(suite: str, directory: str) -> None:
     assert f'PATH="{ROOT / directory}/usr/bin:' in make("--dry-run", suite)
 

@@ -1,4 +1,4 @@
-"""The largest case of the benchmark of notifications, without what depends on the machine's speed. For `make test-notifications`."""
+"""The largest case of bench_direct.py, without what depends on the machine's speed. For `make test-mass-notification`."""
 
 from types import SimpleNamespace
 

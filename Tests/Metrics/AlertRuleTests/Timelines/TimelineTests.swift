@@ -34,7 +34,7 @@ struct TimelineTests {
 
     @Test(
         .needs("promtool"),
-        .enabled(if: ProcessInfo.processInfo.environment["QUORUM_SCRAPE_LABELS"] != nil, "only `make test-prometheus3` runs it"))
+        .enabled(if: ProcessInfo.processInfo.environment["QUORUM_SCRAPE_LABELS"] != nil, "only `make test-prometheus3-rules` runs it"))
     func `The nodes may have every label that the exporter uses`() throws {
         // Version 0.1.0 exports nothing that tells a target's `severity` from a node's, so its successor restarts the alerts.
         var timelines: [Timeline] = Timeline.all.filter { $0.isShared && $0.name != "older-leader" }.map(\.withOwnClusters)
