@@ -82,3 +82,10 @@ BLACKBOX_WITH_CEL := .build-blackbox/usr/bin/prometheus-blackbox-exporter
 
 $(BLACKBOX_WITH_CEL):
 	Tests/Support/unpack-debian-packages.sh .build-blackbox sid prometheus-blackbox-exporter
+
+# Installing it would start it.
+ETCD := .build-etcd/usr/bin/etcd
+WITH_ETCD := PATH="$(abspath $(dir $(ETCD))):$$PATH"
+
+$(ETCD):
+	Tests/Support/unpack-debian-packages.sh .build-etcd bookworm etcd-server

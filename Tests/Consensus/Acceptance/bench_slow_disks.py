@@ -13,7 +13,8 @@ import time
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
-from programs import HOST, Cluster, eventually, fetch, free_addresses, samples, start
+from bench_etcd import Etcd, leader_of
+from programs import HOST, Cluster, eventually, fetch, samples
 from slow_disks import slow_down
 
 
@@ -44,31 +45,17 @@ def ours(stack, directory, program, delay, slow, seconds):
 
 
 def etcd(stack, directory, delay, slow, seconds):
-    addresses = [f"http://{address}" for address in free_addresses(6)]
-    clients, peers = dict(zip("abc", addresses[:3], strict=True)), dict(zip("abc", addresses[3:], strict=True))
-    members = {name: start(stack, directory, f"etcd-{name}", "etcd", f"--name={name}",
-                           "--heartbeat-interval=100", "--election-timeout=1000",
-                           f"--listen-client-urls={clients[name]}", f"--advertise-client-urls={clients[name]}",
-                           f"--listen-peer-urls={peers[name]}", f"--initial-advertise-peer-urls={peers[name]}",
-                           "--initial-cluster=" + ",".join(map("=".join, peers.items()))) for name in "abc"}
-
-    def status(name):
-        return json.loads(fetch(f"{clients[name]}/v3/maintenance/status", b"{}"))
-
-    def find_leader():
-        leaders = [name for name in "abc" if (found := status(name)).get("leader") == found["header"]["member_id"]]
-        assert leaders
-        return leaders[0]
-    leader = eventually(find_leader)
-    before = int(status(leader)["raftTerm"])
-    slow_down(stack, [members[name] for name in sorted("abc", key=lambda name: name != leader)[:slow]], delay)
+    members = Etcd(stack, directory)
+    leader = leader_of(members)
+    before = int(members.status(leader)["raftTerm"])
+    slow_down(stack, [members.running[name] for name in sorted("abc", key=lambda name: name != leader)[:slow]], delay)
     end = time.monotonic() + seconds
     # One write a second, as our rounds are.
     while (now := time.monotonic()) < end:
         with suppress(OSError):
-            fetch(f"{clients[leader]}/v3/kv/put", b'{"key": "YQ==", "value": "YQ=="}')
+            fetch(f"http://{members.clients[leader]}/v3/kv/put", b'{"key": "YQ==", "value": "YQ=="}')
         time.sleep(max(0, now + 1 - time.monotonic()))
-    return max(int(status(name)["raftTerm"]) for name in "abc") - before
+    return max(int(members.status(name)["raftTerm"]) for name in "abc") - before
 
 
 def main(program, seconds="60"):
