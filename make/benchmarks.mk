@@ -6,14 +6,14 @@
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
 
-lab: build
+lab: $(PROGRAM_READY)
 	$(BUILD_RELEASE) --product quorum-lab
 
 LAB := .build-release/release/quorum-lab
 
 ## measures a cluster, commits, scrapes and warnings
 bench: lab
-	$(LAB) bench .build-release/release/quorum-exporter $(BENCH_OPTIONS)
+	$(LAB) bench $(PROGRAM) $(BENCH_OPTIONS)
 	$(LAB) bench-commits
 	$(LAB) bench-scrapes
 	$(LAB) bench-warnings

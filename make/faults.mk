@@ -81,13 +81,11 @@ SOAK_SEED ?= 1
 SOAK_OPTIONS ?=
 
 ## breaks real clusters, and opens damaged stores (root)
-soak: lab
-	@$(call require,iproute2 nftables)
-	$(LAB) soak .build-release/release/quorum-exporter --minutes $(SOAK_MINUTES) --seed $(SOAK_SEED) $(SOAK_OPTIONS)
+soak: test-tools $(PROGRAM_READY) quick-lab
+	$(DEBUG)/quorum-lab soak $(PROGRAM) --minutes $(SOAK_MINUTES) --seed $(SOAK_SEED) $(SOAK_OPTIONS)
 
 LEAK_CONNECTIONS ?= 100000
 
 ## compares descriptors and memory after many TLS connections
-test-leaks: $(PROGRAM_READY) $(PYTHON_READY)
-	@$(call require,protobuf-compiler)
+test-leaks: test-tools $(PROGRAM_READY) $(PYTHON_READY)
 	PYTHONPATH+=:Tests/Consensus/Acceptance $(PYTHON) -B Tests/App/Acceptance/check_leaks.py $(PROGRAM) $(LEAK_CONNECTIONS)

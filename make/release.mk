@@ -11,6 +11,7 @@ SUITES ?=
 
 # A result counts only for these values.
 SUITE_SETTINGS := FORMER FORMER_BINARY FORMER_PACKAGE EVENTS STATE NIGHTS FUZZ DEBIAN KEEP
+SUITE_SETTINGS += SOAK_MINUTES SOAK_SEED SOAK_OPTIONS LEAK_CONNECTIONS
 
 # Each runs even if an earlier one has failed. Without root, they would skip tests.
 ## runs what must pass before a release, and resumes a stopped run (root)

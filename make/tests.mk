@@ -5,7 +5,8 @@
 RECEIVER_SUITES := test-receiver-faults test-receiver-faults-newest test-returns test-returns-newest
 
 .PHONY: test-plain test-prometheus3-rules test-prometheus3-pages test-stores test-receivers $(RECEIVER_SUITES) test-findings test-repairs
-.PHONY: test-page-waits test-large test-fallbacks test-conditions test-c-ares test-rule-notifications test-mass-notification test-tokens
+.PHONY: test-page-waits test-large test-fallbacks test-conditions c-ares-tools test-c-ares test-rule-notifications test-mass-notification
+.PHONY: test-tokens
 
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 ## runs plain `swift build` and `swift test`
@@ -75,9 +76,11 @@ test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(LOGGING_SERVERS)
 test-conditions: $(CHECK_READY) $(BLACKBOX_WITH_CEL)
 	PATH="$(abspath .build-blackbox/usr/bin):$$PATH" $(CHECK) -s Tests/Probing/Acceptance/check_conditions.py
 
+c-ares-tools: test-tools
+	@$(call require,patchelf debian-archive-keyring)
+
 ## tests with Debian 13's libraries
-test-c-ares: servers test-bundle $(PYTHON_READY)
-	@$(call require,$(TEST_PACKAGES) chromium patchelf debian-archive-keyring)
+test-c-ares: c-ares-tools test-bundle $(PYTHON_READY)
 	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON)
 
 # Prometheus notifies within 90 s: about targets, and about nodes at three scrape intervals.

@@ -81,6 +81,7 @@ SUITES: dict[str, Suite] = {
         examples=("docs/kubernetes.md",)),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.7, python("check_conditions")),
+    "test-leaks": Suite(1, python("check_leaks")),
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),
     "lint-workflows": Suite(0.1, ()),
     "test-patches": Suite(0.1, ("Tests/Laboratory/Mutants/*",)),
@@ -89,6 +90,8 @@ SUITES: dict[str, Suite] = {
     "test-fuzzers": Suite(IDLE, (FUZZERS,)),
     "test-prometheus3-rules": Suite(IDLE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
     "test-rolling-upgrade": Suite(ALONE, (LAB,)),
+    "soak": Suite(ALONE, (LAB,)),
+    "test-c-ares": Suite(ALONE, (MANIFEST, *SWIFT_TESTS, *python("test_*"))),
     "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
     "test-dockerfile": Suite(
         ALONE, (*MACHINES, PACKAGE_TESTS, *python("check_image_build")), examples=("docs/docker.md",), is_local=True),
