@@ -14,6 +14,17 @@ INTERVAL: int = 5
 PATIENCE: int = 200
 
 
+def example(word: str) -> str:
+    """The one YAML block of docs/prometheus.md that has this word."""
+    (block,) = (one for one in re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/prometheus.md").read_text()) if word in one)
+    return block
+
+
+def scrape_job(settings: dict[str, object], more: str = "") -> str:
+    """An entry of `scrape_configs`, which ends with the YAML of `more`."""
+    return "-\n" + textwrap.indent("".join(f"{key}: {json.dumps(value)}\n" for key, value in settings.items()) + more, "  ")
+
+
 class VictoriaMetrics(Prometheus):
     """It scrapes by itself, and vmalert evaluates the essential rules."""
 
@@ -41,9 +52,7 @@ def start_stores(stack: ExitStack, directory: Path, nodes: list[str], alertmanag
 
     scrape = job("quorum", nodes, {"cluster": "demo"})
     # Federation gets only the series that the manual's relabelling keeps.
-    relabelling = re.search(r"```yaml\n(.*?)```", (ROOT / "docs/prometheus.md").read_text(), re.DOTALL)[1]
-    settings = "".join(f"{key}: {json.dumps(value)}\n" for key, value in scrape["scrape_configs"][0].items())
-    source = Prometheus(stack, place("source"), "scrape_configs:\n-\n" + textwrap.indent(settings + relabelling, "  "))
+    source = Prometheus(stack, place("source"), "scrape_configs:\n" + scrape_job(scrape["scrape_configs"][0], example("latency")))
     federate = job("federate", [source.url.removeprefix("http://")], {}, honor_labels=True, metrics_path="/federate",
                    params={"match[]": ['{job="quorum"}']})
     stores: dict[str, Prometheus] = {}
