@@ -3,7 +3,8 @@ import RaftCore
 
 /// Turns one target's probes into this prober's opinion of its warnings. docs/warnings.md has the rules.
 ///
-/// Only regular probes count for `unreliable` and `slow`, because those that confirm a failure would count it twice.
+/// Only regular probes count for `unreliable` and `slow`, because those that confirm a failure would count it twice. After a restart, the
+/// prober needs 60 probes of a target before it can vote to clear `unreliable`.
 struct TargetQuality: Sendable {
     var thresholds: WarningThresholds = WarningThresholds()
     private(set) var recent: RecentProbes = RecentProbes()

@@ -3,6 +3,14 @@ import RaftCore
 import StatusDocuments
 
 /// Tracks the counters and the peers of all Alertmanagers. Every node does this, so a new leader knows what the former one knew.
+///
+/// The counters limit what the nodes can know:
+///
+/// - A failure names the receiver, but not which of its URLs or addresses has failed.
+/// - A busy receiver can be told from a hanging one only if it has a single URL or address, and its own counter.
+/// - A route that matches on `member`, `address`, `reason`, `since`, `incident` or `probers` is assumed to get any page.
+/// - After all nodes and Alertmanagers have restarted at once, a receiver must fail for another 45 s before it is reported.
+/// - If a route for pages has a `group_interval` above one minute, a paused heartbeat resumes only after that interval plus 30 s.
 struct ReceiverWatch: Sendable {
     private(set) var sites: [ReceiverSite]
     private var peers: [Peer]

@@ -1,6 +1,6 @@
 @testable import RaftCore
 
-// Stores that go back. The disks alone decide which may, by the limits under "Copies of a store" in docs/limits.md.
+// Stores that go back. The disks alone decide which may, by the limits under "Copies of a store" in docs/rare-cases.md.
 
 extension Chaos {
     mutating func troubleStores() {

@@ -1,4 +1,4 @@
-"""The only excuses for a violation: the limits that docs/limits.md states under "Needless notifications", by their names there."""
+"""The only excuses for a violation: the limits that docs/rare-cases.md states under "Needless notifications", by their names there."""
 from collections.abc import Callable
 from itertools import takewhile
 from typing import NamedTuple
@@ -58,7 +58,10 @@ def copies(night: Night, mention: Mention) -> list[Record]:
 
 
 def returning_machine(night: Night, mention: Mention) -> bool:
-    """While an outage's alert fires, an Alertmanager before 0.30 is not reloaded, and retries until its group's next turn."""
+    """While an outage's alert fires, an Alertmanager before 0.30 is not reloaded, and retries until its group's next turn.
+
+    It has its old alerts until the leader reaches it, and a resolve does not cancel a notification that it has begun to send.
+    """
     spans = night.spans("machine", mention.hook["node"])
     if mention.name == "QuorumReceiverFailing":
         return has_returned(spans, ("cut",), mention.time, 600)
@@ -116,6 +119,7 @@ def split_peers(night: Night, violation: Violation) -> bool:
 
 
 def refusing_receiver(night: Night, mention: Mention) -> bool:
+    """A retrying Alertmanager does not check whether a peer has succeeded meanwhile."""
     has_refused = touch(night.spans("receiver", mention.hook["receiver"]), mention.time - GROUP_INTERVAL, mention.time)
     return has_refused and is_copy_of_peer(night, mention, GROUP_INTERVAL)
 
@@ -135,7 +139,10 @@ def restarted_peer(night: Night, mention: Mention) -> bool:
 
 
 def overtaken_peer(night: Night, violation: Violation) -> bool:
-    """Whether a notification lacks a page that another Alertmanager has sent just before it, or is the next one, which repeats it."""
+    """Whether a notification lacks a page that another Alertmanager has sent just before it, or is the next one, which repeats it.
+
+    Each Alertmanager waits for its peers before it sends a notification, so the notification can be out of date.
+    """
     mention = violation.mention
     if not mention:
         return False
