@@ -9,7 +9,7 @@ from alertmanagers import Target, watch
 from programs import Prometheus, bundled, eventually
 
 PAGE = "docs/own-alerts.md"
-SHORTER = {"interval: 15s": "interval: 1s", "keep_firing_for: 1m": "keep_firing_for: 20s", " for: 30s": " for: 15s",
+SHORTER = {"interval: 10s": "interval: 1s", "keep_firing_for: 1m": "keep_firing_for: 20s", " for: 30s": " for: 15s",
            " for: 1m": " for: 15s", "[1d:1m]": "[1d:1s]"}
 
 
@@ -43,6 +43,11 @@ def test_the_rules_are_short_and_the_readme_has_the_first():
     assert "ALERTS" not in rules and not re.search(r"expr: \|\n( {10}.*\n){3}", rules)
     (shown,) = re.findall(r"(?s)```yaml\n(- alert.*?)```", bundled("README.md", {}))
     assert " ".join(shown.split()) in " ".join(rules.split())
+
+
+def test_grafana_can_import_the_rules():
+    """Source: Grafana, `ValidateRuleGroupInterval` and `SchedulerBaseInterval`."""
+    assert [int(seconds) % 10 for seconds in re.findall(r"interval: (\d+)s", rule_file({}))] == [0]
 
 
 def test_the_rules_and_queries_are_right_through_three_dead_leaders(cleanup, tmp_path, start_cluster):
