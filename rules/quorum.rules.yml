@@ -32,7 +32,7 @@
 groups:
   - name: quorum
     # The times below count on it, whatever the global evaluation_interval is. The rules run in order: each reads what those above it have
-    # just recorded.
+    # just recorded. vmalert writes recorded series too late for that.
     interval: 5s
     rules:
       # --- Where the runbooks are: the node that has run longest. For a page of your own, write `expr: vector(1)` and, below it,
@@ -657,13 +657,14 @@ groups:
       # --- Single members.
       - alert: QuorumNodeDown
         # Half a minute, so that restarts are quiet. No `for`: the leader's own clock proves it, whichever scrapes fail. Below zero the new
-        # leader's clock is behind the former one's, and proves nothing.
+        # leader's clock is behind the former one's, and proves nothing. A new verdict waits 15 s for the rest of its scrape.
         expr: |
           member:quorum_member_down:seconds
           unless
           (
             (
               member:quorum_member_down:seconds >= 0 < 30
+              or member:quorum_member_down:seconds unless member:quorum_member_down:seconds offset 15s
               or last_over_time(member:quorum_member_stopped:held[15s])
               or member:quorum_member_down:seconds and on (cluster, job) job:quorum_alerts:delivering == 1
             )
@@ -1670,7 +1671,8 @@ groups:
           )
 
       # --- Targets whose alert must not start: the cluster lets their page wait, or their state has changed and the latest scrape does not
-      # call them down. The next rule looks back 15 s, because the scrape with a recovery can arrive between two rules.
+      # call them down. The next rule looks back 15 s, because the scrape with a recovery can arrive between two rules. Held while no
+      # node serves the view, because remote write may deliver the next view before its waits.
       - record: server:quorum_server_down:withheld
         expr: |
           group by (cluster, job, member) (
@@ -1684,10 +1686,18 @@ groups:
             server:quorum_server_down:newest != server:quorum_server_down:newest offset 15s
             unless on (cluster, job, member) timestamp(quorum_member_down_info) >= on (cluster, job) group_left () job:quorum_view:scraped
           )
+          or
+          (
+            server:quorum_server_down:withheld and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
 
       # --- Targets that have been down outside maintenance for half a minute; flapping ones, for five minutes. Value and labels then stay
       # as they are until the target is up, in maintenance or removed, also when it gets another address. In a mass failure `since` is the
       # start of the incident, for routes that group by it, unless the target has alerted in that incident before.
+      #
+      # A verdict counts once Prometheus has had it for 15 s, because remote write may deliver the time of its round later. After that, a
+      # verdict that is newer than the round means that the leader's clock has stepped back, and the alert starts.
       - record: server:quorum_server_down:held
         expr: |
           (server:quorum_server_down:held and on (cluster, job, member) server:quorum_server_down:newest)
@@ -1702,7 +1712,7 @@ groups:
           )
           or on (cluster, job, member)
           max by (cluster, job, member, address, reason) (
-            server:quorum_server_down:newest
+            server:quorum_server_down:newest == last_over_time(server:quorum_server_down:newest[5m] offset 15s)
             unless
             (
               server:quorum_server_down:newest > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 30)

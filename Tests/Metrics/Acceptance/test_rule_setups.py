@@ -9,6 +9,7 @@ from programs import ROOT, bundled
 
 STEP, END = 15, 600
 ESSENTIAL = "rules/essential.yml"
+FULL = "rules/quorum.rules.yml"
 OUTAGES = ["QuorumNodeDown", "QuorumServerDown"]
 # Prometheus applies `metric_relabel_configs` to all series but `up`.
 relabelling = pytest.mark.parametrize(("of_up", "of_others"), [({}, {"env": "prod"}), ({"env": "prod"}, {})], ids=["adds", "drops"])
@@ -147,10 +148,50 @@ def test_a_lost_quorum_pages_once_behind_slow_federation(evaluate, delay, posts_
     evaluate(inputs, firing(0, alert, 0, 180) + firing(int(not posts_itself), alert, 210, 600), rules)
 
 
+def outage(alert, start, clock=int, **more):
+    """What the full rules read about a member or a target that went down at the second `start`. `clock` is the leader's wall time."""
+    labels = {"member": "db", "role": "target" if alert == "QuorumServerDown" else ""} | more
+    verdict = series("quorum_member_down_info", start=start, reason="refused", **labels)
+    state = series("quorum_member_state", start=start, state="down", **labels)
+    return [verdict, state, series("quorum_member_state_since_timestamp_seconds", clock(start), **labels)]
+
+
+def view(clock=int, **more):
+    return [series("quorum_view_term", **more), series("quorum_round_timestamp_seconds", clock, **more)]
+
+
+@pytest.mark.parametrize("alert", OUTAGES)
+@pytest.mark.parametrize("step", [60, 3600])
+def test_a_clock_that_steps_back_during_the_hold_does_not_delay_the_page(evaluate, alert, step):
+    def clock(second):
+        return 9000 + second - (step if second > 120 else 0)
+    checks = firing(0, 'member="db"', 0, 135) + firing(1, 'member="db"', 150, 300)
+    evaluate(view(clock) + outage(alert, 120, clock), checks, bundled(FULL, {}))
+
+
+@pytest.mark.parametrize("alert", OUTAGES)
+def test_a_verdict_that_arrives_before_its_time_waits_for_its_hold(evaluate, alert):
+    """Remote write has several shards, so the time of the former verdict is still the latest."""
+    *verdict, _ = outage(alert, 120)
+    since = series("quorum_member_state_since_timestamp_seconds", lambda second: 120 if second > 120 else 1, member="db",
+                   role="target" if alert == "QuorumServerDown" else "")
+    evaluate([*view(), *verdict, since], firing(0, 'member="db"', 0, 150) + firing(1, 'member="db"', 150, 300), bundled(FULL, {}))
+
+
+def test_a_targets_own_hold_outlasts_a_new_leader_whose_scrape_arrives_in_parts(evaluate):
+    inputs = [series("quorum_build_info"), *view(end=120), *outage("QuorumServerDown", 30, end=120),
+              series("quorum_page_own_hold", start=30, end=120, member="db"), *view(start=180, instance="b"),
+              series("quorum_member_down_info", start=180, instance="b", member="db", role="target", reason="refused"),
+              series("quorum_member_state_since_timestamp_seconds", 30, start=180, instance="b", member="db", role="target"),
+              series("quorum_page_own_hold", start=195, end=300, instance="b", member="db")]
+    # The hold ends at 300 s.
+    evaluate(inputs, firing(0, 'member="db"', 0, 300) + firing(1, 'member="db"', 330, 400), bundled(FULL, {}))
+
+
 @pytest.mark.parametrize(("flapping", "reaching", "words"), [
     (1, 2, "it is flapping, and responds again"), (1, 0, "connection refused"), (0, 2, "connection refused")])
 def test_the_full_rules_say_that_a_flapping_member_responds(evaluate, flapping, reaching, words):
-    rule = re.search(r"(?s)      - record: member:quorum_member_down:reason\n.*?\n\n", bundled("rules/quorum.rules.yml", {}))[0]
+    rule = re.search(r"(?s)      - record: member:quorum_member_down:reason\n.*?\n\n", bundled(FULL, {}))[0]
     inputs = [series("member:quorum_member_down_info:newest", member="c", reason="refused"), series("instance:quorum_view:newest"),
               series("member:quorum_member_flapping:newest", flapping, member="c"),
               series("quorum_member_observers_reaching", reaching, member="c")]
@@ -203,7 +244,7 @@ def test_the_full_rules_link_to_the_oldest_node_or_without_start_times_to_any_th
                    series("quorum_web_info", instance=name, url=f"http://{name}")]
     check = {"expr": f"count by (url) ({record})", "eval_time": "30s",
              "exp_samples": [{"labels": f'{{url="http://{node}{path}"}}', "value": 1}]}
-    evaluate(inputs, [check], bundled("rules/quorum.rules.yml", {}))
+    evaluate(inputs, [check], bundled(FULL, {}))
 
 
 @pytest.mark.parametrize("alert", OUTAGES)
