@@ -11,7 +11,8 @@ global:
   scrape_interval: 5s
   scrape_timeout: 4s
 
-# The full rules, so that the demo shows every alert. "Which alerts to use" in rules/README.md helps you choose for your own cluster.
+# The full rules, so that the demo shows every alert. For your own cluster, the usual choice is the essential rules: change the one line
+# below `rule_files` to name rules/essential.yml. "Which alerts to use" in rules/README.md compares the two.
 # QuorumWatchdog always fires, so give it a route before you name an Alertmanager below.
 rule_files:
   - rules/*.rules.yml
