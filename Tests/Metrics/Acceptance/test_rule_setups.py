@@ -255,6 +255,19 @@ def test_the_manuals_remedy_drops_a_label_that_a_ruler_adds(evaluate, alert):
     evaluate([due(alert), series("quorum_view_term")], firing(1, 'member="db",ruler_cluster=""', 0, 120), rules)
 
 
+@pytest.mark.parametrize(("job", "alert"), [("quorum", "QuorumNoLeader"), ("misspelt", "QuorumAllTargetsGone")])
+def test_the_manuals_command_narrows_up_to_one_job_and_a_wrong_name_pages(evaluate, tmp_path, job, alert):
+    (command,) = re.findall(r"(?s)```sh\n(.*?)```", bundled("docs/prometheus.md", {'job="quorum"': f'job="{job}"'}))
+    (tmp_path / "essential.yml").write_text(bundled(ESSENTIAL, {}))
+    subprocess.run(["sh", "-ec", 2 * command], cwd=tmp_path, check=True)
+    rules = (tmp_path / "essential.yml").read_text()
+    assert not re.search(r"\bup\b(?!\{job)", re.sub(r"(?m)^ *#.*", "", rules))
+    inputs = [series("up"), series("quorum_build_info"), series("quorum_cluster_info"),
+              series("quorum_raft_applied_index", lambda second: min(second, 120)),
+              series("quorum_raft_has_leader", lambda second: int(second < 120))]
+    evaluate(inputs, firing(1, 'severity="critical"', 300, 600) + firing(1, f'alertname="{alert}"', 165, 600), rules)
+
+
 @pytest.mark.parametrize(("name", "words"), [
     ("essential.yml", "`sample_limit`"), ("quorum.rules.yml", "`sample_limit`"), ("quorum.rules.yml", "distinct `instance`")])
 def test_a_missing_view_names_the_errors_of_a_scrape_job(name, words):
