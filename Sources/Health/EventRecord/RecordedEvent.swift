@@ -15,7 +15,13 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     public let summary: String
     /// The part of the text that is specific to this subject. It follows the summary.
     public var detail: String
-    /// Machine-readable values, which `docs/api.md` lists.
+    /// Machine-readable values. `docs/api.md` lists the usual ones, and these are the others:
+    ///
+    /// - `maintenance`: the target went down during maintenance.
+    /// - `of`: `member`, if the event is about the state of a node.
+    /// - `due`: the finding begins to alert. `brief`: the finding has ended without ever alerting.
+    /// - `parent_depth`: on the events of a parent, the number of parents above it.
+    /// - `wait`: why a page waits.
     public var fields: [String: String]
     /// The lines of a target's error response. This property is left out of `CodingKeys`, so that it is never sent to another node.
     public var response: [String]?

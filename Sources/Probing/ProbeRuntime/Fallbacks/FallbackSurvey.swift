@@ -6,6 +6,9 @@ public import RaftCore
 ///
 /// Ordinary probes keep to what works, so they would not notice. The survey tracks each `Way` to reach the target: an address, or a request
 /// for gzip. At most about once a minute, it chooses an unused `Way` for a probe to try first. Such a probe is a `Visit`.
+///
+/// With an interval above 30 s, the warning takes at least six intervals. If it is about an address that refuses connections, and most
+/// nodes restart, it can stay for a day after the repair.
 public struct FallbackSurvey: Sendable {
     /// One entry for each address, and one for gzip if probes avoid it, in the order in which they will be tested. A host that has recently
     /// had only one address has no entry.
