@@ -21,9 +21,9 @@ def test_the_death_of_the_leader_reaches_a_receiver(cleanup, tmp_path, start_clu
     cluster, webhook = start_cluster(), Webhook(cleanup)
     alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook, changes={})
     readme = bundled("README.md", {f"127.0.0.1:103{number}0": address for number, address in enumerate(cluster.web.values(), 1)})
-    job = re.search(r"```yaml\n(scrape_configs:.*?)```", readme, re.DOTALL)[1]
+    job = re.search(r"```yaml\n(rule_files:.*?)```", readme, re.DOTALL)[1]
     alerting = {"alertmanagers": [{"static_configs": [{"targets": [alertmanager.address]}]}]}
-    prometheus = Prometheus(cleanup, tmp_path, f"rule_files: [rules/essential.yml]\n{job}alerting: {json.dumps(alerting)}\n")
+    prometheus = Prometheus(cleanup, tmp_path, f"{job}alerting: {json.dumps(alerting)}\n")
 
     request = urllib.request.Request(f"http://{cluster.web[eventually(lambda: agreed_leader(cluster))]}/metrics")
     request.add_header("Accept-Encoding", "gzip")

@@ -43,9 +43,10 @@ def test_three_nodes_start_and_the_leader_serves_its_view_with_gzip(cleanup: Exi
     assert "content-encoding: gzip" in (tmp_path / "headers").read_text().lower()
 
 
-def test_no_block_of_the_readme_loads_the_watchdog_or_names_a_receiver() -> None:
+def test_the_readme_warns_of_the_watchdog_before_it_loads_rules_and_names_no_receiver() -> None:
     """Both bundled rule files have an alert that always fires, and an example target would page."""
-    assert re.findall(r"rule_files|--notify|--alertmanager|--alert\.alertmanager", bundled("README.md", {})) == []
+    found = re.findall(r"route-the-watchdog|rule_files|--notify|--alertmanager|--alert\.alertmanager", bundled("README.md", {}))
+    assert found == ["route-the-watchdog", "rule_files"]
 
 
 def test_the_docker_command_is_the_one_of_the_guide() -> None:
