@@ -53,6 +53,7 @@ def python(names: str) -> tuple[str, ...]:
 # In the order in which they start, so the long ones come early.
 SUITES: dict[str, Suite] = {
     "test-nights": Suite(0.4, (NIGHTS,)),
+    "test-leaks": Suite(0.8, python("check_leaks")),
     "test-package": Suite(
         0.5, (*MACHINES, PACKAGE_TESTS,
               *python("check_guide check_installer check_first_year check_team check_service_advice check_packages")),
@@ -81,7 +82,6 @@ SUITES: dict[str, Suite] = {
         examples=("docs/kubernetes.md",)),
     "test-openssl": Suite(0.5, (*MACHINES, *python("check_openssl"))),
     "test-conditions": Suite(0.7, python("check_conditions")),
-    "test-leaks": Suite(1, python("check_leaks")),
     "test-prometheus3-pages": Suite(0.3, (MANIFEST, *SWIFT_TESTS)),
     "lint-workflows": Suite(0.1, ()),
     "test-patches": Suite(0.1, ("Tests/Laboratory/Mutants/*",)),
