@@ -110,14 +110,14 @@ public final class DNSProbe: ProbeKind {
         var counts: (answer: UInt16, authority: UInt16, additional: UInt16) = (0, 0, 0)
         var serial: UInt32?
 
+        func phases(of result: ProbeResult) -> [ProbePhase] {
+            [result.total("connect", including: "tls"), result.total("request"), result.total("resolve")]
+        }
+
         func samples(of result: ProbeResult) -> [ProbeSample] {
-            func phase(_ name: String, plus extra: Double = 0) -> ProbeSample {
-                ProbeSample(
-                    "probe_dns_duration_seconds", help: "Time spent in each phase of the DNS probe.",
-                    labels: [Target.Label(name: "phase", value: name)], value: result.seconds(in: name) + extra)
-            }
-            var samples = [
-                phase("connect", plus: result.seconds(in: "tls")), phase("request"), phase("resolve"),
+            var samples: [ProbeSample] = ProbeSample.phases(
+                "probe_dns_duration_seconds", help: "Time spent in each phase of the DNS probe.", phases(of: result))
+            samples += [
                 ProbeSample("probe_dns_query_succeeded", help: "Whether a well-formed response arrived.", value: hasResponse ? 1 : 0),
                 ProbeSample("probe_dns_answer_rrs", help: "Records in the answer section.", value: Double(counts.answer)),
                 ProbeSample("probe_dns_authority_rrs", help: "Records in the authority section.", value: Double(counts.authority)),

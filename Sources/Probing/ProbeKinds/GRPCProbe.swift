@@ -89,15 +89,15 @@ public struct GRPCProbe: ProbeKind {
         var code: HealthCheck.Code?
         var status: String?
 
+        func phases(of result: ProbeResult) -> [ProbePhase] {
+            let lookup: ProbePhase = result.total("resolve")
+            return code == nil ? [lookup] : [lookup, ProbePhase(name: "check", duration: max(.zero, result.duration - lookup.duration))]
+        }
+
         func samples(of result: ProbeResult) -> [ProbeSample] {
             let tls = code == .ok ? result.tls : nil
-            let lookup = result.seconds(in: "resolve")
-            let phases = [("resolve", lookup), ("check", max(0, result.duration / .seconds(1) - lookup))].prefix(code == nil ? 1 : 2)
-            var samples = phases.map { phase, seconds in
-                ProbeSample(
-                    "probe_grpc_duration_seconds", help: "Seconds in each phase of the health check.",
-                    labels: [Target.Label(name: "phase", value: phase)], value: seconds)
-            }
+            var samples: [ProbeSample] = ProbeSample.phases(
+                "probe_grpc_duration_seconds", help: "Seconds in each phase of the health check.", phases(of: result))
             samples.append(ProbeSample("probe_grpc_ssl", help: "Whether the response came over TLS.", value: tls == nil ? 0 : 1))
             samples.append(ProbeSample("probe_grpc_status_code", help: "gRPC status of the call.", value: Double(code?.rawValue ?? 0)))
             for name in HealthCheck.statuses where code != nil {

@@ -27,11 +27,16 @@ struct HTTPMetrics: ProbeMetrics {
         (failedByExpression, failedByCondition) = (check?.failsByExpression ?? false, check?.failsByCondition)
     }
 
+    var httpStatus: Int? { status }
+
+    func phases(of result: ProbeResult) -> [ProbePhase] {
+        let lookup: [String] = result.lookupDuration != nil || redirects > 0 ? ["resolve"] : []
+        return (lookup + (isResolved ? ["connect", "tls", "processing", "transfer"] : [])).map { result.total($0) }
+    }
+
     func samples(of result: ProbeResult) -> [ProbeSample] {
-        let lookup = result.lookupDuration != nil || redirects > 0 ? ["resolve"] : []
         var samples = ProbeSample.phases(
-            "probe_http_duration_seconds", help: "Seconds in each phase of the request and of its redirects.",
-            lookup + (isResolved ? ["connect", "tls", "processing", "transfer"] : []), of: result)
+            "probe_http_duration_seconds", help: "Seconds in each phase of the request and of its redirects.", phases(of: result))
         func add(_ name: String, _ value: Double, _ help: String) { samples.append(ProbeSample(name, help: help, value: value)) }
         add("probe_http_status_code", Double(status), "Status of the final response; 0 without one.")
         add("probe_http_version", Double(version.dropFirst("HTTP/".count)) ?? 0, "HTTP version of the final response.")

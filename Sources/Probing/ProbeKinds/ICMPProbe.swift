@@ -53,14 +53,17 @@ public struct ICMPProbe: ProbeKind {
     private struct Metrics: ProbeMetrics {
         var hopLimit: Int?
 
-        func samples(of result: ProbeResult) -> [ProbeSample] {
+        func phases(of result: ProbeResult) -> [ProbePhase] {
             // The phase in which the probe failed counts as 0, so that a lost packet does not look like a slow one.
             var completed = result
             if !result.isSuccess { completed.phases = result.phases.dropLast() }
-            let phases = ProbeSample.phases(
-                "probe_icmp_duration_seconds", help: "Duration of each phase of the echo.", ["resolve", "rtt", "setup"], of: completed)
-            guard let hopLimit else { return phases }
-            return phases + [ProbeSample("probe_icmp_reply_hop_limit", help: "TTL or hop limit of the reply.", value: Double(hopLimit))]
+            return ["resolve", "rtt", "setup"].map { completed.total($0) }
+        }
+
+        func samples(of result: ProbeResult) -> [ProbeSample] {
+            let times = ProbeSample.phases("probe_icmp_duration_seconds", help: "Duration of each phase of the echo.", phases(of: result))
+            guard let hopLimit else { return times }
+            return times + [ProbeSample("probe_icmp_reply_hop_limit", help: "TTL or hop limit of the reply.", value: Double(hopLimit))]
         }
     }
 }

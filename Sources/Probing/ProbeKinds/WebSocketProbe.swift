@@ -91,18 +91,17 @@ public struct WebSocketProbe: ProbeKind {
         var status: Int = 0
         var isUpgraded: Bool = false
 
+        func phases(of result: ProbeResult) -> [ProbePhase] {
+            var phases: [ProbePhase] = result.lookupDuration == nil ? [] : [result.total("resolve")]
+            if result.address != nil { phases += [result.total("connect"), result.total("processing", including: "tls")] }
+            if isUpgraded, hasSteps { phases.append(result.total("transfer")) }
+            return phases
+        }
+
         func samples(of result: ProbeResult) -> [ProbeSample] {
-            var phases: [(String, Double)] = result.lookupDuration == nil ? [] : [("resolve", result.seconds(in: "resolve"))]
-            if result.address != nil {
-                phases += [("connect", result.seconds(in: "connect"))]
-                phases += [("processing", result.seconds(in: "tls") + result.seconds(in: "processing"))]
-            }
-            if isUpgraded, hasSteps { phases += [("transfer", result.seconds(in: "transfer"))] }
-            let durations: [ProbeSample] = phases.map { phase, seconds in
-                ProbeSample(
-                    "probe_websocket_duration_seconds", help: "Seconds in each phase; processing includes the TLS handshake.",
-                    labels: [Target.Label(name: "phase", value: phase)], value: seconds)
-            }
+            let durations: [ProbeSample] = ProbeSample.phases(
+                "probe_websocket_duration_seconds", help: "Seconds in each phase; processing includes the TLS handshake.",
+                phases(of: result))
             return durations + [
                 ProbeSample("probe_websocket_status_code", help: "Status of the response; 0 without one.", value: Double(status)),
                 ProbeSample("probe_websocket_connection_upgraded", help: "Whether the handshake succeeded.", value: isUpgraded ? 1 : 0),

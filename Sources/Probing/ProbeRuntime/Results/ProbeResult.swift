@@ -60,9 +60,9 @@ public struct ProbeResult: Sendable {
     public var obstacle: ProbeObstacle? { if case .noResult(let obstacle) = outcome { obstacle } else { nil } }
     public var age: Duration { .nanoseconds(MonotonicClock.now - ended.nanoseconds) }
 
-    /// The time in all phases of that name.
-    public func seconds(in phase: String) -> Double {
-        phases.reduce(Duration.zero) { $1.name == phase ? $0 + $1.duration : $0 } / .seconds(1)
+    /// One phase with the time in all phases of that name, and in those named `other`.
+    public func total(_ name: String, including other: String? = nil) -> ProbePhase {
+        ProbePhase(name: name, duration: phases.reduce(Duration.zero) { $1.name == name || $1.name == other ? $0 + $1.duration : $0 })
     }
 
     /// The beginning of a response in quotes, for a detail. Bytes other than printable ASCII appear as `\x1b`.

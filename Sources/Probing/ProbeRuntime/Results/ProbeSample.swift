@@ -4,6 +4,17 @@ import NameResolution
 /// What a kind of probe has measured. Each target keeps one, so it is small, and becomes samples only when somebody asks.
 public protocol ProbeMetrics: Sendable {
     func samples(of result: ProbeResult) -> [ProbeSample]
+
+    /// The phases as blackbox_exporter reports them for this kind of probe, each name once.
+    func phases(of result: ProbeResult) -> [ProbePhase]
+
+    /// The status of an HTTP probe's final response, or 0 without one; nil for other kinds of probe.
+    var httpStatus: Int? { get }
+}
+
+extension ProbeMetrics {
+    public func phases(of result: ProbeResult) -> [ProbePhase] { [] }
+    public var httpStatus: Int? { nil }
 }
 
 /// One value of a gauge that blackbox_exporter has under the same name.
@@ -21,8 +32,10 @@ public struct ProbeSample: Equatable, Sendable {
     }
 
     /// The seconds in each phase, with the label `phase`.
-    public static func phases(_ name: String, help: String, _ phases: [String], of result: ProbeResult) -> [ProbeSample] {
-        phases.map { ProbeSample(name, help: help, labels: [Target.Label(name: "phase", value: $0)], value: result.seconds(in: $0)) }
+    public static func phases(_ name: String, help: String, _ phases: [ProbePhase]) -> [ProbeSample] {
+        phases.map { phase in
+            ProbeSample(name, help: help, labels: [Target.Label(name: "phase", value: phase.name)], value: phase.duration / .seconds(1))
+        }
     }
 }
 
