@@ -63,6 +63,12 @@ extension Prober {
         /// Whether the target was failing during a maintenance that has ended, and no probe has begun since.
         var hasStaleFailure: Bool { history.stage != .reached && releasedAt.map { began < $0 } == true }
 
+        /// Whether the latest probe has taken so long that the process was probably paused.
+        func isOverlong(at now: MonotonicInstant, defaultInterval: Int64) -> Bool {
+            // A lookup, a first address and the other addresses may each take a timeout.
+            now.nanoseconds - began.nanoseconds > max(defaultInterval, 3 * rhythm.timeout + defaultInterval / 2)
+        }
+
         /// Records the start of a probe.
         ///
         /// - Returns: the lookup that this probe needs, if a failing target is about to page or has just left maintenance.

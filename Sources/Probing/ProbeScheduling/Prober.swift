@@ -73,7 +73,7 @@ public struct Prober: Sendable {
     }
 
     /// The default interval, in nanoseconds.
-    private let interval: Int64
+    let interval: Int64
 
     /// The time for one round of probes with the default timing, including their timeout.
     private var warmUp: Duration { timing.ofPlainTarget.pace * 13 / 10 }
@@ -216,9 +216,7 @@ public struct Prober: Sendable {
         guard let position = endProbe(of: target) else { return false }
         defer { schedule(position, at: now) }
         let began = targets[position].began
-        // A lookup, a first address and the other addresses may each take a timeout.
-        let longest = max(interval, 3 * targets[position].rhythm.timeout + interval / 2)
-        let isOverlong: Bool = now.nanoseconds - began.nanoseconds > longest
+        let isOverlong: Bool = targets[position].isOverlong(at: now, defaultInterval: interval)
         if isOverlong, !targets[position].wasExcused, began >= targets[position].anewSince { beginAnew(at: now) }
         // Excuse a failure if the prober was disturbed while the probe was in flight, because the target may not be at fault.
         guard problem == nil || began >= targets[position].anewSince else {

@@ -19,6 +19,8 @@ struct ProbedWorld {
     var answer: (TargetID, MonotonicInstant) -> (TargetProblem?, after: Int64) = { _, _ in (nil, 1) }
     /// Whether the system permits a probe of a target that begins at an instant.
     var isPermitted: (TargetID, MonotonicInstant) -> Bool = { _, _ in true }
+    /// The results of the targets that have an entry here are counted.
+    var counters: [TargetID: ResultCounter] = [:]
 
     static let observer = Fixture.a
 
@@ -64,12 +66,14 @@ struct ProbedWorld {
         while let first = underWay.first, first.ends <= now {
             underWay.removeFirst()
             prober.ended(first.target, first.problem, at: now)
+            count(first.problem == nil ? .success : .failure, of: first.target)
         }
         for target in prober.takeDue(at: now, wall: wall) {
             begun.append((target, now))
             if prober.freshLookups.contains(where: { $0 == (target, .wholeSearch) }) { searches.append(now) }
             guard isPermitted(target, now) else {
                 prober.endedWithoutResult(target, at: now)
+                count(.noResult, of: target)
                 continue
             }
             let (problem, milliseconds) = answer(target, now)
@@ -77,6 +81,12 @@ struct ProbedWorld {
             let place = underWay.lastIndex { $0.ends <= ends }.map { $0 + 1 } ?? 0
             underWay.insert((ends, target, problem), at: place)
         }
+    }
+
+    private mutating func count(_ outcome: ResultCounter.Outcome, of target: TargetID) {
+        guard var counter = counters[target] else { return }
+        prober.count(outcome, of: target, in: &counter, at: now)
+        counters[target] = counter
     }
 }
 
