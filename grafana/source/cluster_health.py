@@ -84,7 +84,9 @@ targets_down = tile("Targets down", "Targets that fail for a majority of the pro
 ).override_by_field_type("number", properties(link("Quorum targets", TO_TARGETS + "&${__url_time_range}")))
 
 time_without_view = tile(
-    "Time without a view", "How long the cluster had no view in the time range: by its own record, and by Prometheus's scrapes. Good: 0.", {
+    "Time without a view",
+    "How long the cluster had no view in the time range: by its own record, and by Prometheus's scrapes. Good: 0. It leaves out "
+    "Prometheus's own downtime, and the first five minutes after a leader died together with its remote-write agent.", {
         "cluster": """
             max(max_over_time(quorum_unwatched_seconds_total{@cluster}[$__range]))
             - min(min_over_time(quorum_unwatched_seconds_total{@cluster}[$__range]))
@@ -95,7 +97,7 @@ time_without_view = tile(
 members = listing(
     "Members",
     "The state is a majority's verdict. 'Responds' also works without a leader: it says whether Prometheus or any node hears from the "
-    "member. 'No' can also mean a network fault. The leader has no 'Lag'.",
+    "member. 'No' can also mean a network fault. The leader has no 'Lag'. 'Why' shows only the last failure, and 'Since' needs a view.",
     Column("State", "state", 135, filled(STATES), """
         group by(member,state)(topk by(member)(1,
           quorum_member_state{@cluster,@members} == 1
@@ -196,7 +198,9 @@ firing_alerts = listing(
 )
 
 member_states = timeline(
-    "Member states", "The worst state in each step. No verdict: no node served the view. A gap: Prometheus scraped no node.",
+    "Member states",
+    "The worst state in each step. No verdict: no node served the view. A gap: Prometheus scraped no node. "
+    "A loss of quorum that is shorter than a step may show only in 'Time without a view'.",
     {"{{member}}": """
         max by(member)(
           (

@@ -27,7 +27,10 @@ terms = graph("Term", "Rises with each election. Good: flat, and the same on all
     )"""}, below="last").decimals(0)
 
 # The difference between two steps, because `increase` extrapolates.
-elections = graph("Elections", "Elections that each node started, without pre-votes. Good: 0.", "none", {"{{member}}": """
+elections = graph(
+    "Elections",
+    "Elections that each node started, without pre-votes. Good: 0. Only 'Term' shows one before a node's first scrape or after its last.",
+    "none", {"{{member}}": """
     max by(member)(
       clamp_min(
         quorum_raft_elections_started_total{@cluster}
@@ -44,7 +47,7 @@ lag = graph(
           or quorum_member_raft_lag_seconds{@cluster}
         )"""}, below="max").axis_soft_max(1)
 
-roles = timeline("Role of each node", "Green: leader. Blue: follower. Lasting orange: the node finds no majority.", {"{{member}}": """
+roles = timeline("Role of each node", "Green: leader. Blue: follower or learner. Lasting orange: it finds no majority.", {"{{member}}": """
     max by(member)(
       (quorum_raft_is_leader{@cluster} + quorum_raft_has_leader)
       @with_name

@@ -27,7 +27,7 @@ extension Demo {
             usleep(10_000)
         }
         servers = DemoServers(hasRacks: settings.hasRacks)
-        return ["--watch.file=\(list)", "--watch.interval=1s"]
+        return ["--watch.file=\(list)", "--watch.interval=1s", "--watch.detail-metrics"]
     }
 
     /// Starts Alertmanager where it is installed, with this process as the receiver of its notifications.

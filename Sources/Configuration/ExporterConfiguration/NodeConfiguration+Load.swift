@@ -229,6 +229,7 @@ extension NodeConfiguration.Watch {
         let files = readFiles(&reader)
         let timeout = reader.value(of: OptionTable.watchTimeout)
         let exportsLatency = reader.value(of: OptionTable.watchLatencyMetrics)?.value ?? true
+        let exportsDetails: Bool = reader.value(of: OptionTable.watchDetailMetrics)?.value ?? false
         let thresholds: WarningThresholds = WarningThresholds.read(&reader)
         let protectsList: Bool = reader.value(of: OptionTable.watchProtect)?.value ?? false
         let followsRedirects: Bool = reader.value(of: OptionTable.watchFollowRedirects)?.value ?? false
@@ -236,8 +237,9 @@ extension NodeConfiguration.Watch {
         let resetsConnections: Bool? = reader.value(of: OptionTable.watchResetConnections)?.value
         guard let interval = reader.value(of: OptionTable.watchInterval) else { return nil }
         return NodeConfiguration.Watch(
-            files: files, interval: interval.value, timeout: timeout?.value, exportsLatency: exportsLatency, thresholds: thresholds,
-            protectsList: protectsList, followsRedirects: followsRedirects, urlInterval: urlInterval, resetsConnections: resetsConnections)
+            files: files, interval: interval.value, timeout: timeout?.value, exportsLatency: exportsLatency, exportsDetails: exportsDetails,
+            thresholds: thresholds, protectsList: protectsList, followsRedirects: followsRedirects, urlInterval: urlInterval,
+            resetsConnections: resetsConnections)
     }
 
     static func readFiles(_ reader: inout SettingsReader) -> [String] {

@@ -147,6 +147,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public var timeout: Duration?
         /// Whether `/metrics` has a series for each target's latency.
         public var exportsLatency = true
+        /// Whether `/metrics` has each target's counts of results, its phases and its HTTP status.
+        public var exportsDetails: Bool = false
         public var thresholds: WarningThresholds = WarningThresholds()
         /// Whether an edit of a target file takes effect only if the file matched the active list before (`--watch.protect`).
         public var protectsList: Bool = false

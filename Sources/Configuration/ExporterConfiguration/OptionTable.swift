@@ -23,6 +23,7 @@ public enum OptionTable {
         [
             watchFile.description, watchProtect.description, watchFollowRedirects.description, watchInterval.description,
             watchURLInterval.description, watchTimeout.description, watchResetConnections.description, watchLatencyMetrics.description,
+            watchDetailMetrics.description,
         ],
         warnings.map(\.option.description),
         [
@@ -160,6 +161,9 @@ public enum OptionTable {
     static let watchLatencyMetrics = ConfigurationOption(
         "watch.latency-metrics", "", .boolean, default: "true", help: "Exports this node's latest latency for each target.",
         parse: ValueParsers.boolean)
+    static let watchDetailMetrics: ConfigurationOption<Bool> = ConfigurationOption(
+        "watch.detail-metrics", "", .boolean, default: "false",
+        help: "Exports this node's successes, failures, phases and HTTP status for each target.", parse: ValueParsers.boolean)
     static let watchTimeout = ConfigurationOption(
         "watch.timeout", "DURATION", derived: "5s, or half the interval if that is longer",
         help: "How long a built-in probe waits for a response. A connection or a ping has at most a quarter of "

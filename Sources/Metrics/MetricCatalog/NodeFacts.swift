@@ -72,6 +72,8 @@ public struct NodeFacts: Sendable {
     public var targetProbes: TargetProbeFacts?
     /// The latency of this node's latest probe of each target. No target occurs twice.
     public var targetLatencies: [TargetLatency] = []
+    /// Empty without `--watch.detail-metrics`. No target occurs twice.
+    public var targetDetails: [TargetDetail] = []
 
     /// Creates facts with only the node's identity and Raft state. All other values start as unknown or empty.
     public init(

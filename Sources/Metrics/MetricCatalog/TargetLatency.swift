@@ -8,7 +8,7 @@ public struct TargetLatency: Equatable, Sendable {
 
     /// A target's name, rendered as a label.
     public struct Name: Equatable, Sendable {
-        fileprivate let labels: Labels
+        let labels: Labels
 
         public init(_ name: String) { labels = Labels(("member", name)) }
     }
@@ -18,6 +18,10 @@ public struct TargetLatency: Equatable, Sendable {
         self.duration = duration
     }
 
-    /// The latency's sample, truncated to whole microseconds, because further digits are noise that does not compress.
-    var sample: Sample { Sample(target.labels, .seconds(nanoseconds: duration.wholeNanoseconds / 1_000 * 1_000)) }
+    var sample: Sample { Sample(target.labels, .measured(duration)) }
+}
+
+extension MetricValue {
+    /// A probe's duration, truncated to whole microseconds, because further digits are noise that does not compress.
+    static func measured(_ duration: Duration) -> MetricValue { .seconds(nanoseconds: duration.wholeNanoseconds / 1_000 * 1_000) }
 }

@@ -13,6 +13,10 @@ public actor ScrapeRenderer {
     private var views: [RenderedView] = []
     private var targets: RenderedTargets
 
+    /// How many targets' details are rendered at a time. They change with every probe, so no cache would help. But their whole text takes
+    /// megabytes, which a compressed scrape never needs to hold at once.
+    private static let detailsPerPart: Int = 512
+
     public init() { targets = RenderedTargets() }
 
     init(_ targets: RenderedTargets) { self.targets = targets }
@@ -21,14 +25,38 @@ public actor ScrapeRenderer {
     ///
     /// - Throws: `ZlibError` when the system's zlib fails.
     public func body(node: NodeFacts?, view: ViewFacts?, format: TextFormat, coding: ContentCoding) throws -> [UInt8] {
-        let changing = (view.map(Catalog.trackedFamilies) ?? []) + (node.map(Catalog.nodeFamilies) ?? [])
-        let rest = format.block(of: changing).bytes + format.terminator
-        guard let view else { return coding == .gzip ? try gzip(rest) : rest }
         var deflater = try Deflater()
         switch coding {
-        case .identity: return try rendered(view, format, &deflater).text() + rest
-        case .gzip: return try gzip(joining: try deflated(view, format, &deflater) + [try deflater.deflate(rest)])
+        case .identity:
+            var text: [UInt8] = []
+            if let view { text = try rendered(view, format, &deflater).text() }
+            try renderUncached(node, view, format) { text += $0 }
+            return text
+        case .gzip:
+            var blocks: [DeflatedBlock] = []
+            if let view { blocks = try deflated(view, format, &deflater) }
+            try renderUncached(node, view, format) { blocks.append(try deflater.deflate($0)) }
+            return try gzip(joining: blocks)
         }
+    }
+
+    /// Renders the rest of the scrape, which differs each time, and passes its text to `write` in parts.
+    private func renderUncached(_ node: NodeFacts?, _ view: ViewFacts?, _ format: TextFormat, write: ([UInt8]) throws -> Void) throws {
+        let details: [TargetDetail] = node?.targetDetails ?? []
+        var others: NodeFacts? = node
+        others?.targetDetails = []
+        var text: [UInt8] = format.block(of: (view.map(Catalog.trackedFamilies) ?? []) + (others.map(Catalog.nodeFamilies) ?? [])).bytes
+        for makeFamily in Catalog.detailFamilies {
+            var hasHeader: Bool = false
+            for start in stride(from: 0, to: details.count, by: Self.detailsPerPart) {
+                let family: MetricFamily = makeFamily(details[start...].prefix(Self.detailsPerPart))
+                guard family.points.seriesCount > 0 else { continue }
+                try write(text)
+                text = hasHeader ? family.lines : format.block(of: [family]).bytes
+                hasHeader = true
+            }
+        }
+        try write(text + format.terminator)
     }
 
     private func rendered(_ view: ViewFacts, _ format: TextFormat, _ deflater: inout Deflater) throws(ZlibError) -> RenderedView {

@@ -22,6 +22,8 @@ public final class ProbeLoop: Sendable {
         public var timing: TargetSetTiming
         public var probes: ProbeSettings
         public var thresholds: @Sendable (Target) -> WarningThresholds = { _ in WarningThresholds() }
+        /// Whether each target's results are counted, for `ProbeMeasurements.forEachCount`.
+        public var countsResults: Bool = false
         /// Gets a target's first failure, each change of its cause, and the first success afterwards. It must not block.
         public var causeChanged: (@Sendable (Target, ProbeResult) -> Void)?
         /// Called when one address, or gzip, begins to fail for a target that is up, and when it works again. The callback must not block.

@@ -1,5 +1,6 @@
 public import ClusterHealth
 public import ProbeRuntime
+import ProbeScheduling
 public import RaftCore
 
 /// The latest probes of each target.
@@ -8,6 +9,8 @@ public struct ProbeMeasurements: Sendable {
     public private(set) var ids: [TargetID] = []
     /// One entry for each target, in the order of `ids`.
     private var entries: [Entry] = []
+    /// One counter for each target, in the order of `ids`. Empty unless results are counted.
+    private var counters: [ResultCounter] = []
 
     /// A result behind one reference, so that copying the table is cheap.
     final class Latest: Sendable {
@@ -112,6 +115,20 @@ public struct ProbeMeasurements: Sendable {
         forEachEntry(of: rows) { row, entry in if let expiry = entries[entry].certificate?.shown.earliest.expiry { body(row, expiry) } }
     }
 
+    /// Calls `body` for each target whose results are counted. It passes the target's index in `rows`, its successes and failures, and its
+    /// latest probe if that has a result and is fresh.
+    /// - Complexity: O(n)
+    public func forEachCount(
+        of rows: [TargetRow], at now: MonotonicInstant, _ body: (Int, _ successes: UInt64, _ failures: UInt64, ProbeResult?) -> Void
+    ) {
+        guard !counters.isEmpty else { return }
+        forEachEntry(of: rows) { row, entry in
+            var latest: Latest? = entries[entry].latest === entries[entry].conclusive ? entries[entry].latest : nil
+            if let ended = latest?.result.ended, now - ended > entries[entry].timing.freshness { latest = nil }
+            body(row, counters[entry].successes, counters[entry].failures, latest?.result)
+        }
+    }
+
     /// Calls `body` with each target's index in `rows` and its index in `entries`. Both ascend by ID, so one pass is enough.
     private func forEachEntry(of rows: [TargetRow], _ body: (Int, Int) -> Void) {
         var entry: Int = 0
@@ -123,7 +140,10 @@ public struct ProbeMeasurements: Sendable {
     }
 
     /// Replaces the list of targets. Targets that stay keep their results.
-    mutating func keep(_ wanted: [TargetID], timings: [TargetTiming]) {
+    ///
+    /// - Parameter countedAs: for each target, the former ID whose counter it continues, if any. Empty if results are not counted.
+    mutating func keep(_ wanted: [TargetID], timings: [TargetTiming], countedAs: [TargetID?] = []) {
+        counters = countedAs.map { former in former.flatMap { ids.position(of: $0) }.map { counters[$0] } ?? ResultCounter() }
         entries = zip(wanted, timings).map { id, timing in
             var entry: Entry = ids.position(of: id).map { entries[$0] } ?? Entry(timing: timing)
             entry.timing = timing
@@ -151,6 +171,18 @@ public struct ProbeMeasurements: Sendable {
             entries[position].certificate = nil
         }
         return hasChanged
+    }
+
+    /// Counts the probe whose end `prober` has just recorded. The list must have been set with `countedAs`.
+    mutating func count(_ latest: Latest, of target: TargetID, by prober: Prober, at now: MonotonicInstant) {
+        guard let position = ids.position(of: target) else { return }
+        let outcome: ResultCounter.Outcome =
+            switch latest.result.outcome {
+            case .noResult: .noResult
+            case .success: latest.result.isVisit ? .visit : .success
+            case .failure: latest.result.isVisit ? .visit : .failure
+            }
+        prober.count(outcome, of: target, in: &counters[position], at: now)
     }
 
     /// Adds certificates that the latest probe has not seen, but that other servers of the target still show.

@@ -63,12 +63,13 @@ final class ProbeScheduler {
             if let known = ids.position(of: id) { plan.request.inherit(from: plans[known].request) }
             return plan
         }
+        let countedAs: [TargetID?] = owner.settings.countsResults ? namesakes(of: new) : []
         (order, ids) = (new, new.targets.map { $0.0 })
         let timings = plans.map { $0.timing }
         startSpacing = timings.contains { $0.interval < TargetSetTiming.standard.interval } ? Self.shortSpacing : Self.longSpacing
         // Rebuild the table outside the lock, because the node's event loop may wait for that lock.
         var measurements = owner.measurements
-        measurements.keep(ids, timings: timings)
+        measurements.keep(ids, timings: timings, countedAs: countedAs)
         owner.results.withLock { swap(&$0.measurements, &measurements) }
         let connections: Double = plans.reduce(0) { $1.usesTCP ? $0 + Duration.seconds(1) / $1.timing.interval : $0 }
         owner.results.withLock { $0.connectionsPerSecond = connections }
@@ -83,9 +84,21 @@ final class ProbeScheduler {
         tick()
     }
 
+    /// For each target of `new`, the ID that its name has had until now. A target with another address or module gets a new ID, but its
+    /// series keep their labels, so their counts must go on.
+    private func namesakes(of new: ProbeLoop.Order) -> [TargetID?] {
+        let former: [String: TargetID] = Dictionary((order?.targets ?? []).lazy.map { ($0.1.name, $0.0) }) { first, _ in first }
+        return new.targets.map { former[$0.1.name] }
+    }
+
     private func tick() {
         let ended = threads.takeEnded()
         for (target, latest) in ended { judge(latest, of: target) }
+        if owner.settings.countsResults {
+            owner.results.withLock { results in
+                for (target, latest) in ended { results.measurements.count(latest, of: target, by: prober, at: now) }
+            }
+        }
         let formerOverruns = prober.overruns
         let started = loop.now >= nextStart ? startDue() : 0
         var changed: [ProbeThreads.Ended] = []

@@ -17,7 +17,7 @@ import Testing
                 "raft.snapshot-entries", "health.interval", "health.down-after", "health.up-after", "health.resource-metrics",
                 "health.disk-free-percent", "health.disk-free-mib", "health.memory-available-percent",
                 "watch.file", "watch.protect", "watch.follow-redirects", "watch.interval", "watch.url-interval", "watch.timeout",
-                "watch.reset-connections", "watch.latency-metrics",
+                "watch.reset-connections", "watch.latency-metrics", "watch.detail-metrics",
                 "watch.unreliable-failures",
                 "watch.slow-above",
                 "watch.partial-after", "watch.certificate-within", "watch.fallback-warning", "watch.prometheus", "watch.prometheus-job",

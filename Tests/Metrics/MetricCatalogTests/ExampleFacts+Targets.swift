@@ -28,6 +28,10 @@ extension ExampleFacts {
         facts.targetListRefused = true
         facts.targetListHeld = false
         facts.targetLatencies = [TargetLatency(target: TargetLatency.Name("db1:5432"), duration: .nanoseconds(1_234_567))]
+        var shop = TargetDetail(target: TargetLatency.Name("shop"), successes: 96, failures: 4)
+        shop.phases = [("resolve", .zero), ("connect", .nanoseconds(1_234_567))]
+        shop.httpStatus = 503
+        facts.targetDetails = [TargetDetail(target: TargetLatency.Name("db1:5432"), successes: 0, failures: 0), shop]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         (facts.proberHealth.isMaintenanceFileRefused, facts.proberHealth.maintenanceFilesDiffer) = (false, true)
         facts.proberHealth.servesProbeRoute = true

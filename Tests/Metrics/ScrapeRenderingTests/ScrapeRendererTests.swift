@@ -45,6 +45,25 @@ import Zlib
         }
     }
 
+    /// Only a few targets have phases, so some parts have no series of that family. The first part is one of them.
+    @Test(arguments: [1, 512, 1_600]) func detailsThatAreRenderedInPartsAreTheTextOfTheirFamilies(count: Int) async throws {
+        let cluster = ClusterWithTargets(targets: 3)
+        var node = cluster.node
+        node.targetDetails = (0..<count).map { number in
+            var detail = TargetDetail(target: TargetLatency.Name("t\(number)"), successes: UInt64(number), failures: 1)
+            if [600, 1_599].contains(number) { (detail.phases, detail.httpStatus) = ([("tls", .milliseconds(number))], 200) }
+            return detail
+        }
+        for format in TextFormat.allCases {
+            for view in [cluster.facts, nil] {
+                let expected = format.render((view.map(Catalog.viewFamilies) ?? []) + Catalog.nodeFamilies(node))
+                #expect(try await ScrapeRenderer().body(node: node, view: view, format: format, coding: .identity) == expected)
+                let small = try await ScrapeRenderer().body(node: node, view: view, format: format, coding: .gzip)
+                #expect(try gunzip(small, maximumCount: 1 << 20) == expected)
+            }
+        }
+    }
+
     @Test func onlyThePartWithAChangedTargetIsRenderedAgain() throws {
         var cluster = ClusterWithTargets(targets: 16)
         var deflater = try Deflater()

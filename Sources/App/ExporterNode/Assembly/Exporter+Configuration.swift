@@ -71,6 +71,7 @@ extension Exporter {
             userAgent: "quorum-exporter/\(BuildInfo.release)")
         probing.timing.urlInterval = configuration.watch.urlInterval
         probing.probes.followsRedirects = configuration.watch.followsRedirects
+        probing.countsResults = configuration.watch.exportsDetails
         probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
         probing.probes.resets.isOn = configuration.watch.resetsConnections == true
         probing.probes.keepsErrorResponses = configuration.events.isOn && configuration.events.keepsResponses

@@ -63,6 +63,23 @@ extension TargetWatcher {
         }
         return latencies
     }
+
+    /// The details of the targets that this node probes; empty without `--watch.detail-metrics`.
+    func details(of targetSet: TargetSet, names: LatencyNames) -> [TargetDetail] {
+        guard settings.countsResults, let measurements else { return [] }
+        let rendered: [TargetLatency.Name] = names.of(targetSet.targets)
+        var details: [TargetDetail] = []
+        details.reserveCapacity(rendered.count)
+        measurements.forEachCount(of: targetSet.rows, at: SystemClock.moment().monotonic) { row, successes, failures, latest in
+            var detail: TargetDetail = TargetDetail(target: rendered[row], successes: successes, failures: failures)
+            if let latest, let metrics = latest.metrics {
+                detail.phases = metrics.phases(of: latest).map { ($0.name, $0.duration) }
+                detail.httpStatus = metrics.httpStatus
+            }
+            details.append(detail)
+        }
+        return details
+    }
 }
 
 extension ProbeResult {

@@ -65,6 +65,7 @@ struct WebRoutes: Sendable {
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
         if facts.ownList.isProtected { node.targetListHeld = await driver.holdsList(of: facts.ownList) }
         if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.targetSet, names: latencyNames) }
+        node.targetDetails = facts.watcher.details(of: snapshot.view.targetSet, names: latencyNames)
         return try await scrape(node: node, view: view, request)
     }
 

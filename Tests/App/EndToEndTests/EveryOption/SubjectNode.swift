@@ -37,7 +37,7 @@ struct SubjectNode {
         "watch.prometheus-pool": "test_shards.py", "watch.url-interval": "test_probe_cost.py",
         "cluster.initial-members": "the founders have it", "cluster.tls-certificate": "MembersWithCertificates",
         "cluster.tls-key": "MembersWithCertificates", "cluster.tls-authority": "MembersWithCertificates",
-        "web.config.file": "SecuredWeb", "watch.latency-metrics": "test_uptime.py",
+        "web.config.file": "SecuredWeb", "watch.latency-metrics": "test_uptime.py", "watch.detail-metrics": "test_detail_metrics.py",
         "watch.fallback-warning": "check_fallbacks.py",
         "watch.unreliable-failures": "test_warnings.py", "watch.slow-above": "test_warnings.py", "watch.partial-after": "test_warnings.py",
         "watch.certificate-within": "test_warnings.py",
