@@ -49,4 +49,7 @@ def build() -> Board:
             line(8, (9, 13, targets.latency_by_prober), (13, 11, targets.certificates)),
             line(10, (11, 24, targets.slowest)),
         )
+        .collapsed(15, "Failed probes and phases", [
+            *line(9, (16, 14, targets.failed_by_target), (17, 10, targets.failed_by_prober)), *line(9, (18, 24, targets.phases)),
+        ])
     )

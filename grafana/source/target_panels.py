@@ -206,3 +206,44 @@ slowest = matrix(
     # No member has a space in its name.
     "prober", {"unit": "s"}, "At worst",
 ).override_by_name("At worst", properties({"custom.width": 100})).no_value("no data")
+
+NO_DETAILS = "No data. Start the nodes with --watch.detail-metrics."
+# Never green, because a probe without a result is not counted.
+FAILED = {"unit": "percentunit", "decimals": 2, **coloured({0: "blue", 0.001: "orange", 0.01: "red"})}
+
+failed_by_target = listing(
+    "Failed probes by target", "The 200 highest shares in the time range, from all probers. Failures in maintenance count.",
+    TARGET, CLUSTER,
+    Column("Failed", "", 100, FAILED, """
+        topk(200,
+          sum by(cluster,job,member)(rate(quorum_target_results_total{@clusters,@search,result="failure"}[$__range]))
+          / (sum by(cluster,job,member)(rate(quorum_target_results_total{@clusters,@search}[$__range])) > 0)
+          @filtered_in_range
+        )"""),
+    order=["-Value", "member"],
+).no_value(NO_DETAILS)
+
+failed_by_prober = listing(
+    "Failed probes by prober", "Each prober's share in the time range, for all selected targets. Filter by name to see one target.",
+    Column("Prober", "member"), CLUSTER,
+    Column("Failed", "", 100, FAILED, """
+        max by(cluster,job,member)(
+          sum by(cluster,job,instance)(
+            rate(quorum_target_results_total{@clusters,@search,result="failure"}[$__range])
+            @filtered
+          ) / (sum by(cluster,job,instance)(
+            rate(quorum_target_results_total{@clusters,@search}[$__range])
+            @filtered
+          ) > 0)
+          * on(cluster,job,instance) group_left(member)
+          topk by(cluster,job,instance)(1, last_over_time(quorum_node_info{@clusters}[$__range]))
+        )"""),
+    order=["-Value", "member"],
+).no_value(NO_DETAILS)
+
+phases = graph(
+    "Phases", f"The median duration of each phase of the latest probes. TCP probes have no phases. {ONLY_GRAPHED}", "s",
+    {"{{phase}} {{cluster}}": """
+        quantile by(cluster,job,phase)(0.5,
+          max by(cluster,job,instance,member,phase)(quorum_target_phase_seconds{@clusters,member=~"$target"})
+        )"""})

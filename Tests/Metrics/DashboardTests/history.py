@@ -26,6 +26,8 @@ class Phase:
     maintenance: range = range(0)
     slow: range = range(0)
     expiring: range = range(0)
+    # With --watch.detail-metrics, the targets that fail 1 of 101 probes, and every other probe of the third node.
+    lossy: range | None = None
     waits: dict = field(default_factory=dict)  # Reasons by member or target.
     target_name: str = "db{}"
     address: str = "db{}:5432"
@@ -92,11 +94,20 @@ class Phase:
             if target not in self.down and target not in self.unknown:
                 name = self.target_name.format(target)
                 yield "quorum_target_latency_seconds", {"member": name}, (number + 1) * (target % 50 + 1) / 1000
+        yield from self._details(number) if self.lossy is not None else []
         if self.leader:
             yield "quorum_raft_leader_info", {"member": self.leader}, 1
         if member == self.leader:
             yield from self._member_view(since)
             yield from self._target_view(since) if self.targets else []
+
+    def _details(self, number):
+        for target in range(self.targets):
+            own, failures = {"member": self.target_name.format(target)}, float if number == 2 else one_percent
+            yield "quorum_target_results_total", own | {"result": "success"}, float
+            yield "quorum_target_results_total", own | {"result": "failure"}, failures if target in self.lossy else 0
+            yield "quorum_target_phase_seconds", own | {"phase": "connect"}, 0.25
+            yield "quorum_target_phase_seconds", own | {"phase": "processing"}, target
 
     def _member_view(self, since):
         yield "quorum_view_term", {}, self.term

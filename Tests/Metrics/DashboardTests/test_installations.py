@@ -15,7 +15,9 @@ from screen import ALL, DASHBOARD, TARGETS, Screen
 WEEK = 7 * 86400
 UP, DOWN = ("● up", "green"), ("▼ down", "red")
 FIVE = [f"monitor-frankfurt-0{number}" for number in range(5)]
-OUTAGE = [Phase(12, 4), Phase(6, 4, down=range(2), slow=range(2, 3), dead="a", leader="b", term=2, alerts={"QuorumNodeDown": "critical"})]
+OUTAGE = [Phase(12, 4), Phase(
+    6, 4, down=range(2), slow=range(2, 3), lossy=range(0), dead="a", leader="b", term=2, alerts={"QuorumNodeDown": "critical"},
+)]
 TROUBLE: list[Phase] = [Phase(12, 8), Phase(
     6, 8, down=range(2), slow=range(2, 3), expiring=range(3, 4), unknown=range(4, 5), maintenance=range(5, 6), dead="a", leader="b", term=2,
     isolated="c", waits={"a": "stopped", "db1": "dependency"}, target_labels={"db1": {"exported_role": "primary"}},
@@ -27,7 +29,7 @@ HISTORIES = {
     "dead": [Phase(25, 0), Phase(20, dead="abc", leader="")],
     "east": OUTAGE, "west": [Phase(12, 4), Phase(6, 4, dead="ab", leader="")], "north": [Phase(12, 4)],
     "long names": [Phase(
-        3, 8, down=range(3), slow=range(3, 4), members=FIVE, leader=FIVE[0], dead=FIVE[4:], isolated=FIVE[1:2],
+        3, 8, down=range(3), slow=range(3, 4), lossy=range(2), members=FIVE, leader=FIVE[0], dead=FIVE[4:], isolated=FIVE[1:2],
         target_name="http://checkout-{}.eu.example:8080/health", alerts={"QuorumMaintenanceFilesDiffer": "warning"},
     )],
     # Each event begins and ends between two steps of ten minutes.

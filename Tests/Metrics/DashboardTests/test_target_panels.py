@@ -32,6 +32,7 @@ HISTORIES = {
     "moved": [BEFORE, Phase(6, down=range(1), target_labels={"db0": {"rack": "r1"}})],
     "unwell": [BEFORE, Phase(6, slow=range(23, 25), unknown=range(5, 6), isolated="c")],
     "no targets": [Phase(65, targets=0)],
+    "lossy": [Phase(65, 3, lossy=range(1, 2), target_labels={"db1": {"rack": "r1"}})],
 }
 UP, DOWN, NO_TARGETS, UNKNOWN = ("● up", "green"), ("▼ down", "red"), ("no targets", GREY), ("some unknown", "orange")
 
@@ -146,3 +147,24 @@ def test_certificates_that_expire_first_come_first(show):
 ])
 def test_warnings_are_listed_worst_first(show, cluster, filters, names):
     assert [f"{row.get('Name', '')} {row['Warning']}".strip() for row in show(cluster, **filters).rows("Warnings")] == names
+
+
+def test_failed_probes_show_for_each_target_and_prober(show):
+    screen = show("lossy")
+    assert [(row["Target"], row["Failed"]) for row in screen["Failed probes by target"]] == [
+        ("db1", (approx(1.02 / 4.02), "red")), ("db0", (0, "blue")), ("db2", (0, "blue"))]
+    assert screen.column("Failed probes by prober", "Prober", "Failed") == {
+        "a": (approx(1 / 301), "orange"), "b": (approx(1 / 301), "orange"), "c": (approx(1 / 4), "red")}
+    assert screen["Phases"] == {"connect lossy": 0.25, "processing lossy": 1}
+
+
+@pytest.mark.parametrize("filters", [{"search": "db1"}, {"value": "r1"}])
+def test_failed_probes_follow_the_filters(show, filters):
+    screen = show("lossy", **filters)
+    assert list(screen.column("Failed probes by target", "Target", "Failed")) == ["db1"]
+    assert screen.column("Failed probes by prober", "Prober", "Failed")["c"] == (approx(1 / 2), "red")
+
+
+def test_without_detail_metrics_the_row_says_how_to_get_them(show):
+    screen = show("healthy")
+    assert "--watch.detail-metrics" in screen["Failed probes by target"] == screen["Failed probes by prober"]

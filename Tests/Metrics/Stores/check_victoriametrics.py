@@ -24,7 +24,7 @@ class EmptyStore(Prometheus):
 def test_it_shows_twenty_urls_an_unknown_target_and_a_posted_alert(cleanup: ExitStack, tmp_path: Path) -> None:
     store, end = EmptyStore(cleanup, tmp_path), int(time.time()) // 60 * 60 - 120
     due = [{"alertname": "QuorumServerDown", "severity": "critical", "member": URL.format(0)}]
-    backfill(store, "shop", [Phase(6, 20, target_name=URL, down=range(1), unknown=range(1, 2), posts=True, due=due)], end)
+    backfill(store, "shop", [Phase(6, 20, target_name=URL, down=range(1), unknown=range(1, 2), lossy=range(1), posts=True, due=due)], end)
 
     def check() -> None:
         cluster, targets = Screen(store, end, 300), Screen(store, end, 300, dashboard=TARGETS)
