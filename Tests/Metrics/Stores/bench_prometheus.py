@@ -1,5 +1,6 @@
 """What the rules and a scrape cost, and how fast the LAN profile is, beside a former release. Exits with 1 if a goal is missed.
 
+The part `details` compares the program with itself: "formerly" is then without --watch.detail-metrics.
 The rules' figures are those of the whole Prometheus. With healthy targets, most of the essential rules' figure is its own upkeep.
 A pass is one interval of the group with QuorumServerDown, and includes its share of the slower groups.
 """
@@ -11,6 +12,7 @@ import re
 import signal
 import socket
 import statistics
+import subprocess
 import sys
 import tempfile
 import time
@@ -23,7 +25,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from backfill import FLAGS, backfill
-from programs import HOST, ROOT, WITHOUT_PROXY, Cluster, Prometheus, cpu_seconds, eventually, fetch, free_addresses
+from programs import HOST, ROOT, WITHOUT_PROXY, Cluster, Prometheus, cpu_seconds, eventually, fetch, free_addresses, start_nginx
 from sites import accept, fork
 
 # What is measured, the former figure, ours, and the highest ratio of the two that passes.
@@ -72,13 +74,32 @@ def directory(stack: ExitStack) -> Path:
 
 def watching(stack: ExitStack, binary: Path, targets: int, down: int = 0) -> Cluster:
     """One node with TCP targets, once it has all verdicts."""
+    return with_verdicts(tcp_node(stack, binary, targets, down=down), targets, down)
+
+
+def tcp_node(stack: ExitStack, binary: Path, targets: int, *flags: str, down: int = 0) -> Cluster:
     listener, closed, place = stack.enter_context(socket.create_server((HOST, 0), backlog=4096)), free_addresses(1)[0], directory(stack)
     fork(stack, accept, [listener])
     (place / "targets.json").write_text(json.dumps([
         {"targets": [closed if number < down else f"{HOST}:{listener.getsockname()[1]}"],
          "labels": {"member": f"server-{number:05}.example:5432", "rack": f"r{number // 40}", "team": "db"}} for number in range(targets)]))
-    cluster = Cluster(stack, place, binary, "--watch.file=tcp=targets.json", "--watch.interval=20s", "--alert.for=0s", names="a")
+    return Cluster(stack, place, binary, "--watch.file=tcp=targets.json", "--watch.interval=20s", "--alert.for=0s", *flags, names="a")
 
+
+def https_node(stack: ExitStack, binary: Path, targets: int, *flags: str) -> Cluster:
+    place, (address,) = directory(stack), free_addresses(1)
+    subprocess.run(
+        ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "365", "-subj", "/CN=web",
+         "-addext", f"subjectAltName=IP:{HOST}", "-keyout", "web.key", "-out", "web.pem"], cwd=place, check=True, capture_output=True)
+    start_nginx(stack, place, [f"listen {address} ssl; ssl_certificate web.pem; ssl_certificate_key web.key; return 200 ok;"])
+    (place / "targets.json").write_text(json.dumps([
+        {"targets": [f"https://{address}/{number}"], "labels": {"member": f"https://site-{number:05}.example/", "team": "web"}}
+        for number in range(targets)]))
+    return Cluster(stack, place, binary, "--watch.file=targets.json", "--watch.interval=50s", *flags, names="a",
+                   launcher=lambda _: ["env", "SSL_CERT_FILE=web.pem"])
+
+
+def with_verdicts(cluster: Cluster, targets: int, down: int = 0) -> Cluster:
     def check() -> None:
         counts = json.loads(cluster.get("/api/v1/status")).get("targets", {}).get("counts", {})
         assert (counts.get("up"), counts.get("down", 0)) == (targets - down, down)
@@ -164,25 +185,43 @@ def rules(options: argparse.Namespace) -> Iterator[Figure]:
 
 def scrapes(options: argparse.Namespace) -> Iterator[Figure]:
     for down in [0, options.targets // 5]:
-        yield f"ms of CPU for a gzip scrape, {down} targets down", *scrape_milliseconds(options, down), GOAL
+        with ExitStack() as stack:
+            nodes = [watching(stack, binary, options.targets, down) for binary in [options.former, options.binary]]
+            assert all(node.get("/metrics").count("\nquorum_target_latency_seconds") > 0.99 * (options.targets - down) for node in nodes)
+            yield f"ms of CPU for a gzip scrape, {down} targets down", *scrape_milliseconds(nodes), GOAL
 
 
-def scrape_milliseconds(options: argparse.Namespace, down: int) -> tuple[float, float]:
+def details(options: argparse.Namespace) -> Iterator[Figure]:
+    """Only TCP targets have goals: three times the CPU time, and 10 MiB more."""
+    for kind, start in {"TCP": tcp_node, "HTTPS": https_node}.items():
+        with ExitStack() as stack:
+            nodes = [start(stack, options.binary, options.targets, f"--watch.detail-metrics={is_on}") for is_on in ["false", "true"]]
+            for node in nodes:
+                with_verdicts(node, options.targets)
+            title, has_goals = f"detail metrics of {options.targets} {kind} targets", kind == "TCP"
+            yield f"{title}: ms of CPU for a gzip scrape", *scrape_milliseconds(nodes), 3 if has_goals else None
+            without, own = (resident_mebibytes(node.running["a"].pid) for node in nodes)
+            yield f"{title}: MiB of memory after those scrapes", without, own, 1 + 10 / without if has_goals else None
+            assert [node.get("/metrics").count("\nquorum_target_results_total") for node in nodes] == [0, 2 * options.targets]
+
+
+def resident_mebibytes(pid: int) -> float:
+    return int(re.search(r"VmRSS:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[1]) / 1024
+
+
+def scrape_milliseconds(nodes: list[Cluster]) -> tuple[float, float]:
     """The two nodes take turns. What a node uses during the other's turn is its probing, and is subtracted."""
     turns, each = 10, 20
-    with ExitStack() as stack:
-        nodes = [watching(stack, binary, options.targets, down) for binary in [options.former, options.binary]]
-        assert all(node.get("/metrics").count("\nquorum_target_latency_seconds") > 0.99 * (options.targets - down) for node in nodes)
-        used, took = [[0.0, 0.0], [0.0, 0.0]], [0.0, 0.0]
-        for turn in [0, 1] * turns:
-            began, before = time.monotonic(), [cpu_seconds(node.running["a"].pid) for node in nodes]
-            for _ in range(each):
-                request = urllib.request.Request(f"http://{nodes[turn].web['a']}/metrics", headers={"Accept-Encoding": "gzip"})
-                with WITHOUT_PROXY.open(request, timeout=60) as response:
-                    response.read()
-            took[turn] += time.monotonic() - began
-            for at, node in enumerate(nodes):
-                used[at][turn] += cpu_seconds(node.running["a"].pid) - before[at]
+    used, took = [[0.0, 0.0], [0.0, 0.0]], [0.0, 0.0]
+    for turn in [0, 1] * turns:
+        began, before = time.monotonic(), [cpu_seconds(node.running["a"].pid) for node in nodes]
+        for _ in range(each):
+            request = urllib.request.Request(f"http://{nodes[turn].web['a']}/metrics", headers={"Accept-Encoding": "gzip"})
+            with WITHOUT_PROXY.open(request, timeout=60) as response:
+                response.read()
+        took[turn] += time.monotonic() - began
+        for at, node in enumerate(nodes):
+            used[at][turn] += cpu_seconds(node.running["a"].pid) - before[at]
     former, own = (1000 * (used[at][at] - used[at][1 - at] * took[at] / took[1 - at]) / (turns * each) for at in (0, 1))
     return former, own
 
@@ -214,7 +253,7 @@ def lan(options: argparse.Namespace) -> Iterator[Figure]:
 
 
 def main() -> int:
-    parts = {"rules": rules, "scrapes": scrapes, "lan": lan}
+    parts = {"rules": rules, "scrapes": scrapes, "details": details, "lan": lan}
     parser = argparse.ArgumentParser(description=__doc__)
     for name in ["binary", "former", "former_rules"]:
         parser.add_argument(name, type=Path)
