@@ -7,19 +7,19 @@ extension Routing {
     /// route's matcher cannot be parsed. The text is Alertmanager's own serialisation, not the user's file, so each item of a `matchers`
     /// list holds exactly one matcher.
     init?(configuration: String) {
-        let root: ListNode
+        let root: DocumentNode
         do {
-            root = try YAMLList.read(Array(configuration.utf8)).root
+            root = try YAMLReader.read(Array(configuration.utf8)).root
         } catch {
             return nil
         }
         guard let route = root["route"].flatMap({ Route($0, inheriting: Route()) }), let listed = root["receivers"] else { return nil }
         let suffix: String = "_configs"
         let receivers: [Receiver] = listed.items.map { receiver in
-            let used: [ListEntry] = receiver.entries.filter { $0.key.hasSuffix(suffix) && !$0.value.items.isEmpty }
-            let skipping: [ListEntry] = used.filter { $0.value.items.contains { $0["send_resolved"]?.boolean != true } }
-            func names(_ entries: [ListEntry]) -> [String] { entries.map { String($0.key.dropLast(suffix.count)) } }
-            let items: [ListEntry] = used.flatMap { repeatElement($0, count: $0.value.items.count) }
+            let used: [DocumentEntry] = receiver.entries.filter { $0.key.hasSuffix(suffix) && !$0.value.items.isEmpty }
+            let skipping: [DocumentEntry] = used.filter { $0.value.items.contains { $0["send_resolved"]?.boolean != true } }
+            func names(_ entries: [DocumentEntry]) -> [String] { entries.map { String($0.key.dropLast(suffix.count)) } }
+            let items: [DocumentEntry] = used.flatMap { repeatElement($0, count: $0.value.items.count) }
             return Receiver(
                 name: receiver["name"]?.word ?? "", integrations: names(used), skippingResolves: names(skipping), items: names(items))
         }
@@ -35,7 +35,7 @@ extension Routing {
 
 extension Routing.Route {
     /// Parses a route and its child routes. Returns nil if a matcher cannot be parsed, because a guess could name the wrong receiver.
-    fileprivate init?(_ node: ListNode, inheriting parent: Routing.Route) {
+    fileprivate init?(_ node: DocumentNode, inheriting parent: Routing.Route) {
         self = parent
         guard let own = LabelFilter(node) else { return nil }
         filter = own
@@ -79,7 +79,7 @@ extension Silence.Matcher {
 
 extension LabelFilter {
     /// The matchers of a route, or of one side of an inhibit rule. Nil if one cannot be read.
-    fileprivate init?(_ node: ListNode, prefix: String = "") {
+    fileprivate init?(_ node: DocumentNode, prefix: String = "") {
         var matchers: [Silence.Matcher] = ["match", "match_re"].flatMap { key in
             (node[prefix + key]?.entries ?? []).map { Silence.Matcher(name: $0.key, value: $0.value.word, isRegex: key == "match_re") }
         }
@@ -100,12 +100,12 @@ extension LabelFilter {
     }
 }
 
-extension ListNode {
-    fileprivate var entries: [ListEntry] { if case .map(let entries) = content { entries } else { [] } }
-    fileprivate var items: [ListNode] { if case .list(let items) = content { items } else { [] } }
+extension DocumentNode {
+    fileprivate var entries: [DocumentEntry] { if case .map(let entries) = content { entries } else { [] } }
+    fileprivate var items: [DocumentNode] { if case .list(let items) = content { items } else { [] } }
     fileprivate var word: String { if case .text(let text) = content { text } else { "" } }
 
-    fileprivate subscript(key: String) -> ListNode? { entries.last { $0.key == key }?.value }
+    fileprivate subscript(key: String) -> DocumentNode? { entries.last { $0.key == key }?.value }
 
     /// The value as a duration, such as `1d12h`. Milliseconds are ignored.
     fileprivate var duration: Duration {

@@ -31,7 +31,7 @@ struct YAMLValue: Equatable, Sendable {
     /// - Parameter path: the file's name in error messages.
     static func read(_ bytes: [UInt8], path: String) throws(SetupError) -> YAMLValue {
         do throws(ListProblem) {
-            let document: YAMLList.Document = try YAMLList.read(try ListFile.decoded(bytes), maximumBytes: maximumBytes)
+            let document: YAMLReader.Document = try YAMLReader.read(try ListFile.decoded(bytes), maximumBytes: maximumBytes)
             if let second = document.second { throw ListProblem(place: second, text: "a second document begins here; allowed: one") }
             return value(of: document.root, line: document.root.place.line)
         } catch {
@@ -102,7 +102,7 @@ struct YAMLValue: Equatable, Sendable {
         return isPlain ? text : yamlText(text)
     }
 
-    private static func value(of node: ListNode, line: UInt32) -> YAMLValue {
+    private static func value(of node: DocumentNode, line: UInt32) -> YAMLValue {
         let content: Content =
             switch node.content {
             case .nothing: .nothing

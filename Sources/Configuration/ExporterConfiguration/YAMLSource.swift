@@ -26,7 +26,7 @@ struct YAMLSource {
         self.path = path
         self.options = options
         do throws(ListProblem) {
-            let document = try YAMLList.read(try ListFile.decoded(bytes), maximumBytes: 2 * ConfigurationFiles.maximumBytes)
+            let document = try YAMLReader.read(try ListFile.decoded(bytes), maximumBytes: 2 * ConfigurationFiles.maximumBytes)
             if let second = document.second { throw ListProblem(place: second, text: "a second document begins here; allowed: one") }
             read(document.root, "")
             if isFull {
@@ -46,7 +46,7 @@ struct YAMLSource {
 
     private var isFull: Bool { mistakes.count >= Self.maximumMistakes }
 
-    private mutating func read(_ node: ListNode, _ prefix: String) {
+    private mutating func read(_ node: DocumentNode, _ prefix: String) {
         switch node.content {
         case .map(let entries):
             for entry in entries where !isFull { read(entry, prefix) }
@@ -63,7 +63,7 @@ struct YAMLSource {
         }
     }
 
-    private mutating func read(_ entry: ListEntry, _ prefix: String) {
+    private mutating func read(_ entry: DocumentEntry, _ prefix: String) {
         let key = prefix.isEmpty ? entry.key : prefix + "." + entry.key
         let lowercased = key.lowercased()
         if let option = options.first(where: { $0.key.lowercased() == lowercased && $0.shape != .notInFile }) {
@@ -77,7 +77,7 @@ struct YAMLSource {
         }
     }
 
-    private mutating func add(_ option: OptionDescription, _ entry: ListEntry) {
+    private mutating func add(_ option: OptionDescription, _ entry: DocumentEntry) {
         guard settings[option.key] == nil else {
             mistakes.append(place(entry.place, option.key).remark("is given more than once; allowed: once"))
             return
@@ -108,7 +108,7 @@ struct YAMLSource {
     }
 
     /// Returns the text of a list element, or `name:value` for a map entry. Records an error if the element is not a single value.
-    private mutating func text(of element: ListNode, _ option: OptionDescription, name: String? = nil) -> Located<String>? {
+    private mutating func text(of element: DocumentNode, _ option: OptionDescription, name: String? = nil) -> Located<String>? {
         guard !isFull else { return nil }
         let place = place(element.place, option.key)
         if case .text(let text) = element.content { return Located(value: name.map { "\($0):\(text)" } ?? text, place: place) }

@@ -45,10 +45,10 @@ public final class OptionFile {
     ///
     /// - Parameter text: stands in for the content, if given.
     public func root(text: String? = nil) throws(OptionError) -> OptionSection {
-        let node: ListNode
+        let node: DocumentNode
         do throws(ListProblem) {
             let bytes = if let text { Array(text.utf8) } else { try ListFile.decoded(read(path, limit: Self.maximumBytes)) }
-            let document = try YAMLList.read(bytes, maximumBytes: Self.maximumBytes)
+            let document = try YAMLReader.read(bytes, maximumBytes: Self.maximumBytes)
             if let second = document.second {
                 warn(error(second, "a second document begins here, and only the first one counts"), as: .ineffective)
             }

@@ -14,7 +14,7 @@ public final class OptionSection {
     private let place: TextPlace
     /// Whether this section's values stay out of `settings`.
     private let isPrivate: Bool
-    private var entries: [String: ListEntry] = [:]
+    private var entries: [String: DocumentEntry] = [:]
     private var knownKeys: Set<String> = []
     private var children: [String: [OptionSection]] = [:]
     private var values: [String: String] = [:]
@@ -22,7 +22,7 @@ public final class OptionSection {
     private var hasPrivateValue: Bool = false
     var ownSecrets: [Secret] = []
 
-    init(_ node: ListNode, name: String, file: OptionFile, isPrivate: Bool) throws(OptionError) {
+    init(_ node: DocumentNode, name: String, file: OptionFile, isPrivate: Bool) throws(OptionError) {
         (self.file, self.name, self.isPrivate, place) = (file, name, isPrivate, node.place)
         file.sectionsLeft -= 1
         guard file.sectionsLeft >= 0 else { throw file.error(nil, "has too many sections, counting those that aliases repeat") }
@@ -45,7 +45,7 @@ public final class OptionSection {
     /// The mapping under a key; an empty one when it is absent.
     public func section(_ key: String) throws(OptionError) -> OptionSection {
         if let known = children[key]?.first { return known }
-        let section = try child(node(key) ?? ListNode(content: .nothing, place: entries[key]?.place ?? place), key)
+        let section = try child(node(key) ?? DocumentNode(content: .nothing, place: entries[key]?.place ?? place), key)
         children[key] = [section]
         return section
     }
@@ -141,7 +141,7 @@ public final class OptionSection {
         return list
     }
 
-    func node(_ key: String) -> ListNode? {
+    func node(_ key: String) -> DocumentNode? {
         knownKeys.insert(key)
         guard let node = entries[key]?.value else { return nil }
         if case .nothing = node.content { return nil }
@@ -149,13 +149,14 @@ public final class OptionSection {
     }
 
     /// The list under a key, without null elements, which Go's decoder drops too.
-    func elements(_ key: String) throws(OptionError) -> [ListNode] {
+    func elements(_ key: String) throws(OptionError) -> [DocumentNode] {
         guard let node = node(key) else { return [] }
         guard case .list(let elements) = node.content else { throw error(key, "is not a list; allowed: [one, two]") }
         return elements.filter { if case .nothing = $0.content { false } else { true } }
     }
 
-    private func scalar<Value>(_ node: ListNode, _ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError) -> Value
+    private func scalar<Value>(_ node: DocumentNode, _ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError)
+        -> Value
     {
         if case .text(let text) = node.content, let value = parse(text) {
             // In `send` and in a label's `value`, `${name}` is no variable: it names a capture group of `expect`.
@@ -182,7 +183,7 @@ public final class OptionSection {
         hasPrivateValue = hasPrivateValue || (isHidden && !value.isEmpty && key != "ca_file")
     }
 
-    private func child(_ node: ListNode, _ key: String) throws(OptionError) -> OptionSection {
+    private func child(_ node: DocumentNode, _ key: String) throws(OptionError) -> OptionSection {
         // A module is not private just because its name is a word such as `body`. The user chooses these names freely.
         let hides = isPrivate || (name != "modules".quoted && PrivateKeys.mayHoldSecret(key))
         return try OptionSection(node, name: key.quoted, file: file, isPrivate: hides)

@@ -27,7 +27,7 @@ struct ActiveTarget {
     /// The default ports of the JSON, MySQL, PostgreSQL, MongoDB, SSL, domain and script exporters.
     private static let otherExportersPorts: Set<UInt16> = [7979, 9104, 9187, 9216, 9219, 9222, 9469]
 
-    init?(_ node: ListNode) {
+    init?(_ node: DocumentNode) {
         guard let url = node["scrapeUrl"]?.text, case .map(let entries) = node["labels"]?.content else { return nil }
         for entry in entries where entry.value.text != "" { labels[entry.key] = entry.value.text }
         guard let pool = node["scrapePool"]?.text ?? labels["job"], !pool.isEmpty else { return nil }
@@ -42,7 +42,7 @@ struct ActiveTarget {
             parameters[Self.unescaped(name)] = value.isEmpty ? nil : value
         }
         parameters["target"] = parameters["target"].map(Address.decoded)
-        func label(_ name: String) -> ListNode? { node["labels"]?[name] ?? node["discoveredLabels"]?[name] }
+        func label(_ name: String) -> DocumentNode? { node["labels"]?[name] ?? node["discoveredLabels"]?[name] }
         let discovered: String? = node["discoveredLabels"]?["__address__"]?.text
         isDiscoveredAsExporter = discovered.map(Endpoint.init) == endpoint && discovered != parameters["target"]
         // vmagent and Thanos report the interval and the timeout only as labels.
@@ -72,7 +72,7 @@ struct ActiveTarget {
     }
 
     /// Parses a duration, and clamps it to the range that the probers support. A missing duration gives 0.
-    private static func milliseconds(_ node: ListNode?) -> UInt32 {
+    private static func milliseconds(_ node: DocumentNode?) -> UInt32 {
         guard let text = node?.text, !text.isEmpty else { return 0 }
         let range = TargetSetTiming.range
         let duration = min(max(DurationText.parse(text) ?? range.upperBound, range.lowerBound), range.upperBound)
@@ -84,8 +84,8 @@ struct ActiveTarget {
     }
 }
 
-extension ListNode {
-    subscript(key: String) -> ListNode? {
+extension DocumentNode {
+    subscript(key: String) -> DocumentNode? {
         guard case .map(let entries) = content else { return nil }
         return entries.last { $0.key == key }?.value
     }

@@ -57,7 +57,7 @@ public struct MetricRelabelling: Sendable {
     }
 
     private static func jobs(in body: [UInt8]) -> [String: Job]? {
-        guard let text = (try? JSONList.read(body))?["data"]?["yaml"]?.text, let root = try? YAMLList.read(Array(text.utf8)).root else {
+        guard let text = (try? JSONReader.read(body))?["data"]?["yaml"]?.text, let root = try? YAMLReader.read(Array(text.utf8)).root else {
             return nil
         }
         let spellsOutDefaults: Bool = root["global"]?["evaluation_interval"] != nil && root["global"]?["scrape_timeout"] != nil

@@ -29,7 +29,7 @@ struct RelabelRule: Sendable {
     ///   - spellsOutDefaults: true if the server prints all defaults, as Prometheus does. A missing key then means an empty value. vmagent
     ///     prints the file as it was written, so there a missing key means the default.
     ///   - patterns: a cache of compiled patterns, because generated jobs repeat them.
-    init?(_ node: ListNode, spellsOutDefaults: Bool, patterns: inout [String: RegularExpression]) throws(Unsupported) {
+    init?(_ node: DocumentNode, spellsOutDefaults: Bool, patterns: inout [String: RegularExpression]) throws(Unsupported) {
         let name: String = node["action"]?.text?.lowercased() ?? "replace"
         guard !Self.filters.contains(name) else { return nil }
         let regex: String =

@@ -63,7 +63,7 @@ public struct TargetImport: Sendable {
             var isEmpty: Bool = true
             var collector: TargetCollector = self.collector
             do throws(ListProblem) {
-                let root: ListNode = try JSONList.read(response, streaming: "activeTargets") { node throws(ListProblem) in
+                let root: DocumentNode = try JSONReader.read(response, streaming: "activeTargets") { node throws(ListProblem) in
                     guard let active = ActiveTarget(node) else { throw malformed }
                     guard pool == nil || active.pool == pool else { return }
                     isEmpty = false

@@ -7,14 +7,14 @@ struct ContentDigest {
 
     var value: [UInt8] { sum.value }
 
-    mutating func add(file root: ListNode, defaultModule: String?) {
+    mutating func add(file root: DocumentNode, defaultModule: String?) {
         add(defaultModule ?? "")
         add(root)
     }
 
     /// Hashes a node and its children. The recursion is safe, because the YAML and JSON readers bound the depth and the size, with aliases
     /// expanded.
-    private mutating func add(_ node: ListNode) {
+    private mutating func add(_ node: DocumentNode) {
         switch node.content {
         case .nothing: begin(kind: 0, count: 0)
         case .text(let text):

@@ -17,7 +17,7 @@ struct GroupReader {
     static let form = "a list of groups, such as - targets: [\"db1:5432\"]"
     private static let relabelling = "If relabelling makes an address of it, use --watch.prometheus"
 
-    init(_ root: ListNode, _ context: ListContext, entriesLeft: Int, notes: FileNotes) {
+    init(_ root: DocumentNode, _ context: ListContext, entriesLeft: Int, notes: FileNotes) {
         (self.context, self.entriesLeft, self.notes) = (context, entriesLeft, notes)
         switch root.content {
         case .nothing: self.notes.warn(.start, "the file lists no targets")
@@ -30,13 +30,13 @@ struct GroupReader {
         }
     }
 
-    private mutating func read(_ group: ListNode) {
+    private mutating func read(_ group: DocumentNode) {
         guard case .map(let entries) = group.content else {
             notes.refuse(group.place, "is not a group; allowed: - targets: [\"db1:5432\"], and labels if you like")
             return
         }
-        var written: ListNode?
-        var labels: [ListEntry] = []
+        var written: DocumentNode?
+        var labels: [DocumentEntry] = []
         for entry in entries {
             // The names in JSON may have capitals, as in Prometheus.
             switch entry.key.lowercased() {
@@ -56,7 +56,7 @@ struct GroupReader {
         readTargets(written, settings)
     }
 
-    private mutating func readLabels(_ labels: ListNode) -> [ListEntry] {
+    private mutating func readLabels(_ labels: DocumentNode) -> [DocumentEntry] {
         switch labels.content {
         case .nothing: return []
         case .list(let elements) where elements.isEmpty: return []
@@ -67,7 +67,7 @@ struct GroupReader {
         }
     }
 
-    private mutating func readTargets(_ written: ListNode, _ settings: GroupSettings) {
+    private mutating func readTargets(_ written: DocumentNode, _ settings: GroupSettings) {
         switch written.content {
         case .nothing: return
         case .list(let elements):
@@ -90,7 +90,7 @@ struct GroupReader {
         }
     }
 
-    private mutating func readTarget(_ element: ListNode, _ settings: GroupSettings) {
+    private mutating func readTarget(_ element: DocumentNode, _ settings: GroupSettings) {
         switch element.content {
         case .nothing, .text(""): notes.warn(element.place, "an empty target is left out")
         case .list, .map: notes.refuse(element.place, "is no target; allowed: a text, such as \"db1:5432\"")

@@ -12,7 +12,7 @@ struct GroupSettings {
     let probe: GroupProbe
 
     /// Interprets a group's labels as the file has them, and adds errors and warnings to `notes`.
-    init(_ entries: [ListEntry], _ context: ListContext, notes: inout FileNotes) {
+    init(_ entries: [DocumentEntry], _ context: ListContext, notes: inout FileNotes) {
         self.init(texts: Self.texts(entries, &notes), context, notes: &notes)
     }
 
@@ -31,7 +31,7 @@ struct GroupSettings {
     }
 
     /// Returns the labels' values by name. A label with an empty value counts as absent, as in Prometheus.
-    private static func texts(_ entries: [ListEntry], _ notes: inout FileNotes) -> [String: LabelText] {
+    private static func texts(_ entries: [DocumentEntry], _ notes: inout FileNotes) -> [String: LabelText] {
         warnOfCommas(in: entries, &notes)
         var texts: [String: LabelText] = [:]
         for entry in entries {
@@ -62,11 +62,11 @@ struct GroupSettings {
 
     /// Warns about an unquoted comma in a label's value, as in `{a: x,y}`. YAML ends the value at the comma, and reads `y` as a key without
     /// a value.
-    private static func warnOfCommas(in entries: [ListEntry], _ notes: inout FileNotes) {
+    private static func warnOfCommas(in entries: [DocumentEntry], _ notes: inout FileNotes) {
         for (index, entry) in entries.enumerated() {
             let next: Range<Int> = index + 1..<entries.count
             guard let text = entry.value.text else { continue }
-            let bare: [ListEntry] = next.prefix { entries[$0].isBareKey(after: entries[$0 - 1]) }.map { entries[$0] }
+            let bare: [DocumentEntry] = next.prefix { entries[$0].isBareKey(after: entries[$0 - 1]) }.map { entries[$0] }
             guard let first = bare.first else { continue }
             let isTight: Bool = Int(first.place.column) == Int(entry.value.place.column) + text.unicodeScalars.count + 1
             let whole: String = ([text] + bare.map(\.key)).joined(separator: isTight ? "," : ", ")
@@ -115,12 +115,12 @@ struct LabelText {
     let place: TextPlace
 }
 
-extension ListEntry {
+extension DocumentEntry {
     /// Whether nothing follows the key, not even a colon.
     ///
     /// The parser gives both `key }` and `key:` an empty value, positioned one column after the key. To tell them apart, such a key counts
     /// as bare only if it is on the same line as the previous entry.
-    fileprivate func isBareKey(after former: ListEntry) -> Bool {
+    fileprivate func isBareKey(after former: DocumentEntry) -> Bool {
         guard case .nothing = value.content else { return false }
         let gap: Int = Int(value.place.column) - Int(place.column) - key.unicodeScalars.count
         return value.place.line > place.line || gap <= (former.place.line == place.line ? 1 : 0)

@@ -39,7 +39,7 @@ struct ListMerger {
         do throws(ListProblem) {
             let bytes = try ListFile.read(path, maximumBytes: bytesLeft)
             bytesLeft -= bytes.count
-            let root: ListNode = try Self.root(bytes, path, &notes)
+            let root: DocumentNode = try Self.root(bytes, path, &notes)
             content.add(file: root, defaultModule: context.defaultModule)
             let reader = GroupReader(root, context, entriesLeft: entriesLeft, notes: notes)
             entriesLeft = reader.entriesLeft
@@ -53,14 +53,14 @@ struct ListMerger {
         }
     }
 
-    private static func root(_ bytes: [UInt8], _ path: String, _ notes: inout FileNotes) throws(ListProblem) -> ListNode {
+    private static func root(_ bytes: [UInt8], _ path: String, _ notes: inout FileNotes) throws(ListProblem) -> DocumentNode {
         let isJSON = path.lowercased().hasSuffix(".json")
         // An empty file may be about to be written, so it is an error and does not remove its targets.
         guard isJSON ? bytes.contains(where: { $0 > 0x20 }) : !bytes.isEmpty else {
             throw ListProblem(place: .start, text: "the file holds nothing; allowed: \(GroupReader.form), or [] for an empty list")
         }
-        if isJSON { return try JSONList.read(bytes) }
-        let document = try YAMLList.read(bytes)
+        if isJSON { return try JSONReader.read(bytes) }
+        let document = try YAMLReader.read(bytes)
         if let second = document.second { notes.ignore(second, "a second document begins here, and only the first one counts") }
         return document.root
     }

@@ -51,7 +51,7 @@ struct AccessToken: Equatable, Sendable {
                 let value: [UInt8] = pair.dropFirst(name.count + 1).map { $0 == UInt8(ascii: "+") ? .space : $0 }
                 fields[name.text] = value[...].percentDecoded[...].text
             }
-        } else if case .success(let root) = Result(catching: { try JSONList.read(Array(bytes.text.utf8)) }),
+        } else if case .success(let root) = Result(catching: { try JSONReader.read(Array(bytes.text.utf8)) }),
             case .map(let entries) = root.content
         {
             for entry in entries { if case .text(let text) = entry.value.content { fields[entry.key] = text } }

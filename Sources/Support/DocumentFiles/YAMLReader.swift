@@ -3,22 +3,22 @@ import CYaml
 /// Reads YAML from the parser's events.
 ///
 /// Letting libyaml build a whole tree would be slower, and would limit neither the depth nor nested aliases.
-@safe public struct YAMLList: ~Copyable {
+@safe public struct YAMLReader: ~Copyable {
     /// The parser is on the heap, because it keeps pointers into itself.
     private let parser: UnsafeMutablePointer<yaml_parser_t>
     private let input: UnsafeBufferPointer<UInt8>
-    private var budget: ListBudget
+    private var budget: DocumentBudget
     private var anchors: [String: Anchor] = [:]
 
     private struct Anchor {
-        let node: ListNode
+        let node: DocumentNode
         /// The number of values in the anchored node.
         let size: Int
         let bytes: Int
     }
 
     /// The root of the first document, and the position of a second document if there is one. The second is not read.
-    public typealias Document = (root: ListNode, second: TextPlace?)
+    public typealias Document = (root: DocumentNode, second: TextPlace?)
 
     /// Parses the first YAML document in `bytes`.
     ///
@@ -28,7 +28,7 @@ import CYaml
     public static func read(_ bytes: [UInt8], maximumBytes: Int = ListFile.maximumBytes) throws(ListProblem) -> Document {
         do throws(ListProblem) {
             return try unsafe bytes.withUnsafeBufferPointer { buffer throws(ListProblem) in
-                var reader = unsafe YAMLList(buffer, maximumBytes: maximumBytes)
+                var reader = unsafe YAMLReader(buffer, maximumBytes: maximumBytes)
                 return try reader.readDocument()
             }
         } catch {
@@ -52,7 +52,7 @@ import CYaml
     /// Sets up libyaml to parse `buffer`, which must outlive this reader.
     private init(_ buffer: UnsafeBufferPointer<UInt8>, maximumBytes: Int) {
         unsafe input = buffer
-        budget = ListBudget(maximumBytes: maximumBytes)
+        budget = DocumentBudget(maximumBytes: maximumBytes)
         unsafe parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
         unsafe parser.initialize(to: yaml_parser_t())
         _ = unsafe yaml_parser_initialize(parser)
@@ -67,7 +67,7 @@ import CYaml
 
     private mutating func readDocument() throws(ListProblem) -> Document {
         guard case .streamStart = try next(), case .documentStart = try next() else {
-            return (ListNode(content: .nothing, place: .start), nil)
+            return (DocumentNode(content: .nothing, place: .start), nil)
         }
         let root = try readNode(try next(), depth: 1)
         _ = try next()
@@ -75,24 +75,24 @@ import CYaml
         return (root, second)
     }
 
-    private mutating func readNode(_ event: Event, depth: Int) throws(ListProblem) -> ListNode {
+    private mutating func readNode(_ event: Event, depth: Int) throws(ListProblem) -> DocumentNode {
         let (sizeBefore, bytesBefore) = (budget.used, budget.usedBytes)
-        let node: ListNode
+        let node: DocumentNode
         let anchor: String?
         switch event {
         case .text(let text, let name, let place, let tag):
             try budget.add(bytes: text?.utf8.count ?? 0, at: place)
-            node = ListNode(content: text.map { .text($0) } ?? .nothing, place: place, tag: tag)
+            node = DocumentNode(content: text.map { .text($0) } ?? .nothing, place: place, tag: tag)
             anchor = name
         case .listStart(let name, let place):
             try budget.add(at: place)
-            try ListBudget.check(depth: depth, at: place)
-            node = ListNode(content: .list(try readList(depth: depth)), place: place)
+            try DocumentBudget.check(depth: depth, at: place)
+            node = DocumentNode(content: .list(try readList(depth: depth)), place: place)
             anchor = name
         case .mapStart(let name, let place):
             try budget.add(at: place)
-            try ListBudget.check(depth: depth, at: place)
-            node = ListNode(content: .map(try readMap(depth: depth)), place: place)
+            try DocumentBudget.check(depth: depth, at: place)
+            node = DocumentNode(content: .map(try readMap(depth: depth)), place: place)
             anchor = name
         case .alias(let name, let place):
             guard let original = anchors[name] else {
@@ -101,7 +101,7 @@ import CYaml
                     place: place, text: "an alias repeats a part that is not marked; allowed: a name that & marks above, or quotes")
             }
             try budget.add(original.size, bytes: original.bytes, at: place)
-            return ListNode(content: original.node.content, place: place, tag: original.node.tag)
+            return DocumentNode(content: original.node.content, place: place, tag: original.node.tag)
         case .streamStart(let place), .documentStart(let place), .end(let place):
             throw ListProblem(place: place, text: "is not YAML: a value is missing")
         }
@@ -109,8 +109,8 @@ import CYaml
         return node
     }
 
-    private mutating func readList(depth: Int) throws(ListProblem) -> [ListNode] {
-        var elements: [ListNode] = []
+    private mutating func readList(depth: Int) throws(ListProblem) -> [DocumentNode] {
+        var elements: [DocumentNode] = []
         while true {
             let event = try next()
             if case .end = event { return elements }
@@ -120,9 +120,9 @@ import CYaml
         }
     }
 
-    private mutating func readMap(depth: Int) throws(ListProblem) -> [ListEntry] {
-        var entries: [ListEntry] = []
-        var merged: [ListEntry] = []
+    private mutating func readMap(depth: Int) throws(ListProblem) -> [DocumentEntry] {
+        var entries: [DocumentEntry] = []
+        var merged: [DocumentEntry] = []
         var names: Set<String> = []
         while true {
             let event = try next()
@@ -138,18 +138,18 @@ import CYaml
                 let hint = name == "targets" || name == "labels" ? ". Is a dash missing before the next group?" : ""
                 throw ListProblem(place: key.place, text: "\(name.quoted) is given twice; allowed: once" + hint)
             }
-            entries.append(ListEntry(key: name, place: key.place, value: value))
+            entries.append(DocumentEntry(key: name, place: key.place, value: value))
         }
         // The map's own entries override those merged in with `<<`.
         return merged.isEmpty ? entries : merged.reversed().filter { names.insert($0.key).inserted }.reversed() + entries
     }
 
     /// The entries that `<<: *name` or `<<: [*one, *other]` adds. The first map of such a list takes precedence.
-    private static func entries(toMerge value: ListNode) throws(ListProblem) -> [ListEntry] {
+    private static func entries(toMerge value: DocumentNode) throws(ListProblem) -> [DocumentEntry] {
         switch value.content {
         case .map(let entries): return entries
         case .list(let maps):
-            var entries: [ListEntry] = []
+            var entries: [DocumentEntry] = []
             for map in maps.reversed() {
                 guard case .map(let more) = map.content else { continue }
                 entries += more
@@ -160,13 +160,13 @@ import CYaml
     }
 }
 
-extension YAMLList {
+extension YAMLReader {
     /// An event of the parser.
     private enum Event {
         case streamStart(TextPlace)
         case documentStart(TextPlace)
         /// A scalar. Its text is nil for an empty value and for `null`.
-        case text(String?, anchor: String?, TextPlace, ListNode.Tag)
+        case text(String?, anchor: String?, TextPlace, DocumentNode.Tag)
         case listStart(anchor: String?, TextPlace)
         case mapStart(anchor: String?, TextPlace)
         case alias(String, TextPlace)
@@ -188,7 +188,7 @@ extension YAMLList {
             let isPlain = unsafe scalar.style == YAML_PLAIN_SCALAR_STYLE && scalar.tag == nil
             let isNothing = isPlain && ["", "~", "null", "Null", "NULL"].contains(text)
             let name: String? = unsafe Self.text(scalar.tag)
-            let tag: ListNode.Tag =
+            let tag: DocumentNode.Tag =
                 name == nil || name == "tag:yaml.org,2002:str" ? .plain : name == "tag:yaml.org,2002:binary" ? .binary : .other
             return unsafe .text(isNothing ? nil : text, anchor: Self.text(scalar.anchor), place, tag)
         case YAML_SEQUENCE_START_EVENT: return unsafe .listStart(anchor: Self.text(event.data.sequence_start.anchor), place)

@@ -1,5 +1,5 @@
 /// A value in a YAML or JSON file. Numbers, dates and booleans are not converted, but kept as text.
-public struct ListNode: Sendable {
+public struct DocumentNode: Sendable {
     public let content: Content
     public let tag: Tag
     public let place: TextPlace
@@ -19,14 +19,14 @@ public struct ListNode: Sendable {
         /// An empty file or value, or `null`.
         case nothing
         case text(String)
-        case list([ListNode])
+        case list([DocumentNode])
         /// A map's entries, in the order of the file. Of two entries with the same key, the last one counts.
-        case map([ListEntry])
+        case map([DocumentEntry])
     }
 
     public var text: String? { if case .text(let text) = content { text } else { nil } }
     /// The elements of a list; empty for any other value.
-    public var elements: [ListNode] { if case .list(let elements) = content { elements } else { [] } }
+    public var elements: [DocumentNode] { if case .list(let elements) = content { elements } else { [] } }
 
     /// The value as a boolean of YAML 1.1, which Prometheus and its exporters read. Nil for any other value.
     public var boolean: Bool? {
@@ -40,10 +40,10 @@ public struct ListNode: Sendable {
 }
 
 /// A key with its value.
-public struct ListEntry: Sendable {
+public struct DocumentEntry: Sendable {
     public let key: String
     public let place: TextPlace
-    public let value: ListNode
+    public let value: DocumentNode
 }
 
 /// A position in a text. Line and column begin at 1, and the column counts Unicode scalars.
@@ -67,7 +67,7 @@ public struct ListProblem: Error, Equatable {
 }
 
 /// Bounds the time and memory that a file can cost. An alias costs as much as the part that it repeats.
-struct ListBudget {
+struct DocumentBudget {
     /// The maximum number of lists, maps, keys and texts in one file.
     static let maximumValues = 2_000_000
     /// The maximum nesting depth of lists and maps. A target list needs four levels.

@@ -1,56 +1,56 @@
 /// Parses JSON, and reports errors with their line and column.
-public struct JSONList {
+public struct JSONReader {
     private let bytes: [UInt8]
     private var position = 0
     private var line: UInt32 = 1
     private var lineStart = 0
     /// The number of UTF-8 continuation bytes in the line so far, which do not count as columns.
     private var continuations = 0
-    private var budget = ListBudget()
-    private var stream: (key: String, element: (ListNode) throws(ListProblem) -> Void)?
+    private var budget = DocumentBudget()
+    private var stream: (key: String, element: (DocumentNode) throws(ListProblem) -> Void)?
 
     /// Creates a parser for `bytes`, which must be valid UTF-8.
     private init(_ bytes: [UInt8]) { self.bytes = bytes }
 
     /// Parses a JSON document. An empty file gives `.nothing`.
-    public static func read(_ bytes: [UInt8]) throws(ListProblem) -> ListNode {
-        try read(JSONList(bytes))
+    public static func read(_ bytes: [UInt8]) throws(ListProblem) -> DocumentNode {
+        try read(JSONReader(bytes))
     }
 
     /// Passes the elements of the list under `key` to `element` one by one, and leaves that list empty in the result. The limits of
-    /// `ListBudget` apply to each element separately.
+    /// `DocumentBudget` apply to each element separately.
     public static func read(
-        _ bytes: [UInt8], streaming key: String, to element: @escaping (ListNode) throws(ListProblem) -> Void
-    ) throws(ListProblem) -> ListNode {
-        var reader = JSONList(bytes)
+        _ bytes: [UInt8], streaming key: String, to element: @escaping (DocumentNode) throws(ListProblem) -> Void
+    ) throws(ListProblem) -> DocumentNode {
+        var reader = JSONReader(bytes)
         reader.stream = (key, element)
         return try read(reader)
     }
 
-    private static func read(_ unread: JSONList) throws(ListProblem) -> ListNode {
+    private static func read(_ unread: JSONReader) throws(ListProblem) -> DocumentNode {
         var reader = unread
-        guard reader.next() != nil else { return ListNode(content: .nothing, place: .start) }
+        guard reader.next() != nil else { return DocumentNode(content: .nothing, place: .start) }
         let root = try reader.readValue(depth: 1)
         guard reader.next() == nil else { throw reader.problem("the file goes on after its end; allowed: one list") }
         return root
     }
 
-    private mutating func readValue(depth: Int, key: String? = nil) throws(ListProblem) -> ListNode {
+    private mutating func readValue(depth: Int, key: String? = nil) throws(ListProblem) -> DocumentNode {
         guard let byte = next() else { throw problem("the file ends too early. Is it still being written?") }
         let start = place
-        try ListBudget.check(depth: depth, at: start)
+        try DocumentBudget.check(depth: depth, at: start)
         try budget.add(at: start)
         switch byte {
-        case UInt8(ascii: "["): return ListNode(content: .list(try readList(depth: depth, key: key)), place: start)
-        case UInt8(ascii: "{"): return ListNode(content: .map(try readMap(depth: depth)), place: start)
-        case UInt8(ascii: "\""): return ListNode(content: .text(try readText()), place: start)
-        default: return ListNode(content: try readWord(), place: start)
+        case UInt8(ascii: "["): return DocumentNode(content: .list(try readList(depth: depth, key: key)), place: start)
+        case UInt8(ascii: "{"): return DocumentNode(content: .map(try readMap(depth: depth)), place: start)
+        case UInt8(ascii: "\""): return DocumentNode(content: .text(try readText()), place: start)
+        default: return DocumentNode(content: try readWord(), place: start)
         }
     }
 
-    private mutating func readList(depth: Int, key: String?) throws(ListProblem) -> [ListNode] {
+    private mutating func readList(depth: Int, key: String?) throws(ListProblem) -> [DocumentNode] {
         position += 1
-        var elements: [ListNode] = []
+        var elements: [DocumentNode] = []
         if next() == UInt8(ascii: "]") {
             position += 1
             return elements
@@ -69,9 +69,9 @@ public struct JSONList {
         return elements
     }
 
-    private mutating func readMap(depth: Int) throws(ListProblem) -> [ListEntry] {
+    private mutating func readMap(depth: Int) throws(ListProblem) -> [DocumentEntry] {
         position += 1
-        var entries: [ListEntry] = []
+        var entries: [DocumentEntry] = []
         if next() == UInt8(ascii: "}") {
             position += 1
             return entries
@@ -84,7 +84,7 @@ public struct JSONList {
             let key = try readText()
             guard next() == UInt8(ascii: ":") else { throw problem("a colon is missing after the key \(key.quoted)") }
             position += 1
-            entries.append(ListEntry(key: key, place: start, value: try readValue(depth: depth + 1, key: key)))
+            entries.append(DocumentEntry(key: key, place: start, value: try readValue(depth: depth + 1, key: key)))
         } while try goesOn(until: UInt8(ascii: "}"))
         return entries
     }
@@ -106,7 +106,7 @@ public struct JSONList {
     }
 
     /// Reads a number, `true`, `false` or `null`. Numbers and booleans are kept as text.
-    private mutating func readWord() throws(ListProblem) -> ListNode.Content {
+    private mutating func readWord() throws(ListProblem) -> DocumentNode.Content {
         let start = position
         while position < bytes.count, Self.isWordByte(bytes[position]) { position += 1 }
         let word = String(decoding: bytes[start..<position], as: UTF8.self)
