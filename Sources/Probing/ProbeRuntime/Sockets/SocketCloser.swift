@@ -15,6 +15,7 @@ final class SocketCloser {
     private let budget: SocketBudget
     private let ports: LocalPorts
     private var waiting: [Int32: IOLoop.Timer] = [:]
+    private var habits: ClosingHabits = ClosingHabits()
 
     enum Manner {
         case orderly
@@ -42,9 +43,9 @@ final class SocketCloser {
     /// How long `resetAfterServer` waits. A server that closes by itself does so right after its response.
     private static let waitForServer: Int64 = 50 * MonotonicClock.millisecond
     /// How much longer `orderlyAfterServer` waits for the close_notify to reach a server that is distant or busy. Without TLS, nothing
-    /// prompts the server to close, and a longer wait could block a server that handles one connection at a time.
+    /// prompts the server to close. The wait blocks a server that handles one connection at a time, so it is left out for a server that
+    /// is known to wait for the client (see `ClosingHabits`).
     private static let waitForSlowServer: Int64 = MonotonicClock.second
-    private static let waits: [Int64] = [waitForServer, waitForSlowServer]
     private static let longestTrial: Int64 = MonotonicClock.second
     private static let betweenTrials: Int64 = 300 * MonotonicClock.second
 
@@ -65,8 +66,7 @@ final class SocketCloser {
     func close(_ descriptor: Int32, _ manner: Manner) {
         switch manner {
         case .orderly: break
-        case .orderlyAfterServer(let server, let usedTLS):
-            return closeAfterServer(descriptor, server, waits: SocketCloser.waits.prefix(usedTLS ? 2 : 1))
+        case .orderlyAfterServer(let server, let usedTLS): return closeAfterServer(descriptor, server, usedTLS: usedTLS)
         case .reset where hasServerClosed(descriptor), .resetAfterServer where hasServerClosed(descriptor):
             var abort: linger = linger(l_onoff: 1, l_linger: 0)
             unsafe setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &abort, socklen_t(MemoryLayout<linger>.size))
@@ -75,13 +75,7 @@ final class SocketCloser {
             var seconds: Int32 = -1
             unsafe setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_LINGER2, &seconds, socklen_t(MemoryLayout<Int32>.size))
         case .resetAfterServer:
-            waiting[descriptor] = loop.schedule(at: loop.now + SocketCloser.waitForServer) { [self] in
-                waiting[descriptor] = nil
-                // Discard unread bytes with `MSG_TRUNC`, because closing with them would send the reset without a FIN.
-                recv(descriptor, nil, ProbeWorker.bytesPerTurn, Int32(MSG_TRUNC))
-                close(descriptor, .reset)
-            }
-            return
+            return hold(descriptor, for: SocketCloser.waitForServer) { [self] in drainAndClose(descriptor, .reset) }
         case .trial(let request): return beginTrial(descriptor, for: request)
         }
         loop.close(descriptor)
@@ -96,19 +90,44 @@ final class SocketCloser {
     }
 
     /// Looks at the socket after each wait, which takes fewer system calls than watching it.
-    private func closeAfterServer(_ descriptor: Int32, _ server: LocalPorts.Server, waits: ArraySlice<Int64>) {
-        let hasClosed: Bool = hasServerClosed(descriptor)
-        guard let wait = waits.first, budget.isPlentiful, !hasClosed else {
-            // Closing with unread bytes would reset the connection.
-            recv(descriptor, nil, ProbeWorker.bytesPerTurn, Int32(MSG_TRUNC))
-            guard !hasClosed, ports.countClose(to: server, at: loop.now) == .crowded else { return close(descriptor, .orderly) }
-            let hasWaited: Bool = waits.startIndex > 0
-            return close(descriptor, hasWaited ? .reset : .resetAfterServer)
+    private func closeAfterServer(_ descriptor: Int32, _ server: LocalPorts.Server, usedTLS: Bool) {
+        if hasServerClosed(descriptor) { return drainAndClose(descriptor, .orderly) }
+        guard budget.isPlentiful else { return drainAndClose(descriptor, isCrowded(server) ? .resetAfterServer : .orderly) }
+        hold(descriptor, for: SocketCloser.waitForServer) { [self] in
+            if hasServerClosed(descriptor) { return drainAndClose(descriptor, .orderly) }
+            let mayCloseLater: Bool = usedTLS && !habits.waitsForClient(server, at: loop.now)
+            guard mayCloseLater, budget.isPlentiful else { return closeBeforeServer(descriptor, server, usedTLS: usedTLS) }
+            hold(descriptor, for: SocketCloser.waitForSlowServer) { [self] in
+                let hasClosed: Bool = hasServerClosed(descriptor)
+                habits.note(server, hasClosed: hasClosed, at: loop.now)
+                if hasClosed { drainAndClose(descriptor, .orderly) } else { closeBeforeServer(descriptor, server, usedTLS: true) }
+            }
         }
-        waiting[descriptor] = loop.schedule(at: loop.now + wait) { [self] in
+    }
+
+    /// Ends a connection that an HTTP server has left open. With TLS, only the sending side closes at first, because the server may
+    /// respond to the FIN with its close_notify, and a closed socket would respond to that with a reset.
+    private func closeBeforeServer(_ descriptor: Int32, _ server: LocalPorts.Server, usedTLS: Bool) {
+        if isCrowded(server) { return drainAndClose(descriptor, .reset) }
+        guard usedTLS, budget.isPlentiful else { return drainAndClose(descriptor, .orderly) }
+        shutdown(descriptor, Int32(SHUT_WR))
+        hold(descriptor, for: SocketCloser.waitForSlowServer) { [self] in drainAndClose(descriptor, .orderly) }
+    }
+
+    /// Counts a connection that the probe closes first, and returns whether it should end with a reset.
+    private func isCrowded(_ server: LocalPorts.Server) -> Bool { ports.countClose(to: server, at: loop.now) == .crowded }
+
+    private func hold(_ descriptor: Int32, for nanoseconds: Int64, then: @escaping () -> Void) {
+        waiting[descriptor] = loop.schedule(at: loop.now + nanoseconds) { [self] in
             waiting[descriptor] = nil
-            closeAfterServer(descriptor, server, waits: waits.dropFirst())
+            then()
         }
+    }
+
+    /// Discards unread bytes with `MSG_TRUNC` first, because closing with them would send a reset without a FIN.
+    private func drainAndClose(_ descriptor: Int32, _ manner: Manner) {
+        recv(descriptor, nil, ProbeWorker.bytesPerTurn, Int32(MSG_TRUNC))
+        close(descriptor, manner)
     }
 
     /// Closes the sending side, and records whether the server then closes without sending anything. The server sees the same packets as
