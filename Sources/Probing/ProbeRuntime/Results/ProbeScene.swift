@@ -3,7 +3,8 @@ public import ProbeOptions
 
 /// Where a probe has failed, and the error response that it got. This is a class, so that it adds only one word to a healthy result.
 public final class ProbeScene: Sendable {
-    /// The last address that the probe has dialled.
+    /// The last address that the probe has dialled. If the request has dialled none itself, as behind a proxy, this is the address that the
+    /// target's name resolved to, unless a redirect has led to another host.
     public let address: NetworkAddress?
     /// The server to which a redirect has led, unless that is the target's own.
     public let host: String?
