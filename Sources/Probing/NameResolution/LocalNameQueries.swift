@@ -27,7 +27,6 @@ final class LocalNameQueries: NameQueries {
     }
 
     private static let recheckSeconds: UInt32 = 60
-    private static let silence: Reply = .failed(NameServers.noResponse)
 
     /// Prepares the queries for `host`. Returns nil for a name outside `.local`.
     init?(for host: String, files: ResolverFiles, servers: any NameQueries, resolver: Resolver) {
@@ -50,7 +49,7 @@ final class LocalNameQueries: NameQueries {
             // Only a name of the form `host.local` is taken for mDNS. Longer names, such as Kubernetes', belong to a name server, so their
             // timeout may mean that this one server is dead.
             let mayBeMulticast: Bool = configuration.asksResolved && host.split(separator: ".").count == 2
-            guard mayBeMulticast, reply == LocalNameQueries.silence else { return completion(reply) }
+            guard mayBeMulticast, reply.isSilence else { return completion(reply) }
             // The timeout shows that mDNS is in use, because systemd-resolved would otherwise refuse at once.
             usesMulticast = true
             // A name that has addresses keeps them, and its probes tell whether the host is off.
@@ -93,9 +92,9 @@ final class LocalNameQueries: NameQueries {
     private func explainSilence(_ completion: @escaping (Reply) -> Void) {
         let domain: String? = configuration.domains.first { $0 != "." && !LocalNameQueries.isLocal("." + $0) }
         servers.askControl(below: domain ?? "test", .v4) { [self] control in
-            guard control.error == nil else { return completion(LocalNameQueries.silence) }
+            guard control.error == nil else { return completion(.silence) }
             // Query the host again, because systemd-resolved or its upstream server may have recovered only just now.
-            servers.query(host, .v4, known: .nothing) { completion($0 == LocalNameQueries.silence ? .noName : $0) }
+            servers.query(host, .v4, known: .nothing) { completion($0.isSilence ? .noName : $0) }
         }
     }
 }

@@ -72,8 +72,8 @@ final class NameServer {
                 used.close()
                 slowChannels.removeAll { $0 === used }
             }
-            if reply != nil { waitingSince = nil }
-            if reply != nil || query.attemptsInFlight == 0 { query.completion.take()?(reply ?? .failed(NameServers.noResponse)) }
+            if !reply.isSilence { waitingSince = nil }
+            if !reply.isSilence || query.attemptsInFlight == 0 { query.completion.take()?(reply) }
         }
     }
 }

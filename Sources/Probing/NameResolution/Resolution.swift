@@ -36,7 +36,11 @@ enum Reply: Equatable {
     case failed(String)
 
     static let serverFailure: Reply = .failed("the DNS resolver responded with SERVFAIL")
+    static let silence: Reply = .failed(NameServers.noResponse)
+    /// Counts as `silence`, and differs only in its words.
+    static let silenceOverTCP: Reply = .failed("the DNS resolver truncates a response, and does not respond over TCP")
 
+    var isSilence: Bool { self == .silence || self == .silenceOverTCP }
     var isFound: Bool { if case .found = self { true } else { false } }
     var error: String? { if case .failed(let error) = self { error } else { nil } }
 }

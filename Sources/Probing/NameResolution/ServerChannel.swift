@@ -1,6 +1,7 @@
 import CResolver
 import DNSMessages
 import EventLoops
+import Glibc
 
 /// Runs a c-ares channel to one name server on a loop. Close it before releasing it.
 @safe final class ServerChannel {
@@ -8,6 +9,10 @@ import EventLoops
     private var channel: OpaquePointer?
     private var inFlight: [AddressChoice.Family: Int] = [:]
     private var timer: IOLoop.Timer?
+    private let usesTCP: Bool
+    /// The latest TCP connection that c-ares has opened for a truncated response, unless the server has sent something on it. c-ares does
+    /// not report the truncation itself. `closedAt` is `.max` while the connection is open.
+    private var silentFallback: (socket: Int32, closedAt: Int64)?
 
     private final class Callback {
         let run: (_ kind: Int, _ message: [UInt8]) -> Void
@@ -22,6 +27,7 @@ import EventLoops
 
     init(to server: String, usesTCP: Bool, timeoutMilliseconds: Int32, tries: Int32, on loop: IOLoop) {
         self.loop = loop
+        self.usesTCP = usesTCP
         unsafe channel = quorum_channel_open(
             server, usesTCP ? 1 : 0, timeoutMilliseconds, tries,
             { context, socket, isRead, isWritten in
@@ -35,17 +41,18 @@ import EventLoops
 
     /// Sends an A or AAAA query.
     ///
-    /// - Parameter completion: gets the reply, or nil if there was no response. It runs once, in a later iteration of the event loop, so
-    ///   that nothing re-enters c-ares.
-    func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply?) -> Void) {
+    /// - Parameter completion: gets the reply. It runs once, in a later iteration of the event loop, so that nothing re-enters c-ares.
+    func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
         guard let channel = unsafe channel, inFlight[family, default: 0] < ServerChannel.maximumInFlight else {
-            return loop.later { completion(nil) }
+            return loop.later { completion(.silence) }
         }
         inFlight[family, default: 0] += 1
         let type: RecordType = family == .v4 ? .a : .aaaa
+        let sentAt: Int64 = loop.now
         let callback = Callback { [self] kind, message in
             inFlight[family, default: 0] -= 1
-            loop.later { completion(ServerChannel.reply(kind, message, type)) }
+            let silence: Reply = silentFallback.map { $0.closedAt >= sentAt } == true ? .silenceOverTCP : .silence
+            loop.later { completion(ServerChannel.reply(kind, message, type) ?? silence) }
         }
         unsafe quorum_channel_query(
             channel, name, type.number,
@@ -62,14 +69,25 @@ import EventLoops
     }
 
     private func watch(_ socket: Int32, for events: IOLoop.Events) {
+        if events.isEmpty, isSilentFallback(socket) { silentFallback?.closedAt = loop.now }
         guard !events.isEmpty else { return loop.unwatch(socket) }
+        if !usesTCP, events.contains(.write), ServerChannel.isTCP(socket) { silentFallback = (socket, .max) }
         do {
             try loop.watch(socket, for: events) { [self] ready in
+                if isSilentFallback(socket), recv(socket, nil, 1, Int32(MSG_PEEK | MSG_TRUNC)) > 0 { silentFallback = nil }
                 process(readable: ready == .write ? -1 : socket, writable: ready.contains(.write) ? socket : -1)
             }
         } catch {
             // The kernel is out of memory. The socket's queries time out, and count as failed lookups.
         }
+    }
+
+    private func isSilentFallback(_ socket: Int32) -> Bool { silentFallback?.socket == socket && silentFallback?.closedAt == .max }
+
+    private static func isTCP(_ socket: Int32) -> Bool {
+        var type: UInt32 = 0
+        var size: socklen_t = 4
+        return unsafe getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &size) == 0 && type == SOCK_STREAM.rawValue
     }
 
     private func scheduleTimeouts() {

@@ -2,6 +2,7 @@
 
 import json
 import socket
+import socketserver
 import subprocess
 import sys
 import time
@@ -9,10 +10,11 @@ from collections import Counter
 
 import pytest
 from alertmanagers import Alertmanager, Webhook
-from programs import eventually
-from scripted_dns import AAAA, CNAME, NXDOMAIN, SERVFAIL, A, record, start_name_server
+from programs import eventually, serve
+from scripted_dns import AAAA, CNAME, NXDOMAIN, SERVFAIL, A, Query, record, start_name_server
 
 LIVE, DEAD, UNROUTABLE = "127.0.0.2", "127.0.0.9", "2001:db8::1"
+SILENCE = "the DNS resolver does not respond"
 ASKED = Counter()
 
 
@@ -104,6 +106,33 @@ def test_verdicts_follow_the_host_and_not_the_name_server(network, zone, watch, 
     eventually(have_failed)
     assert {name: target["state"] for name, target in node.targets().items()} == {f"{name}:80": state for name, state in states.items()}
     assert ever_down(node) == {f"{name}:80" for name in ["missing.test", "alias.test", "moved.test", "dead"]}
+
+
+@pytest.mark.parametrize("server, tcp", [("127.0.0.53", "refuses"), ("127.0.0.54", "hangs")])
+def test_a_truncated_response_without_tcp_is_named(server, tcp, network, watch, cleanup):
+    def truncate(request, client, _):
+        request[1].sendto(Query(request[0], over_tcp=False).response(truncated=True), client)
+    serve(cleanup, socketserver.UDPServer((server, 53), truncate))
+    if tcp == "hangs":
+        cleanup.enter_context(socket.create_server((server, 53), backlog=4096))
+    (network.directory / "resolv.conf").write_text(f"nameserver {server}\n")
+    node = watch([f"large{number}.test" for number in range(50)], "--watch.interval=1s")
+
+    def check():
+        found = {(target["state"], target.get("detail")) for target in node.targets().values()}
+        assert found == {("unknown", "the DNS resolver truncates a response, and does not respond over TCP")}
+    eventually(check, 40)
+
+
+def test_a_silent_name_is_not_blamed_on_a_truncated_response_that_tcp_delivers(network, zone, watch, cleanup):
+    (network.directory / "resolv.conf").write_text("nameserver 127.0.0.1\n")
+    zone.update({"mute.test": silence, "long.test": only_over_tcp(address(LIVE, 1))})
+    listen(cleanup, LIVE)
+    node = watch(["mute.test", "long.test"], "--watch.interval=1s")
+
+    def check():
+        assert node.wait_for({"mute.test:80": "unknown", "long.test:80": "up"})["mute.test:80"].get("detail") == SILENCE
+    eventually(check, 40)
 
 
 def test_a_token_server_whose_name_fails_leaves_its_targets_without_a_token(network, zone, tmp_path, start_cluster, cleanup):
