@@ -86,6 +86,19 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         self.fields = fields.compactMapValues { $0.map(Self.cleaned) }
     }
 
+    /// The event as a sentence that begins with its subjects, such as `db1 is slow`.
+    ///
+    /// - Parameters:
+    ///   - isOfOneSubject: whether the reader knows the subject, so that only a predicate needs the name.
+    ///   - title: returns the display title for a name.
+    public func text(isOfOneSubject: Bool, title: (String) -> String) -> String {
+        let (phrase, more): (String, Int) = (summary + detail, count - subjects.count)
+        let who: String = Words.list(subjects.map(title) + (more > 0 ? ["\(Words.number(more)) more"] : []))
+        if kind.isPredicate { return "\(who) \(count == 1 ? "is" : "are") \(phrase)" }
+        // A finding's text already names its member.
+        return isOfOneSubject || who.isEmpty || kind == .finding ? phrase : "\(who): \(phrase)"
+    }
+
     /// A name in the form that the record stores. Control characters are escaped, because tabs and line feeds separate names there.
     static func key(_ name: String) -> String { name.utf8.allSatisfy { (32..<127).contains($0) } ? name : name.printable }
 

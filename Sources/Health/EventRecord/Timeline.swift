@@ -32,7 +32,8 @@ public struct Timeline {
         let events: [TimelineDocument.Event] = lines.map { line in
             let event: RecordedEvent = line.event
             var item: TimelineDocument.Event = TimelineDocument.Event(
-                at: Timestamp(milliseconds: event.at), kind: event.kind.rawValue, text: Self.text(event, isOfOneSubject, title),
+                at: Timestamp(milliseconds: event.at), kind: event.kind.rawValue,
+                text: event.text(isOfOneSubject: isOfOneSubject, title: title),
                 fields: LabelsDocument(event.fields.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }))
             (item.names, item.count, item.response) = (event.subjects, event.count, event.response)
             (item.nodes, item.isObservation) = (line.nodes.sorted(), event.kind.isObservation)
@@ -111,13 +112,5 @@ public struct Timeline {
         }
         let parts: [[Int]] = groups.flatMap { group in group.reduce(0) { $0 + events[$1].count } >= crowd ? [group] : group.map { [$0] } }
         return parts.sorted { $0[0] < $1[0] }.map { events[$0[0]].joined(with: $0.dropFirst().map { events[$0] }) }
-    }
-
-    private static func text(_ event: RecordedEvent, _ isOfOneSubject: Bool, _ title: (String) -> String) -> String {
-        let (phrase, more): (String, Int) = (event.summary + event.detail, event.count - event.subjects.count)
-        let who: String = Words.list(event.subjects.map(title) + (more > 0 ? ["\(Words.number(more)) more"] : []))
-        if event.kind.isPredicate { return "\(who) \(event.count == 1 ? "is" : "are") \(phrase)" }
-        // A finding's text already names its member.
-        return isOfOneSubject || who.isEmpty || event.kind == .finding ? phrase : "\(who): \(phrase)"
     }
 }

@@ -151,6 +151,9 @@ def test_three_causes_of_one_outage_outlive_a_restart_of_every_node(cleanup, tmp
     assert [request(f"http://{cluster.web['a']}/api/v1/{path}")[0] for path in ["timeline/responses", "probe?target=orders"]] == [404, 404]
     assert (tmp_path / "a/events.sqlite").stat().st_mode & 0o077 == 0
     assert f'address={HOST} event=probe_failed names=orders phase=tls reason=silent' in cluster.log("c")
+    verdicts = re.findall(r'level=(\w+) msg="?(.*?)"? event=down names=orders', cluster.log("c"))
+    assert verdicts == [("warn", "orders is down: status 503")] and cluster.log("c").count("down: status 503") == 1
+    assert 'msg="orders: probe succeeded' in cluster.log("c")
 
     cluster.kill("c")
     shows(cluster, events, *(f"a b  {cause}" for cause in causes), "Node c does not respond")

@@ -1,6 +1,5 @@
 import EventRecord
 import Logging
-import StatusDocuments
 
 /// Writes events to the log. Each kind of event has its own rate limit, so that a flood of failed probes cannot crowd out an operator's
 /// command.
@@ -17,8 +16,7 @@ struct EventLog {
     ///
     /// - Parameter now: milliseconds of a clock that never goes back.
     mutating func write(_ event: RecordedEvent, at now: Int64) {
-        // `FindingBoard` and the node already log events of these two kinds.
-        guard event.kind != .finding, event.kind != .node else { return }
+        guard !Self.isLoggedElsewhere(event) else { return }
         guard limits[event.kind, default: Self.allowance].admits(at: now) else {
             return omitted[event.kind.rawValue, default: 0] += max(1, event.count)
         }
@@ -26,11 +24,7 @@ struct EventLog {
         fields["event"] = event.kind.rawValue
         if event.count > 0 { fields["names"] = event.subjects.joined(separator: ",") }
         if event.count > 1 { fields["count"] = "\(event.count)" }
-        // Only leader and membership events name their subjects in the message. Other events have the names only in a field, because the
-        // node already logs a member's change of state, and the names of targets can be long.
-        let isAboutRole: Bool = event.kind == .leader || event.kind == .member
-        let subject: String = isAboutRole ? "\(Words.list(event.subjects)) \(event.count == 1 ? "is" : "are") " : ""
-        logger.info(subject + event.summary + event.detail, metadata: fields)
+        logger.info(event.text(isOfOneSubject: false) { $0 }, metadata: fields)
     }
 
     mutating func reportOmitted() {
@@ -38,6 +32,16 @@ struct EventLog {
             logger.info(
                 "the rate limit has left events out of this log; 'quorum-exporter events' shows them",
                 metadata: ["event": kind, "omitted": "\(count)"])
+        }
+    }
+
+    /// Whether `FindingBoard` or the driver logs the same fact. They do so at once, at the fact's own level, and without a rate limit.
+    private static func isLoggedElsewhere(_ event: RecordedEvent) -> Bool {
+        switch event.kind {
+        case .finding, .node, .down, .up: true
+        // These are the states of members. The events of targets have other summaries.
+        case .state, .maintenance: ["degraded", "unknown", "in maintenance"].contains(event.summary)
+        default: false
         }
     }
 }
