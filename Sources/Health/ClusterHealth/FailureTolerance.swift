@@ -24,8 +24,16 @@ public struct TargetTolerance: Equatable, Sendable {
     public var dependent: Int
     /// The probers whose failure alone would make a target unknown, sorted by ID.
     public var indispensable: [NodeID]
+    /// The first few of the `dependent` targets. Empty if the leader runs a version before 1.5.0.
+    public var examples: [TargetID]
+    /// The probers that have no result for one of the `dependent` targets, sorted by ID. Empty if the leader runs a version before 1.5.0.
+    public var lacking: [NodeID]
 
-    public init(probers: Int, dependent: Int = 0, indispensable: [NodeID] = []) {
+    public static let maximumExamples: Int = 3
+
+    public init(probers: Int, dependent: Int = 0, indispensable: [NodeID] = [], examples: [TargetID] = [], lacking: [NodeID] = []) {
         (self.probers, self.dependent, self.indispensable) = (probers, dependent, indispensable)
+        self.examples = examples
+        self.lacking = lacking
     }
 }

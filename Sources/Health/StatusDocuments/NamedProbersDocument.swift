@@ -5,6 +5,8 @@ public struct NamedProbersDocument: Codable, Equatable, Sendable {
     public var failureTolerance: Int?
     /// How many of these targets can become unknown if a single node fails.
     public var dependent: Int = 0
+    /// The titles of the first few `dependent` targets. Absent if there are none.
+    public var dependentTitles: [String]?
     /// The nodes whose failure alone would make a target unknown, sorted by name.
     public var indispensable: [String] = []
     /// How many targets are unknown because too few of their probers are left.
@@ -34,6 +36,7 @@ public struct NamedProbersDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case dependent, indispensable, unknown, losses
         case failureTolerance = "failure_tolerance"
+        case dependentTitles = "dependent_titles"
         case notVoters = "not_voters"
         case isWaiting = "waiting"
     }

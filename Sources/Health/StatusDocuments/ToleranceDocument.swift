@@ -9,6 +9,10 @@ public struct ToleranceDocument: Codable, Equatable, Sendable {
     public var dependent: Int
     /// The nodes whose failure alone would make one of the `dependent` targets unknown, sorted by name.
     public var indispensable: [String]
+    /// The titles of the first few `dependent` targets. Absent if there are none, or if the leader is older than 1.5.0.
+    public var dependentTitles: [String]?
+    /// The probers that have no results for some of the `dependent` targets, sorted by name. Absent like `dependentTitles`.
+    public var withoutResults: [String]?
     /// The voters that do not keep up with the leader, sorted by name. Absent if the leader is older than 0.5.0.
     public var lagging: [String]?
     /// The pairs of voters that cannot reach each other, sorted by name. Absent if the leader is older than 0.5.0.
@@ -17,6 +21,8 @@ public struct ToleranceDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case quorum, targets, dependent, indispensable, lagging
         case brokenLinks = "broken_links"
+        case dependentTitles = "dependent_titles"
+        case withoutResults = "without_results"
     }
 
     public init(quorum: Int, targets: Int? = nil, dependent: Int = 0, indispensable: [String] = []) {
@@ -45,15 +51,31 @@ extension StatusDocument {
         return all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
     }
 
-    /// Describes the targets that depend on a single node, such as `3 targets depend on one node: a or b`. Nil if there are none. A target
-    /// can depend on one node because of its label `quorum_probers`, or because another prober has no results. Both can apply to the same
-    /// target, so the text gives the larger of the two counts and not their sum.
+    /// Describes the targets that depend on a single node, such as `db1 becomes unknown if a or b fails, because c has no results for it`.
+    /// Nil if there are none. A target can depend on one node because of its label `quorum_probers`, or because another prober has no
+    /// results. Both can apply to the same target, so each cause has its own clause, and the counts are not added.
     var dependence: String? {
-        let counts: [Int] = [targets?.namedProbers?.dependent ?? 0, tolerance?.dependent ?? 0].filter { $0 > 0 }
-        guard let most = counts.max() else { return nil }
-        let subject: String =
-            (counts.count > 1 ? "at least " : "") + (most == 1 ? "1 target depends" : "\(Words.number(most)) targets depend")
-        let cause: String = tolerance?.dependent ?? 0 > 0 ? ", because another prober has no results" : ""
-        return "\(subject) on one node: \(Words.list(indispensable, joinedBy: "or"))\(cause)"
+        var clauses: [String] = []
+        if let named = targets?.namedProbers, named.dependent > 0 {
+            let cause: String = "\(named.dependent == 1 ? "its" : "their") label quorum_probers leaves no prober to spare"
+            clauses.append(Self.dependence(of: named.dependent, named.dependentTitles, on: named.indispensable, because: cause))
+        }
+        if let tolerance, tolerance.dependent > 0 {
+            let probers: [String] = tolerance.withoutResults ?? ["another prober"]
+            let cause: String =
+                "\(Words.list(probers)) \(probers.count == 1 ? "has" : "have") no results for \(tolerance.dependent == 1 ? "it" : "them")"
+            clauses.append(Self.dependence(of: tolerance.dependent, tolerance.dependentTitles, on: tolerance.indispensable, because: cause))
+        }
+        return clauses.isEmpty ? nil : clauses.joined(separator: ", and ")
+    }
+
+    private static func dependence(of count: Int, _ titles: [String]?, on nodes: [String], because cause: String) -> String {
+        let shown: [String] = (titles ?? []).map(Words.shortened)
+        let others: Int = count - shown.count
+        let rest: String = "\(Words.number(others)) \(shown.isEmpty ? "" : "more ")\(others == 1 ? "target" : "targets")"
+        let subject: String = Words.list(shown + (others > 0 ? [rest] : []))
+        let failure: String = "\(Words.list(nodes, joinedBy: "or")) fails"
+        // Different targets can depend on different nodes, so the failure of one node need not affect all of them.
+        return "\(subject) \(count == 1 ? "becomes" : "can become") unknown if \(failure), because \(cause)"
     }
 }

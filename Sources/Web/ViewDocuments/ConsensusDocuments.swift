@@ -13,11 +13,15 @@ extension ReplicaSnapshot {
 }
 
 extension ToleranceDocument {
-    init(_ tolerance: FailureTolerance, members: Membership?) {
+    init(_ tolerance: FailureTolerance, members: Membership?, title: (TargetID) -> String?) {
         func names(_ nodes: [NodeID]) -> [String] { nodes.compactMap { members?.member($0)?.name }.sorted() }
         self.init(
             quorum: tolerance.ofQuorum, targets: tolerance.ofTargets?.probers, dependent: tolerance.ofTargets?.dependent ?? 0,
             indispensable: names(tolerance.ofTargets?.indispensable ?? []))
+        if let targets = tolerance.ofTargets, !names(targets.lacking).isEmpty {
+            dependentTitles = targets.examples.compactMap(title)
+            withoutResults = names(targets.lacking)
+        }
         guard let faults = tolerance.faults else { return }
         let pairs: [[String]] = faults.brokenLinks.map { names([$0.lower, $0.higher]) }
         lagging = names(faults.lagging)

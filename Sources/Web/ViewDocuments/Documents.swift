@@ -55,7 +55,11 @@ package struct Documents: Sendable {
             roundAt: snapshot.view.wallTime.map(timestamp), isReady: isReady, isServing: isServing, peers: peers(snapshot, versions),
             members: members)
         document.healing = HealingDocument(snapshot)
-        document.tolerance = snapshot.tolerance.map { ToleranceDocument($0, members: status.membership) }
+        document.tolerance = snapshot.tolerance.map { tolerance in
+            ToleranceDocument(tolerance, members: status.membership) { target in
+                snapshot.view.targetSet.position(of: target).map { titleCache.titles(of: snapshot.view.targetSet).all[$0] }
+            }
+        }
         if status.leader != nil {
             document.election = ElectionDocument(of: status.term, in: snapshot.view, firstRound: snapshot.firstRoundOfTerm)
         }

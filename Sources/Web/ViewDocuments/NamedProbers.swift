@@ -19,6 +19,8 @@ extension NamedProbersDocument {
             failureTolerance = min(failureTolerance ?? .max, tolerance)
             guard tolerance == 0 else { continue }
             dependent += coverage.group.positions.count
+            let shown: [String] = dependentTitles ?? []
+            dependentTitles = shown + coverage.group.positions.prefix(TargetTolerance.maximumExamples - shown.count).map { titles[$0] }
             indispensable = Set(indispensable + (healthy.count < coverage.fewest ? coverage.present : healthy)).sorted()
         }
         notVoters = Array(Set(named.flatMap(\.absent)).sorted().prefix(TargetsSummaryDocument.maximumItems))

@@ -19,6 +19,6 @@ def test_a_finding_hides_a_token_and_can_stop_names_the_lost_verdicts(cleanup: E
         verdicts = [json.loads(cluster.succeed("members", "can-stop", "--json", name)) for name in "abc"]
         assert ["warning" in verdict for verdict in verdicts] == [False, True, False]
         said = cluster.run("members", "can-stop", "b")
-        assert said.returncode == 0 and "1 target depends on one node: b" in said.stderr
+        assert said.returncode == 0 and "becomes unknown if b fails" in said.stderr and "123456" not in said.stderr
     eventually(check, pause=0.5)
     assert "123456" not in cluster.log() + json.dumps(json.loads(cluster.get("/api/v1/status"))["findings"])

@@ -54,7 +54,7 @@ def test_every_node_says_that_targets_depend_on_the_probers_with_their_module(st
     cluster = start_cluster("--watch.interval=1s", launcher=lambda name: [] if name == "c" else files)
 
     def says(name):
-        assert "1 target depends on one node: a or b, because another prober has no results" in cluster.run("status", name=name).stdout
+        assert f"{target} becomes unknown if a or b fails, because c has no results for it" in cluster.run("status", name=name).stdout
     for name in "abc":
         eventually(lambda name=name: says(name))
     cluster.kill("b")

@@ -140,6 +140,9 @@ enum Examples {
                 ofQuorum: 0, faults: VoterFaults(lagging: [NodeID(1)], brokenLinks: [VoterLink(NodeID(2), NodeID(3))]))),
         HealthAttachment(
             tolerance: FailureTolerance(ofQuorum: 2, ofTargets: TargetTolerance(probers: 0, dependent: 9, indispensable: [NodeID(0)]))),
+        HealthAttachment(
+            tolerance: FailureTolerance(
+                ofQuorum: 1, ofTargets: TargetTolerance(probers: 0, dependent: 9, examples: [TargetID(7)], lacking: [NodeID(0)]))),
     ]
 
     static let chunks: [SnapshotChunk] = [

@@ -59,7 +59,7 @@ def test_a_private_target_pages_once_and_a_dead_site_makes_only_its_own_unknown(
     cluster.wait_for(states | {"forgotten": "down"}, name="b")
 
     def shows_its_probers():
-        assert "6 targets depend on one node: a, b or c" in sites.headline()
+        assert " and 3 more targets can become unknown if a, b or c fails" in sites.headline()
         assert 'give it the label quorum_probers: "a"' in cluster.succeed("watch", "show", "forgotten", name="b")
         assert [prober["name"] for prober in json.loads(cluster.get("/api/v1/target?name=db-a", "b"))["probers"]] == ["a"]
         assert sites.probe("db-a", "b") == {"probe_success": 1, "quorum_probe_from_verdict": 1}

@@ -14,6 +14,8 @@ import Testing
         let tolerance = try #require(cluster.leader.planner.tolerance)
         #expect(tolerance.dependent == (tolerance.probers == 0 ? 2 : 0))
         #expect(tolerance.indispensable == (tolerance.probers == 0 ? Array(cluster.leader.voters[lacking...]) : []))
+        #expect(tolerance.lacking == (tolerance.probers == 0 ? Array(cluster.leader.voters[..<lacking]) : []))
+        #expect(tolerance.examples.count == tolerance.dependent)
         for count in [tolerance.probers, tolerance.probers + 1] {
             cluster.stopped = Set((0..<voters).suffix(count))
             cluster.run(seconds: 30)

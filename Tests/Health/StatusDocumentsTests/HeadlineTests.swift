@@ -64,7 +64,11 @@ import Testing
         situation.expect("ok", "All 5 members are up. 1 of them may fail without harm.")
         situation.status.tolerance = ToleranceDocument(quorum: 2, targets: 0, dependent: 3, indispensable: ["a", "b"])
         let line = HeadlineDocument(situation.status, situation.view).line
-        #expect(line.hasSuffix("but 3 targets depend on one node: a or b, because another prober has no results."))
+        #expect(line.hasSuffix("but 3 targets can become unknown if a or b fails, because another prober has no results for them."))
+        situation.status.tolerance?.dependentTitles = ["db1", "db2"]
+        situation.status.tolerance?.withoutResults = ["c", "d"]
+        let named: String = "but db1, db2 and 1 more target can become unknown if a or b fails, because c and d have no results for them."
+        #expect(HeadlineDocument(situation.status, situation.view).line.hasSuffix(named))
     }
 
     @Test func `members that are down are named, with why and what is left`() {

@@ -58,9 +58,11 @@ import Testing
         named.failureTolerance = 1
         targets.namedProbers = named
         #expect(headline(targets).line.hasSuffix(well))
-        (named.failureTolerance, named.dependent, named.indispensable) = (0, 3, ["a", "b"])
+        (named.failureTolerance, named.dependent, named.indispensable) = (0, 1, ["a", "b"])
+        named.dependentTitles = ["db1"]
         targets.namedProbers = named
-        #expect(headline(targets).line.hasSuffix("The cluster survives the loss of 1 of them, but 3 targets depend on one node: a or b."))
+        let limit: String = "db1 becomes unknown if a or b fails, because its label quorum_probers leaves no prober to spare"
+        #expect(headline(targets).line.hasSuffix("The cluster survives the loss of 1 of them, but \(limit)."))
     }
 
     @Test func `lost probers are a warning`() {

@@ -2737,6 +2737,8 @@ struct WireFailureTolerance: ProtobufMessage {
     private var _faults: WireFailureTolerance.Faults?
     var faults: WireFailureTolerance.Faults { get { _faults ?? WireFailureTolerance.Faults() } set { _faults = newValue } }
     var hasFaults: Bool { _faults != nil }
+    var examples: [UInt32] = []
+    var lacking: [UInt64] = []
     var unknownFields: [UInt8] = []
 
     struct Faults: ProtobufMessage {
@@ -2772,6 +2774,10 @@ struct WireFailureTolerance: ProtobufMessage {
             case 33: indispensable.append(try reader.fixed64())
             case 34: try reader.packed(&indispensable) { reader throws(MalformedProtobuf) in try reader.fixed64() }
             case 42: faults = try reader.message(_faults.take())
+            case 48: examples.append(try reader.uint32())
+            case 50: try reader.packed(&examples) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 57: lacking.append(try reader.fixed64())
+            case 58: try reader.packed(&lacking) { reader throws(MalformedProtobuf) in try reader.fixed64() }
             default: return false
         }
         return true
@@ -2782,6 +2788,8 @@ struct WireFailureTolerance: ProtobufMessage {
         if dependentTargets != 0 { writer.tag(24); writer.uint32(dependentTargets) }
         if !indispensable.isEmpty { writer.tag(34); writer.packed(indispensable) { $0.fixed64($1) } }
         if let value = _faults { writer.tag(42); writer.message(value) }
+        if !examples.isEmpty { writer.tag(50); writer.packed(examples) { $0.uint32($1) } }
+        if !lacking.isEmpty { writer.tag(58); writer.packed(lacking) { $0.fixed64($1) } }
     }
 }
 

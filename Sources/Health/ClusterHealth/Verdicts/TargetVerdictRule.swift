@@ -57,7 +57,7 @@ enum TargetVerdictRule {
         var tolerance: TargetTolerance?
 
         /// Includes one target in `tolerance`. `withoutResult` is the bit mask of the probers that have long had no result for the target.
-        fileprivate mutating func count(withoutResult: UInt8, in jury: Jury) {
+        fileprivate mutating func count(_ target: TargetID, withoutResult: UInt8, in jury: Jury) {
             let (voting, lacking): (Int, Int) = (jury.probers.count, withoutResult.nonzeroBitCount)
             let survived: Int = (0...voting).count { failed in voting - failed - lacking >= jury.set.needed(voting: voting - failed) }
             guard survived > 0 else { return }
@@ -65,6 +65,10 @@ enum TargetVerdictRule {
             all.probers = min(all.probers, survived - 1)
             if survived == 1 {
                 all.dependent += 1
+                if all.examples.count < TargetTolerance.maximumExamples { all.examples.append(target) }
+                for prober in jury.probers where prober.bit & withoutResult != 0 && !all.lacking.contains(prober.report.observer) {
+                    all.lacking = (all.lacking + [prober.report.observer]).sorted()
+                }
                 for prober in jury.probers where prober.bit & withoutResult == 0 && !all.indispensable.contains(prober.report.observer) {
                     all.indispensable = (all.indispensable + [prober.report.observer]).sorted()
                 }
@@ -106,7 +110,7 @@ enum TargetVerdictRule {
         for position in jury.positions {
             let row = targetSet.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, probers, &cursors, noResult: noResult)
-            if evidence.withoutResult != 0 { judgement.count(withoutResult: evidence.withoutResult, in: jury) }
+            if evidence.withoutResult != 0 { judgement.count(row.id, withoutResult: evidence.withoutResult, in: jury) }
             let isReached: Bool = evidence.reaching.nonzeroBitCount >= needed
             let isLost: Bool = evidence.lost.nonzeroBitCount >= needed
             let mayBeLostNext: Bool = (evidence.lost | evidence.failing).nonzeroBitCount >= needed
