@@ -87,8 +87,9 @@ class Browser:
 
 
 def each(selector, attribute="innerText"):
-    """A script for a property of every visible element that matches."""
-    return f"[...document.querySelectorAll({json.dumps(selector)})].filter(one => one.checkVisibility()).map(one => one.{attribute})"
+    """A script for a property of every visible element that matches. In a text, a no-break space reads as a space."""
+    values = f"[...document.querySelectorAll({json.dumps(selector)})].filter(one => one.checkVisibility()).map(one => one.{attribute})"
+    return values + r".map(value => value?.replaceAll?.('\u00a0', ' ') ?? value)"
 
 
 def text(selector):

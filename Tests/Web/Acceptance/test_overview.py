@@ -94,3 +94,24 @@ def test_a_healthy_team_sees_that_a_node_is_down(browser, site):
     browser.wait(text("#banner, #findings"), re.compile("All 10 targets with rack=r2 are up"))
     site.cluster.kill("c")
     browser.wait(text("#headline"), "1 of 3 members is down: c.")
+
+
+def test_single_probes_do_not_push_an_election_off_the_overview(browser, site):
+    def with_a_flaky_target(document):
+        election = next(event for event in document["events"] if event["kind"] == "leader")
+        probe = election | {"kind": "probe_failed", "text": "web1: timed out"}
+        return document | {"events": [election | {"kind": "down", "text": "b is down"}, election, *[probe] * 50], "older": election["at"]}
+    site.changes.update(timeline=with_a_flaky_target)
+    browser.open(site.url())
+    browser.wait(text("#events"), re.compile("web1: timed out.*is the leader of term.*b is down", re.S))
+    assert browser.value(each("#events li") + ".length") == 12
+    browser.picture("flaky-target", 4000)
+    browser.value("$('more-events').click()")
+    browser.wait(each("#events [data-state=probe_failed]") + ".length >= 50")
+
+
+def test_a_number_stays_on_one_line_with_its_unit(browser, site):
+    browser.open(site.url(), (760, 900))
+    browser.wait(text("body"), re.compile(r"memory \d+ % used.*\d (s|min) ago", re.S))
+    assert not re.findall(r"\d (?:%|(?:s|min) ago)", browser.value("document.body.innerText"))
+    browser.picture("narrow-cards", 4000)

@@ -34,7 +34,7 @@ import Testing
             #expect(page.contains("<title>✕ 1 of 7 members is down: f · production</title>"))
             let names = page.matches(of: /class="name"[^>]*><a[^>]*>(\w)<\/a>/).map { String($0.output.1) }
             #expect(names == ["f", "a", "b", "c", "d", "e", "g"])
-            #expect(page.contains("down for 1 min in the last hour"))
+            #expect(page.contains("down for 1&nbsp;min in the last hour"))
             #expect(page.contains("its machine is off or cut off, its process hangs, or the log shows a refusal. Address: f.example:10311"))
             #expect(page.contains("c went down: connection refused"))
             #expect(page.contains("Leader: <a href=\"http://g.example:10310/\""))

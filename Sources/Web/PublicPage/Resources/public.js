@@ -35,8 +35,8 @@ const moment = time => new Date(time).toLocaleString([], {
 
 function span(seconds) {
   const minutes = Math.round(seconds / 60);
-  if (seconds < 60) return `${Math.ceil(seconds)} s`;
-  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+  if (seconds < 60) return `${Math.ceil(seconds)}\u00a0s`;
+  return minutes < 60 ? `${minutes}\u00a0min` : `${Math.floor(minutes / 60)}\u00a0h ${minutes % 60}\u00a0min`;
 }
 
 const duration = (start, end) => span((Date.parse(end) - Date.parse(start)) / 1000);
@@ -173,7 +173,7 @@ function uptimeText({ uptime: { "90d": ratio }, days }) {
   if (ratio === undefined) return "No uptime is recorded.";
   const count = days.replace(/^-+/, "").length;
   const percent = ratio === 1 ? "100" : Math.min(99.99, Math.floor(ratio * 1e4 + 1e-9) / 100).toFixed(2);
-  return `${percent} % uptime ${count > 1 ? `in the last ${count} days` : "today"}.`;
+  return `${percent}\u00a0% uptime ${count > 1 ? `in the last ${count} days` : "today"}.`;
 }
 
 // On its own, so that a request that hangs keeps nothing green.

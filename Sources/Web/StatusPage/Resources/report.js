@@ -1,7 +1,7 @@
 "use strict";
 // The table of `watch uptime`, for a month or the last days, in the grid's groups. It asks for nothing while it is closed.
 /* global $, el, say, patch, span, number, targetAddress, uptimeText, windowNames, filterQuery, latest, clusterNow, gridGroup, Feed */
-/* global moment, plural, reasonText */
+/* global amount, moment, plural, reasonText */
 /* exported requestReport */
 
 const reportFeed = new Feed(60000, drawReport);
@@ -58,13 +58,13 @@ function drawLongest({ longest_outages: rows = [], targets_with_lost_outages: lo
 }
 
 const reportCells = (...cells) => el("tr", "", ...cells.map(cell => el("td", "", cell)));
-const reportSpan = seconds => seconds >= 1 ? span(1000 * seconds) : seconds > 0 ? "<1 s" : "–";
+const reportSpan = seconds => seconds >= 1 ? span(1000 * seconds) : seconds > 0 ? amount("<1", "s") : "–";
 const tenths = value => value > 0 && value < 0.05 ? "<0.1" : number(Math.round(10 * value) / 10);
 
 function reportRow(name, count, uptime, period) {
   const lost = [uptime.down_seconds, uptime.maintenance_seconds, uptime.no_data_seconds];
   const [covered, whole] = [lost.reduce((sum, seconds) => sum + seconds, uptime.up_seconds), count * period];
-  const uncovered = whole - covered >= 0.5 ? `${covered > 0 ? tenths(Math.min(99.9, 100 - 100 * covered / whole)) : 100} %` : "–";
+  const uncovered = whole - covered >= 0.5 ? amount(covered > 0 ? tenths(Math.min(99.9, 100 - 100 * covered / whole)) : 100, "%") : "–";
   const [outages, ...times] = [uptime.outages, ...lost].map(sum => sum / Math.max(1, count));
   return reportCells(name, number(count), uptimeText(uptime), tenths(outages), ...times.map(reportSpan), uncovered);
 }

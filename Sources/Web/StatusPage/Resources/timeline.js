@@ -15,9 +15,13 @@ const zonedMoment = (time, now) =>
 
 /** One list of events. It follows the newest page, and keeps the older pages that the reader has asked for. */
 class Timeline {
-  /** `earlier` gives lines for the time before the record, newest first. */
-  constructor(id, { step, isOldestFirst = false, earlier = () => [] }) {
-    Object.assign(this, { id, step, isOldestFirst, earlier, shown: step, events: [], older: undefined, olderNotes: [], isExtended: false });
+  /**
+   * `earlier` gives lines for the time before the record, newest first. With `isSummary`, single probes get only the rows that the other
+   * events leave, until the reader asks for more.
+   */
+  constructor(id, { step, isOldestFirst = false, isSummary = false, earlier = () => [] }) {
+    Object.assign(this, { id, step, isOldestFirst, isSummary, earlier });
+    Object.assign(this, { shown: step, events: [], older: undefined, olderNotes: [], isExtended: false });
     // Each request makes every node read its record.
     this.feed = new Feed(5000, () => this.received());
     $(`more-${id}`).addEventListener("click", () => this.extend());
@@ -45,6 +49,7 @@ class Timeline {
   async extend() {
     const until = this.older;
     this.shown += 4 * this.step;
+    this.isSummary = false;
     if (until && this.events.filter(event => !event.routine).length < this.shown) {
       try {
         const { events, older, missing } = await ask(`api/v1/timeline?${this.query}&${new URLSearchParams({ until })}`);
@@ -64,7 +69,8 @@ class Timeline {
     const lines = this.events.map(({ at, kind, text, nodes, observation, routine }) =>
       ({ at: Date.parse(at), state: kind, text, routine, nodes: observation && nodes }));
     const start = lines[0]?.at ?? Infinity;
-    const all = [...lines.reverse(), ...this.older ? [] : this.earlier().filter(line => line.at < start)];
+    const known = [...lines.reverse(), ...this.older && !this.isSummary ? [] : this.earlier().filter(line => line.at < start)];
+    const all = this.isSummary ? withFewProbes(known, this.shown) : known;
     // Routine does not count towards the length, so that showing it pushes nothing out.
     const beyond = all.filter(line => !line.routine)[this.shown];
     const within = beyond ? all.slice(0, all.indexOf(beyond)) : all;
@@ -73,7 +79,7 @@ class Timeline {
     const items = within.filter(line => this.showsRoutine || !line.routine).map(line => eventItem(line, now));
     patch($(this.id), this.isOldestFirst ? items.reverse() : items);
     $(this.id).hidden = items.length === 0;
-    $(`more-${this.id}`).hidden = !this.older && !beyond;
+    $(`more-${this.id}`).hidden = !this.older && !beyond && all.length === known.length;
     const notes = hasFailed ? ["The nodes' records could not be loaded."] : response?.missing.map(node => node.text) ?? [];
     if (response && all.length === 0) notes.push("No events are recorded.");
     const [begins, thinned] = [response?.begins, response?.thinned].map(Date.parse);
@@ -81,6 +87,14 @@ class Timeline {
     if (thinned >= (beyond?.at ?? 0)) notes.push(`A full record has deleted some events up to ${zonedMoment(thinned, now)}.`);
     say($(`${this.id}-note`), [...new Set([...notes, ...this.olderNotes])].join(" "));
   }
+}
+
+/** Leaves out the oldest lines about single probes, as far as they would push other events out of `rows` rows. */
+function withFewProbes(lines, rows) {
+  const probes = lines.filter(line => /^(probe_|address_|flapping$)/.test(line.state));
+  const others = lines.filter(line => !line.routine).length - probes.length;
+  const omitted = new Set(probes.slice(Math.max(0, rows - others)));
+  return lines.filter(line => !omitted.has(line));
 }
 
 function eventItem({ at, state, text, nodes }, now) {
@@ -93,7 +107,8 @@ function eventItem({ at, state, text, nodes }, now) {
 }
 
 // The view's own events cannot be told apart by label.
-const overviewTimeline = new Timeline("events", { step: 12, earlier: () => answer.status.targets?.scope ? [] : eventLines(answer.record) });
+const overviewTimeline = new Timeline(
+  "events", { step: 12, isSummary: true, earlier: () => answer.status.targets?.scope ? [] : eventLines(answer.record) });
 const subjectTimeline = new Timeline("timeline", chosenOutage ? { step: 100, isOldestFirst: true } : { step: 12 });
 
 /** A new event in the view makes it ask at once. */

@@ -58,21 +58,24 @@ function webAddress(address) {
   }
 }
 
+/** A number with its unit. The no-break space keeps both on one line. */
+const amount = (value, unit) => `${value}\u00a0${unit}`;
+
 /** A span of time in its two greatest units at most. */
 function span(milliseconds) {
   const s = Math.max(0, Math.round(milliseconds / 1000));
-  if (s < 60) return `${s} s`;
-  if (s < 600) return s % 60 ? `${Math.floor(s / 60)} min ${s % 60} s` : `${s / 60} min`;
-  if (s < 3600) return `${Math.floor(s / 60)} min`;
-  if (s < 86400) return `${Math.floor(s / 3600)} h ${Math.floor(s % 3600 / 60)} min`.replace(" 0 min", "");
-  return `${Math.floor(s / 86400)} d ${Math.floor(s % 86400 / 3600)} h`.replace(" 0 h", "");
+  const both = (large, unit, small, smallUnit) =>
+    amount(Math.floor(large), unit) + (small >= 1 ? ` ${amount(Math.floor(small), smallUnit)}` : "");
+  if (s < 60) return amount(s, "s");
+  if (s < 3600) return both(s / 60, "min", s < 600 ? s % 60 : 0, "s");
+  return s < 86400 ? both(s / 3600, "h", s % 3600 / 60, "min") : both(s / 86400, "d", s % 86400 / 3600, "h");
 }
 
 /** How long something is past, in its greatest unit. */
 function ago(milliseconds) {
   const s = Math.max(0, Math.round(milliseconds / 1000));
   const [size, unit] = s < 60 ? [1, "s"] : s < 3600 ? [60, "min"] : s < 86400 ? [3600, "h"] : [86400, "d"];
-  return `${Math.floor(s / size)} ${unit} ago`;
+  return `${amount(Math.floor(s / size), unit)} ago`;
 }
 
 /** The time of day where the reader is. */
@@ -87,6 +90,6 @@ function moment(time, now) {
 }
 
 const plural = (count, one, many = `${one}s`) => `${number(count)} ${count === 1 ? one : many}`;
-const percent = ratio => ratio === undefined ? "–" : `${Math.round(100 * ratio)} %`;
+const percent = ratio => ratio === undefined ? "–" : amount(Math.round(100 * ratio), "%");
 const number = n => n === undefined ? "–" : n.toLocaleString("en");
-const milliseconds = s => s === undefined ? "–" : `${(s * 1000).toFixed(s < 0.01 ? 2 : 0)} ms`;
+const milliseconds = s => s === undefined ? "–" : amount((s * 1000).toFixed(s < 0.01 ? 2 : 0), "ms");

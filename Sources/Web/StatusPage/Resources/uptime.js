@@ -1,6 +1,6 @@
 "use strict";
 // The history on a target's page: uptime, a bar for each day, and the latest outages.
-/* global $, el, say, patch, span, moment, plural, sentence, reasonText, followArrows, outageLink, answer, unwatchedTime */
+/* global $, el, say, patch, amount, span, moment, plural, sentence, reasonText, followArrows, outageLink, answer, unwatchedTime */
 /* exported drawHistory */
 
 const windowNames = { "24h": "24 hours", "7d": "7 days", "30d": "30 days", "90d": "90 days" };
@@ -8,7 +8,7 @@ const windowNames = { "24h": "24 hours", "7d": "7 days", "30d": "30 days", "90d"
 /** Rounds down, so that a period with downtime never reads 100 %. */
 function uptimeText({ ratio }) {
   if (ratio === undefined) return "no data";
-  return ratio === 1 ? "100 %" : `${(Math.floor(ratio * 1e4 + 1e-9) / 100).toFixed(2)} %`;
+  return amount(ratio === 1 ? 100 : (Math.floor(ratio * 1e4 + 1e-9) / 100).toFixed(2), "%");
 }
 
 function lostTimes(uptime) {
