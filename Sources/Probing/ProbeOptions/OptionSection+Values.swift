@@ -4,17 +4,24 @@ public import RegularExpressions
 
 extension OptionSection {
     /// Reads a string. An empty one gives nil, because it means the default in Prometheus's formats.
-    public func string(_ key: String) throws(OptionError) -> String? { try bytes(key).map { String(decoding: $0, as: UTF8.self) } }
+    public func string(_ key: String) throws(OptionError) -> String? {
+        requireUTF8(node(key), key)
+        return try bytes(key).map { String(decoding: $0, as: UTF8.self) }
+    }
 
     /// A text as UTF-8, or the content of a `!!binary` value. Nil when it is empty.
     public func bytes(_ key: String) throws(OptionError) -> [UInt8]? {
         guard let text = try value(key, "a text, in quotes if it has special characters", { $0 }), !text.isEmpty else { return nil }
-        guard node(key)?.tag == .binary else { return Array(text.utf8) }
-        guard let data = Data(base64Encoded: text.filter { !$0.isWhitespace }) else { throw error(key, "is not base64") }
-        return Array(data)
+        guard case .binary(let bytes) = node(key)?.tag else { return Array(text.utf8) }
+        // Different bytes can have the same text, so the settings get the bytes.
+        record(key, Data(bytes).base64EncodedString())
+        return bytes
     }
 
-    public func strings(_ key: String) throws(OptionError) -> [String] { try list(key, "texts") { $0 } }
+    public func strings(_ key: String) throws(OptionError) -> [String] {
+        for element in try elements(key) { requireUTF8(element, key) }
+        return try list(key, "texts") { $0 }
+    }
 
     public func bool(_ key: String) throws(OptionError) -> Bool? { try value(key, "true, false") { _ in node(key)?.boolean } }
 
@@ -41,6 +48,7 @@ extension OptionSection {
     }
 
     public func regularExpression(_ key: String) throws(OptionError) -> RegularExpression? {
+        requireUTF8(node(key), key)
         guard let pattern = try value(key, "a regular expression in quotes", { $0 }) else { return nil }
         return try compile(pattern, key, at: node(key)?.place)
     }
@@ -109,6 +117,12 @@ extension OptionSection {
         let isText = { (byte: UInt8) in !" \t\r\n".utf8.contains(byte) }
         guard let first = bytes.firstIndex(where: isText), let last = bytes.lastIndex(where: isText) else { return "" }
         return String(decoding: bytes[first...last], as: UTF8.self)
+    }
+
+    /// Marks the options as unusable if a `!!binary` value is needed as a text, and is none. Replacing its bytes would change the probe.
+    private func requireUTF8(_ node: DocumentNode?, _ key: String) {
+        guard case .binary(let bytes) = node?.tag, String(validating: bytes, as: UTF8.self) == nil else { return }
+        unusable(key, "has a !!binary value that is not UTF-8; allowed: other bytes only in send, expect_bytes and body")
     }
 
     private func compile(_ pattern: String, _ key: String, at place: TextPlace?) throws(OptionError) -> RegularExpression {

@@ -176,7 +176,7 @@ public final class OptionSection {
         return word == key ? key : word + "…"
     }
 
-    private func record(_ key: String, _ value: String) {
+    func record(_ key: String, _ value: String) {
         guard !PrivateKeys.isLocal(key) else { return }
         let isHidden: Bool = isPrivate ? !PrivateKeys.isPublicHeader(key) : PrivateKeys.mayHoldSecret(key)
         values[key] = isHidden ? "" : value

@@ -6,11 +6,11 @@ public struct DocumentNode: Sendable {
 
     public init(content: Content, place: TextPlace, tag: Tag = .plain) { (self.content, self.place, self.tag) = (content, place, tag) }
 
-    public enum Tag: Sendable {
+    public enum Tag: Equatable, Sendable {
         /// The value has no tag, or `!!str`.
         case plain
-        /// The value has the tag `!!binary`. Its text is still in base64.
-        case binary
+        /// The value has the tag `!!binary`. Its text is these decoded bytes, in which invalid UTF-8 is replaced.
+        case binary([UInt8])
         /// The value has another tag. YAML reads the first word of a text as a tag if it begins with `!`.
         case other
     }

@@ -1,4 +1,5 @@
 import CYaml
+import FoundationEssentials
 
 /// Reads YAML from the parser's events.
 ///
@@ -187,10 +188,17 @@ extension YAMLReader {
             let text = unsafe String(decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
             let isPlain = unsafe scalar.style == YAML_PLAIN_SCALAR_STYLE && scalar.tag == nil
             let isNothing = isPlain && ["", "~", "null", "Null", "NULL"].contains(text)
-            let name: String? = unsafe Self.text(scalar.tag)
-            let tag: DocumentNode.Tag =
-                name == nil || name == "tag:yaml.org,2002:str" ? .plain : name == "tag:yaml.org,2002:binary" ? .binary : .other
-            return unsafe .text(isNothing ? nil : text, anchor: Self.text(scalar.anchor), place, tag)
+            let anchor: String? = unsafe Self.text(scalar.anchor)
+            switch unsafe Self.text(scalar.tag) {
+            case nil, "tag:yaml.org,2002:str": return .text(isNothing ? nil : text, anchor: anchor, place, .plain)
+            case "tag:yaml.org,2002:binary":
+                // Go's decoder takes the bytes for a text in any position, also as a key.
+                guard let data = Data(base64Encoded: text.filter { !$0.isWhitespace }) else {
+                    throw ListProblem(place: place, text: "the !!binary value is not base64")
+                }
+                return .text(String(decoding: data, as: UTF8.self), anchor: anchor, place, .binary(Array(data)))
+            default: return .text(text, anchor: anchor, place, .other)
+            }
         case YAML_SEQUENCE_START_EVENT: return unsafe .listStart(anchor: Self.text(event.data.sequence_start.anchor), place)
         case YAML_MAPPING_START_EVENT: return unsafe .mapStart(anchor: Self.text(event.data.mapping_start.anchor), place)
         case YAML_ALIAS_EVENT: return unsafe .alias(Self.text(event.data.alias.anchor) ?? "", place)

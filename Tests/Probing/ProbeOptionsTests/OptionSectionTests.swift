@@ -1,3 +1,4 @@
+import RegularExpressions
 import Testing
 
 @testable import ProbeOptions
@@ -21,6 +22,24 @@ struct OptionSectionTests {
         #expect(try section.bytes("z") == [0, 255])
         #expect(try section.integers("list") == [1])
         #expect(try section.section("none").keys.isEmpty)
+    }
+
+    @Test func `a binary value is decoded in every position`() throws {
+        let root = try OptionSection.parse("{expect: !!binary XgEABA==, list: [!!binary YQ==], !!binary a2V5: b, wait: !!binary NXM=}")
+        #expect(try root.regularExpression("expect")?.pattern == "^\u{1}\0\u{4}")
+        #expect(try root.regularExpressions("list").map(\.pattern) == ["a"])
+        #expect(try root.string("key") == "b")
+        #expect(try root.duration("wait") == .seconds(5))
+        #expect(root.obstacle == nil)
+        #expect(throws: OptionError.self) { try OptionSection.parse("a: !!binary no base64!") }
+    }
+
+    @Test func `bytes that are not UTF-8 are no text, and differ in the settings`() throws {
+        let (one, other) = (try OptionSection.parse("a: !!binary /w=="), try OptionSection.parse("a: !!binary /g=="))
+        #expect(try one.bytes("a") == [255] && other.bytes("a") == [254])
+        #expect(one.settings != other.settings && one.obstacle == nil)
+        _ = try (one.string("a"), other.regularExpression("a"))
+        #expect([one, other].allSatisfy { $0.obstacle?.reason.contains("is not UTF-8") == true })
     }
 
     static let authorizations = [
