@@ -7,25 +7,41 @@ struct CommandLineSource {
     private let options: [OptionDescription]
 
     /// Parses the arguments that follow the program's name and the command.
-    init(_ arguments: [String], options: [OptionDescription]) {
+    ///
+    /// - Parameter files: read only to suggest the flag for a file that is given without one.
+    init(_ arguments: [String], options: [OptionDescription], files: ConfigurationFiles) {
         self.options = options
         var rest = arguments[...]
         while let argument = rest.popFirst() {
             if argument.hasPrefix("--"), argument.count > 2 {
                 read(argument, &rest)
             } else {
-                let isFile = argument.hasSuffix(".yml") || argument.hasSuffix(".yaml")
-                let form = isFile ? "--config.file=\(MistakeText.plain(argument))" : "--flag=value or --flag value"
+                let flag: String? = Self.flag(forFile: argument, files)
+                let form: String = flag.map { "\($0)=\(MistakeText.plain(argument))" } ?? "--flag=value or --flag value"
                 mistakes.append("\(MistakeText.quoted(argument)) is not a flag; allowed: \(form)")
             }
         }
+    }
+
+    /// Returns the flag that takes this file, or nil if the argument does not name a YAML or JSON file.
+    private static func flag(forFile path: String, _ files: ConfigurationFiles) -> String? {
+        guard [".yml", ".yaml", ".json"].contains(where: { path.hasSuffix($0) }) else { return nil }
+        // The reason why the file cannot be read is reported once it is given to a flag.
+        let root: DocumentNode? = try? YAMLReader.read(ListFile.decoded(files.read(path))).root
+        return root.flatMap(FilePurpose.init)?.flag ?? (path.hasSuffix(".json") ? FilePurpose.targets.flag : "--config.file")
     }
 
     private mutating func read(_ argument: String, _ rest: inout ArraySlice<String>) {
         let equals = argument.firstIndex(of: "=")
         let flag = String(argument[..<(equals ?? argument.endIndex)])
         let attached = equals.map { String(argument[argument.index(after: $0)...]) }
-        if let option = options.first(where: { $0.flag == flag }) {
+        let known: OptionDescription? = options.first { $0.flag == flag }
+        if attached == nil, let option = known ?? negated(flag), option.shape == .boolean, let word = rest.first,
+            let meaning = DocumentNode(content: .text(word), place: .start).boolean ?? ["1": true, "0": false][word]
+        {
+            rest.removeFirst()
+            mistakes.append("\(flag) takes no separate value; allowed: \(option.flag)=\(known == nil ? !meaning : meaning)")
+        } else if let option = known {
             guard let value = attached ?? implied(option, &rest) else {
                 mistakes.append("\(flag) has no value; allowed: \(flag)=\(option.placeholder)")
                 return

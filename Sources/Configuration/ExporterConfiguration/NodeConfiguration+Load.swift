@@ -77,7 +77,7 @@ extension NodeConfiguration {
     }
 
     private static func gather(_ arguments: [String], _ environment: [String: String], _ files: ConfigurationFiles) -> SettingsReader {
-        let commandLine = CommandLineSource(arguments, options: OptionTable.all)
+        let commandLine = CommandLineSource(arguments, options: OptionTable.all, files: files)
         let outer = EnvironmentSource.settings(environment, options: OptionTable.all).merging(commandLine.settings) { $1 }
         var reader = SettingsReader(settings: outer, mistakes: commandLine.mistakes.map { Remark(.finding, $0) })
         guard let path = reader.value(of: OptionTable.configFile) else { return reader }

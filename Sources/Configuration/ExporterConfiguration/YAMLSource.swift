@@ -28,6 +28,10 @@ struct YAMLSource {
         do throws(ListProblem) {
             let document = try YAMLReader.read(try ListFile.decoded(bytes), maximumBytes: 2 * ConfigurationFiles.maximumBytes)
             if let second = document.second { throw ListProblem(place: second, text: "a second document begins here; allowed: one") }
+            // A file with `modules` may hold other settings too, so `unknownKey` reports that key.
+            if let purpose = FilePurpose(document.root), purpose != .modules {
+                throw ListProblem(place: document.root.place, text: purpose.advice)
+            }
             read(document.root, "")
             if isFull {
                 mistakes.append(Remark(.finding, at: Remark.Place(path), "is not checked further, because it has too many errors"))

@@ -53,6 +53,7 @@ public final class OptionFile {
                 warn(error(second, "a second document begins here, and only the first one counts"), as: .ineffective)
             }
             node = document.root
+            if FilePurpose(node) == .targets { throw ListProblem(place: node.place, text: FilePurpose.targets.advice) }
         } catch {
             throw self.error(error.place, error.text)
         }

@@ -25,7 +25,7 @@ struct GroupReader {
             for group in groups where self.entriesLeft >= 0 { read(group) }
         case .map(let entries) where entries.contains { $0.key == "targets" }:
             self.notes.refuse(root.place, "the file holds one group instead of a list; allowed: a dash before it, or [ ] around it in JSON")
-        case .map: self.notes.refuse(root.place, "the file holds keys with values; allowed: \(Self.form)")
+        case .map: self.notes.refuse(root.place, FilePurpose(root)?.advice ?? "the file holds keys with values; allowed: \(Self.form)")
         case .text: self.notes.refuse(root.place, "the file holds no list; allowed: \(Self.form)")
         }
     }

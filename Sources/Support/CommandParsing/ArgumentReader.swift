@@ -18,6 +18,8 @@ struct ArgumentReader {
     /// Words that no option has taken.
     private var values: ArraySlice<String> = []
     private var unknown: [DashedWord] = []
+    /// A flag that is followed by `true` or `false`, which the user may have meant as its value.
+    private var flagBeforeBoolean: String?
 
     private static let dashAdvice: String = "To give a text that begins with a dash, put '--' before it, after all options"
 
@@ -48,6 +50,7 @@ struct ArgumentReader {
                 continue
             }
             if let option = options.first(where: { $0.flag == dashed.name }) {
+                if option.kind == .flag, rest.first == "true" || rest.first == "false" { flagBeforeBoolean = option.flag }
                 try give(value(of: option, attached: dashed.value, rest: &rest), to: option)
             } else {
                 unknown.append(dashed)
@@ -103,6 +106,9 @@ struct ArgumentReader {
         }
         guard !values.isEmpty else { return }
         let what: String = values.count == 1 ? "Unexpected argument" : "\(values.count) unexpected arguments:"
+        if let flag = flagBeforeBoolean {
+            throw usage("\(what) '\(values.joined(separator: "', '"))'. '\(flag)' takes no value: give it alone, or leave it out")
+        }
         // The user may have given a name without its option, as in `transfer-leadership b` or `events db1`.
         let meant: Parameter? = arguments.isEmpty && values.first == firstWord ? options.first { $0.valueName == "name" } : nil
         let hint: String = meant.map { "Did you mean '\($0.label)'?" } ?? "A value with spaces needs quotes, as in --reason \"new disk\""

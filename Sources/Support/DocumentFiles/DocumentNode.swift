@@ -60,6 +60,10 @@ public struct ListProblem: Error, Equatable {
     public var place: TextPlace?
     public let text: String
 
+    /// The beginning of a line that gets into a file when it is copied from a README or a chat.
+    static let fence: [UInt8] = Array("```".utf8)
+    static let fenceText: String = "the line is a Markdown code fence; remove the lines that begin with ```"
+
     public init(place: TextPlace? = nil, text: String) {
         self.place = place
         self.text = text

@@ -195,7 +195,9 @@ public struct JSONReader {
 
     private var place: TextPlace { TextPlace(line: line, column: UInt32(clamping: position - lineStart - continuations + 1)) }
 
-    private func problem(_ text: String) -> ListProblem { ListProblem(place: place, text: text) }
+    private func problem(_ text: String) -> ListProblem {
+        ListProblem(place: place, text: bytes.dropFirst(position).starts(with: ListProblem.fence) ? ListProblem.fenceText : text)
+    }
 
     private static func isWordByte(_ byte: UInt8) -> Bool {
         switch byte {

@@ -33,18 +33,20 @@ import FoundationEssentials
                 return try reader.readDocument()
             }
         } catch {
-            guard let place = error.place, let cause = invisibleCause(in: bytes, line: Int(place.line)) else { throw error }
+            guard let place = error.place, let cause = likelyCause(in: bytes, line: Int(place.line)) else { throw error }
             throw ListProblem(place: place, text: cause)
         }
     }
 
-    /// Explains a syntax error by a tab in the line's indentation, or by a no-break space in that line or the one above.
-    private static func invisibleCause(in bytes: [UInt8], line number: Int) -> String? {
+    /// Explains a syntax error by a Markdown fence, by a tab in the line's indentation, or by a no-break space in that line or the one
+    /// above.
+    private static func likelyCause(in bytes: [UInt8], line number: Int) -> String? {
         var (above, line, rest) = (bytes[..<0], bytes[..<0], bytes[...])
         for _ in 0..<number {
             (above, line) = (line, rest.prefix { $0 != 0x0A })
             rest = rest.dropFirst(line.count + 1)
         }
+        if line.drop(while: { $0 == 0x20 }).starts(with: ListProblem.fence) { return ListProblem.fenceText }
         if line.prefix(while: { $0 == 0x20 || $0 == 0x09 }).contains(0x09) { return "the line is indented with a tab; allowed: spaces" }
         let found = [above, line].firstIndex { text in zip(text, text.dropFirst()).contains { $0 == 0xC2 && $1 == 0xA0 } }
         return found.map { "line \(number - 1 + $0) has a no-break space, perhaps from a web page; allowed: ordinary spaces" }

@@ -64,3 +64,32 @@ def test_the_flags_of_a_node_have_their_own_rules(run: Run, command: str) -> Non
 def test_only_check_config_has_no_version(run: Run) -> None:
     assert run("serve", "--unheard", "--version") == run("members", "add", "--version") == (0, run("--version")[1], "")
     assert run("check-config", "--version")[0] == 2
+
+
+@pytest.mark.parametrize("name, content, flag", [
+    ("a.yml", "- targets: [db1:5432]", "--watch.file"), ("a.json", '[{"targets": ["db1:5432"]}]', "--watch.file"),
+    ("a.yml", "modules: {}", "--probe.config-file"), ("a.yml", "windows: []", "--maintenance.file"),
+    ("a.yml", "cluster.name: x", "--config.file")])
+def test_a_file_without_a_flag_gets_the_flag_for_its_content(run: Run, tmp_path: Path, name: str, content: str, flag: str) -> None:
+    (tmp_path / name).write_text(content)
+    status, _, errors = run("check-config", name)
+    assert status == 2 and f"allowed: {flag}={name}" in errors
+
+
+@pytest.mark.parametrize("flag", ["--config.file", "--probe.config-file", "--maintenance.file"])
+def test_a_target_list_in_the_wrong_place_names_its_flag(run: Run, tmp_path: Path, flag: str) -> None:
+    (tmp_path / "a.yml").write_text("- targets: [db1:5432]")
+    status, _, errors = run("check-config", f"{flag}=a.yml")
+    assert status == 2 and "give it to --watch.file" in errors
+
+
+@pytest.mark.parametrize("flag", ["--config.file=a.yml", "--probe.config-file=a.yml", "--watch.file=a.json"])
+def test_a_markdown_fence_is_named(run: Run, tmp_path: Path, flag: str) -> None:
+    (tmp_path / flag.split("=")[1]).write_text("```\n[]\n```\n")
+    status, _, errors = run("check-config", flag)
+    assert status == 2 and ":1:1: the line is a Markdown code fence" in errors
+
+
+def test_a_switch_with_a_separate_value_says_what_to_write(run: Run) -> None:
+    assert "allowed: --web.enable-lifecycle=true" in run("check-config", "--web.enable-lifecycle", "true")[2]
+    assert "'--json' takes no value" in run("status", "--json", "true")[2]

@@ -32,6 +32,9 @@ import Testing
         (["--web.listen-adress=:1"], "--web.listen-adress is not a flag of this command; did you mean --web.listen-address?"),
         (["--web.listen-adress", ":1"], "--web.listen-adress is not a flag of this command; did you mean --web.listen-address?"),
         (["extra"], "\"extra\" is not a flag; allowed: --flag=value or --flag value"),
+        (["--web.enable-lifecycle", "true"], "--web.enable-lifecycle takes no separate value; allowed: --web.enable-lifecycle=true"),
+        (["--web.enable-lifecycle", "no"], "--web.enable-lifecycle takes no separate value; allowed: --web.enable-lifecycle=false"),
+        (["--no-web.enable-probe", "true"], "--no-web.enable-probe takes no separate value; allowed: --web.enable-probe=false"),
         (["q.yml"], "\"q.yml\" is not a flag; allowed: --config.file=q.yml"),
         (
             ["--web.listen-address=10310"],
@@ -70,6 +73,7 @@ import Testing
 
     private static let mistakenFiles: [(String, String)] = [
         ("cluster: [a]", "q.yml:1:10: cluster: holds a value; allowed: keys with values, such as cluster.name: default"),
+        ("- targets: [a]", "q.yml:1:1: the file holds a list of targets; give it to --watch.file"),
         ("nonsense", "q.yml:1:1: the file: holds a value; allowed: keys with values, such as cluster.name: default"),
         ("cluster: {name: {a: b}}", "q.yml:1:17: cluster.name: is not one value; allowed: one NAME"),
         ("cluster.name: [a]", "q.yml:1:15: cluster.name: is not one value; allowed: one NAME"),
