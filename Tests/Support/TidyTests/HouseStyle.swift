@@ -7,7 +7,8 @@ enum HouseStyle {
         // SwiftPM reads the manifest from one file.
         guard !file.isGenerated, file.path != "Package.swift" else { return [] }
         let lines = file.text.split(separator: "\n", omittingEmptySubsequences: false).count - (file.text.hasSuffix("\n") ? 1 : 0)
-        return lines > maximumLines ? [Violation(file, "\(lines) lines, at most \(maximumLines)")] : []
+        let advice: String = "Split the file by its jobs. Do not shorten a comment or join lines to make it fit."
+        return lines > maximumLines ? [Violation(file, "\(lines) lines, at most \(maximumLines). \(advice)")] : []
     }
 
     /// A failure is thrown or handled, never wished away.
