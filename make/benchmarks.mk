@@ -11,12 +11,9 @@ lab: $(PROGRAM_READY)
 
 LAB := .build-release/release/quorum-lab
 
-## measures a cluster, commits, scrapes and warnings
+## measures a cluster's failover, memory and scrapes
 bench: lab
 	$(LAB) bench $(PROGRAM) $(BENCH_OPTIONS)
-	$(LAB) bench-commits
-	$(LAB) bench-scrapes
-	$(LAB) bench-warnings
 
 ## times commits and failovers, beside etcd
 bench-etcd: $(PROGRAM_READY) $(ETCD)
@@ -39,8 +36,7 @@ bench-sites: $(PROGRAM_READY) $(ETCD)
 	$(WITH_ETCD) python3 -B Tests/Consensus/Acceptance/bench_sites.py $(PROGRAM) $(BENCH_SITES_OPTIONS)
 
 ## measures probing, beside blackbox_exporter
-bench-watch: servers $(PROGRAM_READY) $(BLACKBOX_WITH_CEL)
-	$(BUILD_RELEASE) --product quorum-lab
+bench-watch: servers lab $(BLACKBOX_WITH_CEL)
 	@$(call require,iproute2 nftables util-linux openssl ca-certificates chromium)
 	$(LAB) bench-watch $(PROGRAM) --blackbox-with-cel $(abspath $(BLACKBOX_WITH_CEL)) $(BENCH_WATCH_OPTIONS)
 

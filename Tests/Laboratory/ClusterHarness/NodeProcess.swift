@@ -98,12 +98,6 @@ public final class NodeProcess: Sendable {
         return (user + system) / Double(sysconf(Int32(_SC_CLK_TCK)))
     }
 
-    /// What it has had the kernel write to disks; nil once it has ended, and for other users' processes.
-    public var writtenBytes: Int? {
-        let lines = (try? String(contentsOfFile: "/proc/\(pid)/io", encoding: .utf8))?.split(separator: "\n") ?? []
-        return lines.first { $0.hasPrefix("write_bytes:") }.flatMap { Int($0.split(separator: " ").last ?? "") }
-    }
-
     /// The fields of /proc/PID/stat from the third one on. The second, the name, may contain anything and ends with a bracket.
     private var statistics: [Substring]? {
         guard let text = try? String(contentsOfFile: "/proc/\(pid)/stat", encoding: .utf8), let end = text.lastIndex(of: ")") else {

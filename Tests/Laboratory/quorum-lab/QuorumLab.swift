@@ -7,8 +7,8 @@ struct QuorumLab: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "quorum-lab", abstract: "Benchmarks, soak test and upgrade test of quorum-exporter.",
         subcommands: [
-            BenchCommand.self, BenchCommitsCommand.self, BenchScrapesCommand.self, BenchWatchCommand.self, BenchWarningsCommand.self,
-            SoakCommand.self, UpgradeCommand.self, CommitFollowerCommand.self, WatchInsideCommand.self, WatchListenerCommand.self,
+            BenchCommand.self, BenchWatchCommand.self, SoakCommand.self, UpgradeCommand.self, WatchInsideCommand.self,
+            WatchListenerCommand.self,
         ])
 
     @MainActor static func main() async {

@@ -30,12 +30,8 @@ struct WatchListenerCommand: ParsableCommand {
 
     /// Only there so that the watchdog recognises the process.
     @Argument var folder: String
-    @Argument var port: UInt16
-    @Argument var kept: Int
 
-    func validate() throws { try require("<kept>", kept, in: 1...100_000) }
-
-    func run() throws { try Listener.serve(port: port, kept: kept) }
+    func run() throws { try Listener.serve() }
 }
 
 /// `bench-watch` once it is in its network namespace.
@@ -81,13 +77,12 @@ struct WatchInsideCommand: AsyncParsableCommand {
         let load = (try? String(contentsOfFile: "/proc/loadavg", encoding: .utf8))?.split(separator: " ").first ?? "unknown"
         return [
             "Ours: three nodes on loopback, \(ProcessInfo.processInfo.activeProcessorCount) cores, load \(load) at the end. CPU per probe "
-                + "and overload are of a single node, and spread is of five.",
+                + "is of a single node.",
             "A death counts from the command that cuts the target off to the end of the first scrape that shows it down.",
             "A known miss does not reach its goal, and passes up to \(Comparison.tolerancePercent) % above our own baseline.",
             "blackbox_exporter is measured in the same run. The other baselines are not:",
             "  Kubernetes: its default grace period, in kubernetes/kubernetes, pkg/controller/nodelifecycle.",
             "  Nomad: derived from its default heartbeat rate, in hashicorp/nomad, nomad/heartbeat.go.",
-            "  Rapid, memberlist: estimated, to about 15 s, from the figures in section 7 of the Rapid paper (USENIX ATC 2018).",
         ]
     }
 }

@@ -21,7 +21,7 @@ enum Cost {
     }
 
     /// Each node's share of a core.
-    static func load(of nodes: [HarnessNode], over duration: Duration) async -> Series {
+    private static func load(of nodes: [HarnessNode], over duration: Duration) async -> Series {
         // The first round of probes and its memory are over.
         await pause(for: .seconds(10))
         let processes = nodes.compactMap(\.current)

@@ -5,10 +5,11 @@ import Glibc
 enum Listener {
     /// That of the servers.
     static let port: UInt16 = 5_000
+    /// How many of the newest connections stay open, so that the prober hangs up first, as from a real server.
+    private static let kept: Int = 2_000
 
     /// Serves until its parent has ended.
-    /// - Parameter kept: how many of the newest connections stay open, so that the prober hangs up first, as from a real server.
-    static func serve(port: UInt16, kept: Int) throws {
+    static func serve() throws {
         let socket = Glibc.socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         var place = sockaddr_in()
         place.sin_family = sa_family_t(AF_INET)

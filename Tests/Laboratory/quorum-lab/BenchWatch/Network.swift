@@ -4,9 +4,6 @@ import Glibc
 
 /// A network namespace of this process and its children. The kernel removes it with the last of them.
 enum Network {
-    /// A group for each node, so that the packet filter can tell their probes apart.
-    static func group(of node: String) -> Int { 42_000 + (node.utf8.first.map { Int($0) } ?? 0) }
-
     /// Runs this program again, as the same process, in a network of its own. Returns only by throwing.
     static func enter(_ arguments: [String]) throws {
         guard getuid() == 0 else { throw HarnessError("needs root, for a network of its own and packet filters in it") }
@@ -23,11 +20,7 @@ enum Network {
     static func build() throws {
         let sets = Fault.allCases.map { "add set ip bench \($0.rawValue) { type ipv4_addr; }" }
         let rules = Fault.allCases.map { "add rule ip bench in ip daddr @\($0.rawValue) \($0.verdict)" }
-        try filter(
-            ["add table ip bench"] + sets + [
-                "add chain ip bench in { type filter hook input priority 0; policy accept; }",
-                "add chain ip bench out { type filter hook output priority 0; policy accept; }",
-            ] + rules)
+        try filter(["add table ip bench"] + sets + ["add chain ip bench in { type filter hook input priority 0; policy accept; }"] + rules)
     }
 
     /// Changes to the packet filter; they take effect together.
@@ -39,23 +32,7 @@ enum Network {
     }
 
     /// From now on all servers are well.
-    static func heal() throws { try filter(Fault.allCases.map { "flush set ip bench \($0.rawValue)" } + ["flush chain ip bench out"]) }
-
-    /// From now on every connection to a server takes a second, because its first packet is lost.
-    static func slowDown() throws {
-        let syn: String = "add rule ip bench out ip daddr 127.1.0.0/16 tcp flags syn"
-        try filter([
-            "add set ip bench tried { type ipv4_addr . inet_service; flags dynamic, timeout; timeout 2s; size 200000; }",
-            "\(syn) ip daddr . tcp sport @tried accept", "\(syn) add @tried { ip daddr . tcp sport } drop",
-        ])
-    }
-
-    /// From now on half of the servers get nothing from one node.
-    static func deafen(_ node: String) throws {
-        try filter([
-            "add rule ip bench out meta skgid \(group(of: node)) ip daddr 127.1.0.0/16 ip daddr & 0.0.0.1 == 0.0.0.1 counter drop"
-        ])
-    }
+    static func heal() throws { try filter(Fault.allCases.map { "flush set ip bench \($0.rawValue)" }) }
 }
 
 /// What can be wrong with a server.
@@ -64,15 +41,12 @@ enum Fault: String, CaseIterable {
     case refused
     /// Its machine is off.
     case silent
-    /// It loses 80 % of the packets that are sent to it.
-    case lossy
 
     /// In the words of nft.
     fileprivate var verdict: String {
         switch self {
         case .refused: "meta l4proto tcp reject with tcp reset"
         case .silent: "drop"
-        case .lossy: "numgen random mod 100 < 80 drop"
         }
     }
 }

@@ -9,7 +9,7 @@ final class Stage {
     let watchdog: Watchdog
 
     var web: WebServer { WebServer(folder: folder) }
-    /// Defines the modules `tcp`, `http`, and `brief`, which is HTTP with a timeout of 4 s.
+    /// Defines the modules `tcp` and `http`.
     var modulesFile: String { "\(folder)/blackbox.yml" }
     var modulesFlag: String { "--probe.config-file=\(modulesFile)" }
 
@@ -20,9 +20,8 @@ final class Stage {
         try Network.build()
         folder = try TemporaryFolder.make()
         watchdog = try Watchdog(folder: folder)
-        _ = try startListener(port: Listener.port, kept: 2_000)
-        try Data("modules: {tcp: {prober: tcp}, http: {prober: http}, brief: {prober: http, timeout: 4s}}\n".utf8).write(
-            to: URL(filePath: modulesFile))
+        _ = try start("/proc/self/exe", [WatchListenerCommand.name, folder])
+        try Data("modules: {tcp: {prober: tcp}, http: {prober: http}}\n".utf8).write(to: URL(filePath: modulesFile))
         try web.start(on: self)
     }
 
@@ -38,10 +37,6 @@ final class Stage {
         let path = "\(folder)/\(module)-targets.json"
         try JSONSerialization.data(withJSONObject: [["targets": targets, "labels": ["module": module]]]).write(to: URL(filePath: path))
         return "--watch.file=\(path)"
-    }
-
-    func startListener(port: UInt16, kept: Int) throws -> NodeProcess {
-        try start("/proc/self/exe", [WatchListenerCommand.name, folder, "\(port)", "\(kept)"])
     }
 
     /// - Parameter arguments: must contain the folder, so that the watchdog knows the process.
@@ -61,24 +56,17 @@ final class Stage {
     }
 
     /// Starts three nodes that watch servers, and ends them afterwards.
-    /// - Parameters:
-    ///   - count: of the servers.
-    ///   - interval: a value of `--watch.interval`; nil for the standard one.
-    func withCluster<Result>(
-        watching count: Int, every interval: String? = nil, _ body: (WatchingCluster) async throws -> Result
-    ) async throws -> Result {
-        let flags = [count > 0 ? try listFlag(servers: count) : nil, interval.map { "--watch.interval=\($0)" }]
-        return try await withCluster(.init(up: count, flags: flags.compactMap(\.self)), body)
+    func withCluster<Result>(watching count: Int, _ body: (WatchingCluster) async throws -> Result) async throws -> Result {
+        try await withCluster(.init(up: count, flags: [try listFlag(servers: count)]), body)
     }
 
     func withCluster<Result>(_ plan: WatchingCluster.Plan, _ body: (WatchingCluster) async throws -> Result) async throws -> Result {
         try Network.heal()
-        try Network.impose(.silent, on: [WebServer.backend])
         let watching = try WatchingCluster(self, plan)
         defer { watching.cluster.tearDown() }
         do {
             for node in watching.cluster.nodes { try node.start() }
-            if plan.up != nil { try await watching.ready(down: plan.down) }
+            try await watching.ready()
             return try await body(watching)
         } catch {
             throw HarnessError("\(error)\n\(watching.cluster.logs)")
@@ -92,11 +80,9 @@ enum Server {
     static func name(_ number: Int) -> String { "\(address(number)):\(Listener.port)" }
 
     /// Writes a list of the first ones, 40 in a rack.
-    /// - Parameter probers: values of `quorum_probers`, which the racks take in turn.
-    static func writeList(of count: Int, to path: String, probers: [String] = []) throws {
+    static func writeList(of count: Int, to path: String) throws {
         let groups: [[String: Any]] = stride(from: 0, to: count, by: 40).map { first in
-            var labels: [String: String] = ["job": "database", "rack": "r\(first / 40)"]
-            if !probers.isEmpty { labels["quorum_probers"] = probers[first / 40 % probers.count] }
+            let labels: [String: String] = ["job": "database", "rack": "r\(first / 40)"]
             return ["targets": (first..<min(first + 40, count)).map(name), "labels": labels]
         }
         try JSONSerialization.data(withJSONObject: groups).write(to: URL(filePath: path), options: .atomic)

@@ -8,26 +8,18 @@ final class WatchingCluster {
 
     struct Plan {
         var nodes = 3
-        /// The targets to wait for; nil to wait for nothing.
-        var up: Int?
-        var down = 0
+        /// The targets to wait for.
+        var up: Int
         var flags: [String]
-        var niceness = 0
     }
 
     /// Starts nothing.
     init(_ stage: Stage, _ plan: Plan) throws {
-        count = (plan.up ?? 0) + plan.down
+        count = plan.up
         var settings = try HarnessCluster.Settings(count: plan.nodes, binary: stage.binary)
         settings.clusterName = "bench"
         settings.flags = plan.flags
-        for node in ["a", "b", "c"] {
-            settings.launchers[node] = [
-                "/usr/bin/env", "SSL_CERT_FILE=\(stage.web.caFile)", "nice", "-n", "\(plan.niceness)",
-                // With this capability, Dispatch would set its threads' niceness back to 0.
-                "setpriv", "--bounding-set=-sys_nice", "--regid=\(Network.group(of: node))", "--clear-groups",
-            ]
-        }
+        for node in ["a", "b", "c"] { settings.launchers[node] = ["/usr/bin/env", "SSL_CERT_FILE=\(stage.web.caFile)"] }
         cluster = try HarnessCluster(settings)
     }
 
@@ -38,7 +30,7 @@ final class WatchingCluster {
         ) { () -> Void? in
             var picture: TargetPicture?
             for node in cluster.nodes {
-                guard let scrape = try? await scrape(node), scrape.isFit || count == 0 else { return nil }
+                guard let scrape = try? await scrape(node), scrape.isFit else { return nil }
                 picture = scrape.hasView ? scrape : picture
             }
             return picture?.up == count - down && picture?.down.count == down ? () : nil
@@ -57,14 +49,14 @@ final class WatchingCluster {
     }
 
     /// One scrape of one node.
-    func scrape(_ node: HarnessNode, for wanted: Set<String> = TargetPicture.states) async throws -> TargetPicture {
-        TargetPicture(try Samples(parsing: try await node.request("/metrics", timeout: .seconds(5)).body, only: wanted))
+    func scrape(_ node: HarnessNode) async throws -> TargetPicture {
+        TargetPicture(try Samples(parsing: try await node.request("/metrics", timeout: .seconds(5)).body, only: TargetPicture.states))
     }
 
     /// A scrape of the node that serves the view; nil while none does.
-    func picture(of wanted: Set<String> = TargetPicture.states) async -> TargetPicture? {
+    func picture() async -> TargetPicture? {
         for node in cluster.nodes where node.isRunning {
-            if let picture = try? await scrape(node, for: wanted), picture.hasView { return picture }
+            if let picture = try? await scrape(node), picture.hasView { return picture }
         }
         return nil
     }
@@ -93,11 +85,6 @@ final class WatchingCluster {
             return (attributes?[.size] as? Int) ?? 0
         }.reduce(0, +)
     }
-
-    /// The lines of a node's log that tell of servers that went down.
-    func deaths(toldBy node: HarnessNode) -> [Substring] {
-        node.log.split(separator: "\n").filter { $0.contains(" is down: ") || $0.contains(" targets are down") }
-    }
 }
 
 /// What a scrape says about the servers.
@@ -107,23 +94,15 @@ struct TargetPicture {
     let isFit: Bool
     let up: Int
     let down: Set<String>
-    /// Changes of state of each server that had any since its first one.
-    let transitions: [String: Int]
 
-    /// The families that tell everything but `transitions`.
+    /// The families that this type reads.
     static let states: Set<String> = ["quorum_view_term", "quorum_place_fit", "quorum_targets", "quorum_member_down_info"]
-    static let everything = states.union(["quorum_member_transitions_total"])
 
     init(_ samples: Samples) {
         hasView = samples.value("quorum_view_term") != nil
         isFit = samples.value("quorum_place_fit") == 1
         up = Int(samples.value("quorum_targets", ["state": "up"]) ?? 0)
         down = Set(samples.matching("quorum_member_down_info", ["role": "target"]).compactMap { $0.labels["member"] })
-        var transitions: [String: Int] = [:]
-        for sample in samples.matching("quorum_member_transitions_total", ["role": "target"]) {
-            transitions[sample.labels["member"] ?? "", default: 0] += Int(sample.value)
-        }
-        self.transitions = transitions
     }
 }
 
@@ -137,10 +116,6 @@ extension HarnessNode {
 }
 
 extension Comparison {
-    static func count(_ what: String, _ value: Double, atMost limit: Double? = nil) -> Comparison {
-        Comparison(what: what, series: Series([value]), target: .init(worst: limit)) { decimal($0, places: 0) }
-    }
-
     /// Of each node now, in MiB.
     static func memory(_ what: String, of watching: WatchingCluster, atMost limit: Double?, baselines: [Baseline] = []) -> Comparison {
         var series = Series()

@@ -1,12 +1,10 @@
 import ClusterHarness
 import Foundation
 
-/// nginx, with RSA 2048 and a body of three bytes, or 2 kB of JSON below `/health/`. It also serves a list in the format of Prometheus's API.
+/// nginx, with RSA 2048 and a body of three bytes, or 2 kB of JSON below `/health/`.
 struct WebServer {
     static let (httpPort, httpsPort) = (8_080, 8_443)
     static let (http, https) = ("http://127.0.0.1:\(httpPort)", "https://127.0.0.1:\(httpsPort)")
-    /// Requests below `/hang/` wait for this address, so they hang while it is silent.
-    static let backend = "127.2.0.1"
 
     private static let health: String =
         #"{"checks":["#
@@ -17,8 +15,6 @@ struct WebServer {
 
     /// The system's CAs and that of this server.
     var caFile: String { "\(folder)/bundle.pem" }
-    /// The response of `/api/v1/targets`.
-    var targetsFile: String { "\(folder)/active-targets.json" }
 
     init(folder: String) { self.folder = folder }
 
@@ -55,8 +51,6 @@ struct WebServer {
                 ssl_certificate_key web.key;
                 location / { return 200 "ok\\n"; }
                 location /health/ { return 200 '\(Self.health)'; }
-                location /hang/ { proxy_pass http://\(Self.backend); }
-                location = /api/v1/targets { default_type application/json; alias \(targetsFile); }
             }
         }
         """
