@@ -14,10 +14,11 @@ extension EndToEnd {
                 try await terminal.shows("All 3 members are up.")
                 try await terminal.shows("6 targets: 6 up")
                 let port = try #require(UInt16(try await terminal.shows(/One is slow: http:..127.0.0.1:(\d+)/)))
-                try await eventually("the slow target's latency", within: .hangLimit) {
+                try await eventually("the slow target's latency and results", within: .hangLimit) {
                     let scrape = try await offload { try HTTPClient.request(port: port, path: "/metrics", timeout: .hangLimit) }
                     let seconds = scrape.text.firstMatch(of: /latency_seconds\{member="slow-search"\} (\S+)/).flatMap { Double($0.1) }
-                    return (seconds ?? 0) > 0.4 ? () : nil
+                    let hasDetails = scrape.text.contains(#"quorum_target_results_total{member="slow-search""#)
+                    return (seconds ?? 0) > 0.4 && hasDetails ? () : nil
                 }
                 try await terminal.shows("flaky-shop is unreliable; slow-search is slow")
                 let hint = try await terminal.shows(/see who takes over: +kill -9 (\d+)/)

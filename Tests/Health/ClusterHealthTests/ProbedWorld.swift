@@ -21,6 +21,8 @@ struct ProbedWorld {
     var isPermitted: (TargetID, MonotonicInstant) -> Bool = { _, _ in true }
     /// The results of the targets that have an entry here are counted.
     var counters: [TargetID: ResultCounter] = [:]
+    /// Whether the probe that ends at an instant has tested another address.
+    var isVisit: (MonotonicInstant) -> Bool = { _ in false }
 
     static let observer = Fixture.a
 
@@ -66,7 +68,7 @@ struct ProbedWorld {
         while let first = underWay.first, first.ends <= now {
             underWay.removeFirst()
             prober.ended(first.target, first.problem, at: now)
-            count(first.problem == nil ? .success : .failure, of: first.target)
+            count(isVisit(now) ? .visit : first.problem == nil ? .success : .failure, of: first.target)
         }
         for target in prober.takeDue(at: now, wall: wall) {
             begun.append((target, now))

@@ -89,6 +89,18 @@ struct ResultCounterTests {
         #expect(world.counted == (successes + 3, 3))
     }
 
+    @Test func aProbeOfAnotherAddressLeavesItsSlotToTheNextProbe() {
+        var world = Timing(interval: 5).world(count: 1)
+        world.run(seconds: 51)
+        let before = world.counted.successes
+        world.isVisit = { _ in true }
+        world.run(seconds: 5)
+        #expect(world.counted == (before, 0))
+        world.isVisit = { _ in false }
+        world.run(seconds: 5)
+        #expect(world.counted == (before + 2, 0))
+    }
+
     @Test func probesWithoutAResultCountAsNeither() {
         var world = Timing(interval: 5).world(count: 1)
         world.run(seconds: 51)
