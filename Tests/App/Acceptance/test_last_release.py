@@ -1,4 +1,4 @@
-"""A real node on the store of release 1.3.0. It needs no root, unlike test_released_stores.py, which restarts a whole cluster."""
+"""A real node on the stores of the last two releases. It needs no root, unlike test_released_stores.py, which restarts a whole cluster."""
 
 import base64
 import gzip
@@ -7,14 +7,21 @@ import subprocess
 from contextlib import ExitStack
 from pathlib import Path
 
+import pytest
 from programs import ROOT, eventually, fetch, free_addresses, start
 
-STORE: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures/store-5b0d5d96.gz.txt"
+FIXTURES: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures"
 
 
-def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(tmp_path: Path, cleanup: ExitStack, binary: Path) -> None:
+@pytest.mark.parametrize(("commit", "names", "notices"), [
+    pytest.param("5b0d5d96", ["dead", "returned", "serviced", "spare", "steady"], ["frozen notice"], id="1.3.0"),
+    pytest.param("ec91297b", ["dead", "hasty", "patient", "spare0", "spare1", "spare2", "steady"], [], id="1.4.0"),
+])
+def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(
+        tmp_path: Path, cleanup: ExitStack, binary: Path, commit: str, names: list[str], notices: list[str]) -> None:
+    store = FIXTURES / f"store-{commit}.gz.txt"
     (tmp_path / "data").mkdir(mode=0o700)
-    (tmp_path / "data/quorum.sqlite").write_bytes(gzip.decompress(base64.b64decode(STORE.read_text())))
+    (tmp_path / "data/quorum.sqlite").write_bytes(gzip.decompress(base64.b64decode(store.read_text())))
     web, peer = free_addresses(2)
 
     def run(*words: str) -> str:
@@ -28,5 +35,5 @@ def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(tmp_path:
     def targets() -> list[str]:
         assert 'quorum_member_up{member="a"} 1' in fetch(f"http://{web}/metrics")
         return sorted(target["name"] for target in json.loads(fetch(f"http://{web}/api/v1/targets"))["targets"])
-    assert eventually(targets, pause=0.2) == ["dead", "returned", "serviced", "spare", "steady"]
-    assert [notice["text"] for notice in json.loads(run("notice", "list", "--json"))] == ["frozen notice"]
+    assert eventually(targets, pause=0.2) == names
+    assert [notice["text"] for notice in json.loads(run("notice", "list", "--json"))] == notices
