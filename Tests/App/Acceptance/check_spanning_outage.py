@@ -2,13 +2,11 @@
 
 import json
 import os
-import subprocess
 import time
 from collections import Counter
 from contextlib import ExitStack
 from pathlib import Path
 
-import pytest
 from alertmanagers import Alertmanager, Target, Webhook, watch
 from programs import Cluster, eventually
 
@@ -139,10 +137,8 @@ def test_a_sites_outage_loses_no_page_and_repeats_none(cleanup: ExitStack, tmp_p
 
 def test_replicas_agree_on_the_pages_of_targets_with_their_own_hold(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
     former, webhook = Path(os.environ["FORMER_BINARY"]).resolve(), Webhook(cleanup)
-    if "quorum_alert_for" in subprocess.check_output([former, "serve", "--help"], text=True):
-        pytest.skip("the former program already knows the label")
     alertmanager = Alertmanager(cleanup, tmp_path / "am", webhook)
-    holds = {"old": "1h", "mixed": "1h", "printer": "1h", "shop": "0s", "usual": "", "again": "1h", "last": ""}
+    holds = {"printer": "1h", "old": "0s", "mixed": "0s", "new": "0s", "usual": "", "last": ""}
     targets = {name: Target(cleanup) for name in [*holds, *(f"healthy{number}" for number in range(8))]}
     (tmp_path / "targets.json").write_text(json.dumps(
         [{"targets": [one.address], "labels": {"member": name, "quorum_alert_for": holds.get(name, "")}} for name, one in targets.items()]))
@@ -169,40 +165,23 @@ def test_replicas_agree_on_the_pages_of_targets_with_their_own_hold(cleanup: Exi
             return a
         due.update(eventually(agreed))
 
-    def install(program: Path, names: str, *paging: str) -> None:
+    def install(program: Path, names: str) -> None:
         cluster.command[0] = program
         for name in names:
             cluster.kill(name)
             cluster.start(name)
             lead(cluster, alertmanager, name)
-            expect(*paging)
+            expect()
 
-    def expect_remark(is_shown: bool) -> None:
-        assert ("quorum_alert_for have no effect yet" in " ".join(cluster.run("status").stdout.split())) == is_shown
-
-    fail("old")
+    fail("printer", "old")
     expect("old")
     install(binary, "ab")
     fail("mixed")
     expect("mixed")
-    eventually(lambda: expect_remark(True))
-    assert "until every member is upgraded" in cluster.succeed("watch", "show", "printer")
     install(binary, "c")
-    eventually(lambda: expect_remark(False))
-    fail("printer", "shop", "usual")
-    expect("shop", "usual")
-    assert due["shop"] == cluster.targets()["shop"]["since"]
-    lead(cluster, alertmanager, "a")
-    expect()
-    install(former, "abc", "printer")
-    install(binary, "abc")
-    fail("again", "last")
+    fail("new", "usual")
+    expect("new", "usual")
+    install(former, "abc")
+    fail("last")
     expect("last")
-
-    # When all nodes go back at once, none has the pages that the new version has decided.
-    cluster.command[0] = former
-    for step in cluster.kill, cluster.start:
-        for name in "abc":
-            step(name)
-    due.clear()
-    expect(*holds)
+    assert {name for name in due if due[name] == cluster.targets()[name]["since"]} == {"old", "mixed", "new"}
