@@ -12,7 +12,8 @@ extension StatusDocument {
             for position in members.indices { members[position].page?.outdate() }
         }
         let behind: [String] = shown.filter { $0.kind == .memberBehind }.map(\.subject)
-        let states: Headline = Headline(self, view, isStarting: isStarting, reportedBehind: behind)
+        let states: Headline = Headline(
+            self, view, isStarting: isStarting, reportedBehind: behind, suggestsPromotions: !shown.contains { $0.kind == .twoVoters })
         let told: [HeadlineTopic?] = states.topics
         headline = states.document(adding: shown.filter { !told.contains($0.topic) }.headlineRows)
     }

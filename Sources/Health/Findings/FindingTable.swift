@@ -12,6 +12,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case memberDegraded = "member_degraded"
     case nodeNotReady = "node_not_ready"
     case noTolerance = "no_failure_tolerance"
+    case twoVoters = "two_voters"
     case replicaDiverged = "replica_diverged"
     case historyReplaced = "history_replaced"
     case diskLow = "disk_low"
@@ -103,6 +104,11 @@ extension Finding {
                 scope: .cluster, title: "The failure tolerance is 0, although no voter is down.",
                 advice: "Repair the voter that does not keep up before you restart another.", alert: "QuorumNoSpare", settlingSeconds: 60,
                 lingeringSeconds: 60, explainedBy: [.linkBroken, .memberUnknown, .memberBehind, .memberDegraded, .nodeNotReady])
+        case .twoVoters:
+            // A cluster that grows, or replaces a member, has two voters for a while. Unlike a hold, no flag shortens the settling time.
+            FindingRow(
+                scope: .cluster, title: "There are only two voters, so the quorum is lost if either fails.", advice: thirdVoterAdvice,
+                postedFrom: FeatureLevel.twoVoters, settlingSeconds: 300)
         case .historyReplaced:
             FindingRow(
                 scope: .member, title: "Committed changes that \(subject) had were lost within the last day, because stores went back.",
@@ -298,6 +304,15 @@ extension Finding {
     private var askFirstName: String { "'quorum-exporter status' on \(names.first ?? "each node") has the details." }
     private var have: String { count == 1 ? "has" : "have" }
     private var cause: UnknownCause { UnknownCause(rawValue: subject) ?? .other }
+
+    /// How to get a third voter. `names` are the learners.
+    private var thirdVoterAdvice: String {
+        guard let first = names.first else {
+            return "Start a third node with --cluster.join. If it already runs, 'quorum-exporter status' there says why it has not joined."
+        }
+        let learners: String = names.count == 1 ? "The learner \(first) has" : "The learners \(Words.list(names)) have"
+        return "\(learners) no vote. Run 'quorum-exporter members promote \(first)'."
+    }
 
     private var someTargets: String {
         let shown: [String] = names.prefix(3).map(Words.shortened)

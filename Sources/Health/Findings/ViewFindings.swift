@@ -5,7 +5,7 @@ public import StatusDocuments
 // The findings that follow from the view alone. No member has to report them, so they also cover members of earlier versions.
 
 extension ClusterHealthView {
-    var evidentFindings: [Finding] { brokenLinks + memberFindings + setupFindings + waitingLabels }
+    var evidentFindings: [Finding] { brokenLinks + memberFindings + twoVoters + setupFindings + waitingLabels }
 
     /// The broken links between voters that no outage or maintenance explains. Such links reduce the failure tolerance.
     private var brokenLinks: [Finding] {
@@ -38,6 +38,13 @@ extension ClusterHealthView {
             found.append(Finding(.proberImpaired, of: row.name, names: [state], cause: cause))
         }
         return found
+    }
+
+    /// The finding names the learners. Those that are up come first, because only they can be promoted.
+    private var twoVoters: [Finding] {
+        guard rows.values.count(where: { $0.role == .voter }) == 2 else { return [] }
+        let learners: [MemberRow] = rows.values.filter { $0.role == .learner }.sorted { $0.name < $1.name }
+        return [Finding(.twoVoters, names: (learners.filter { $0.isUp == true } + learners.filter { $0.isUp != true }).map(\.name))]
     }
 
     private var setupFindings: [Finding] {

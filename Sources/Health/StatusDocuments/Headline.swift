@@ -5,13 +5,18 @@ public struct Headline {
     private let standing: ClusterStanding
     private let isStarting: Bool
     private let reportedBehind: [String]
+    private let suggestsPromotions: Bool
 
     /// - Parameters:
     ///   - status: the status of the node that is asked.
     ///   - view: the same node's view, with or without a leadership check.
     ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
     ///   - reportedBehind: the members whose logs the leader has measured to be too far behind (`LogLag.measured`).
-    public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool, reportedBehind: [String] = []) {
+    ///   - suggestsPromotions: false if one of the cluster's findings already gives that advice.
+    public init(
+        _ status: StatusDocument, _ view: ViewDocument, isStarting: Bool, reportedBehind: [String] = [], suggestsPromotions: Bool = true
+    ) {
+        self.suggestsPromotions = suggestsPromotions
         (self.status, self.view, self.isStarting, self.reportedBehind) = (status, view, isStarting, reportedBehind)
         standing = ClusterStanding(status, view)
     }
@@ -218,7 +223,7 @@ public struct Headline {
     /// must not begin with a member's name, because scripts would mistake it for that member's row in the output of `members list`.
     private var promotions: [FindingDocument] {
         let names: [String] = standing.members.filter { $0.remedy == .promote }.map(\.name)
-        guard !names.isEmpty else { return [] }
+        guard suggestsPromotions, !names.isEmpty else { return [] }
         let commands: String = Words.list(names.map { "'quorum-exporter members promote \($0)'" })
         return [
             FindingDocument(

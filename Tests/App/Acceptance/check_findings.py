@@ -3,6 +3,8 @@
 import http.server
 import json
 import os
+import re
+import shlex
 import subprocess
 import time
 
@@ -10,7 +12,7 @@ import pytest
 
 from alertmanagers import HURRIED, Alertmanager, Target, Webhook
 from hung_disks import start_and_hang
-from programs import Cluster, Prometheus, eventually, serve
+from programs import ROOT, Cluster, Prometheus, eventually, serve
 
 SECRET = "hunter2"
 GROUPS = {"a": 61001, "b": 61002, "c": 61003}
@@ -174,3 +176,38 @@ def test_a_cluster_whose_disks_all_hang_pages_while_it_is_scraped(cleanup, tmp_p
     prometheus = Prometheus(cleanup, tmp_path, json.dumps({"scrape_configs": [job]}))
     receiver.wait_for("firing", "QuorumNoLeader")
     assert [series["value"][1] for series in prometheus.ask("query", query="up")] == ["1"] * 3
+
+
+def test_two_voters_warn_once_through_either_rule_file_and_can_be_silenced(network, cleanup, tmp_path, binary):
+    """One cluster has a learner, and the other has lost its third member. The finding takes five minutes, despite the short hold."""
+    clusters = {}
+    for name, change in ("learner", "demote"), ("shrunk", "remove"):
+        (tmp_path / name).mkdir()
+        clusters[name] = Cluster(cleanup, tmp_path / name, binary, "--alert.for=0s")
+        clusters[name].succeed("members", change, "c")
+    del clusters["shrunk"].web["c"]
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", None)
+    groups = [{"targets": list(cluster.web.values()), "labels": {"cluster": name}} for name, cluster in clusters.items()]
+    servers = []
+    for file in "essential.yml", "quorum.rules.yml":
+        (tmp_path / file).mkdir()
+        servers.append(Prometheus(cleanup, tmp_path / file, json.dumps({
+            "global": {"scrape_interval": "15s", "evaluation_interval": "15s", "external_labels": {"rules": file}},
+            "rule_files": [f"rules/{file}"], "scrape_configs": [{"job_name": "quorum", "static_configs": groups}],
+            "alerting": {"alertmanagers": [{"static_configs": [{"targets": [alertmanager.address]}]}]}})))
+
+    def expect(*states):
+        assert [alert["status"]["state"] for alert in alertmanager.alerts("QuorumFinding")] == list(states)
+    eventually(lambda: expect(*["active"] * 4), seconds=480, pause=2)
+    for server in servers:
+        found = [one["metric"] for one in server.ask("query", query='ALERTS{alertname!="QuorumWatchdog"}')]
+        assert sorted((one["cluster"], one.get("kind"), one["severity"]) for one in found) == [
+            (name, "two_voters", "warning") for name in clusters], found
+    assert all("only two voters" in alert["annotations"]["summary"] for alert in alertmanager.alerts("QuorumFinding"))
+    for name, advice in ("learner", "members promote c"), ("shrunk", "Start a third node"):
+        status = " ".join(clusters[name].succeed("status").split())
+        assert "There are only two voters" in status and status.count(advice) == 1, status
+
+    (silence,) = re.findall(r"amtool silence add .*two_voters.*", (ROOT / "docs/runbooks.md").read_text())
+    subprocess.run([*shlex.split(silence), f"--alertmanager.url={alertmanager.url}", "--author=test"], check=True, timeout=150)
+    eventually(lambda: expect(*["suppressed"] * 4))

@@ -81,7 +81,7 @@ import Testing
                 observations[id(to)] = Observation(rawValue: 2)
                 links[id(from)] = ObserverReport(observer: id(from), observations: observations)
             }
-            let members = all.map { Membership.Member(id: $0, name: $1.name, role: .voter, address: $1.address, webURL: "") }
+            let members = all.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: $1.address, webURL: "") }
             for _ in 0..<span / 5 {
                 seconds += 5
                 let before = firing
@@ -169,6 +169,56 @@ import Testing
         cluster.start("a")
         cluster.wait(5)
         #expect(cluster.messages.dropFirst() == ["+link_broken:b,c"])
+    }
+
+    @Test(arguments: [(1, []), (2, ["+two_voters"]), (3, [])]) func onlyExactlyTwoVotersWarn(voters: Int, messages: [String]) {
+        var cluster = Cluster()
+        for name in ["a", "b", "c"].dropFirst(voters) { cluster.rows[name] = nil }
+        cluster.wait(400)
+        #expect(cluster.messages == messages)
+        #expect(cluster.rules.firing.allSatisfy { $0.annotations["description"].contains("Start a third node with --cluster.join") })
+    }
+
+    @Test(arguments: [0, 30, 3_600]) func aThirdVoterHasFiveMinutesWhateverTheHoldIs(hold: Int) {
+        var cluster = Cluster()
+        var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a")
+        (sender.sendsWarnings, sender.hold) = (true, .seconds(hold))
+        cluster.rules = AlertRules(sender)
+        for role in [Membership.Role.learner, .voter, .learner] {
+            cluster.rows["c"]?.role = role
+            cluster.wait(295)
+        }
+        #expect(cluster.messages == [])
+        cluster.wait(10)
+        #expect(cluster.messages == ["+two_voters"])
+    }
+
+    @Test func twoVotersWarnBesideLearnersThroughALeaderChangeUntilOneIsPromoted() {
+        var cluster = Cluster()
+        cluster.start("d")
+        for name in ["c", "d"] { cluster.rows[name]?.role = .learner }
+        cluster.kill("c")
+        cluster.rows["c"]?.state = .maintenance
+        cluster.wait(310)
+        let advice: String = "The learners d and c have no vote. Run 'quorum-exporter members promote d'."
+        #expect(cluster.rules.firing.map { $0.annotations["description"].hasSuffix(advice) } == [true])
+        cluster.changeLeader()
+        cluster.wait(400)
+        #expect(cluster.messages == ["+two_voters"])
+        cluster.rows["d"]?.role = .voter
+        cluster.wait(5)
+        #expect(cluster.messages == ["+two_voters", "-two_voters"])
+    }
+
+    @Test func twoVotersArePostedOnlyWhileAllMembersKnowTheKind() {
+        var cluster = Cluster()
+        cluster.rows["c"] = nil
+        cluster.start("b", level: FeatureLevel.ownHolds)
+        cluster.wait(400)
+        #expect(cluster.messages == [])
+        cluster.start("b")
+        cluster.wait(5)
+        #expect(cluster.messages == ["+two_voters"])
     }
 
     @Test func maintenanceHidesNoRefusedFileAndASupersededFileIsNotPosted() {
