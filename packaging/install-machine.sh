@@ -570,7 +570,9 @@ describe_cluster() {
 	if is_back; then
 		echo "$member is running, in the cluster of $(member_names | awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $1 }')."
 	elif waiting_states | grep -qx name_taken; then
-		echo "$member is running, but the cluster still has its former machine. It joins once another machine has run:" \
+		echo "$member is running without its old store. First check that the disk for $store is mounted." \
+			"If it is not, stop the node, mount the disk, and start the node."
+		echo "Only if the store is gone, run this on another machine, and $member then joins:" \
 			"quorum-exporter members remove $member"
 		without_quorum
 	else

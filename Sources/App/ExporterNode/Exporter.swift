@@ -1,5 +1,6 @@
 import EventLoops
 public import ExporterConfiguration
+import FoundationEssentials
 import Glibc
 import Lifecycle
 import Logging
@@ -50,10 +51,13 @@ public enum Exporter {
 
     private static func announceStart(_ configuration: NodeConfiguration, _ logger: Logger) {
         let cluster = configuration.cluster
+        // A relative path would hide that the node was started in another directory than before.
+        let path: String = configuration.storagePath
+        let storage: String = path.hasPrefix("/") ? path : FileManager.default.currentDirectoryPath + "/" + path
         logger.info(
             "quorum-exporter \(BuildInfo.version) starts",
             metadata: [
-                "cluster": "\(cluster.name)", "member": "\(cluster.member)", "storage": "\(configuration.storagePath)",
+                "cluster": "\(cluster.name)", "member": "\(cluster.member)", "storage": "\(storage)",
                 "cluster_tls": cluster.tls == nil ? "off" : "on",
             ])
     }

@@ -120,7 +120,10 @@ extension MembersCommand {
     public struct Replace: ParsableCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Removes a member and adds a node that waits to join, in one step.",
-            discussion: "For a member whose disk was lost: start it with an empty storage path and --cluster.join first.")
+            discussion: """
+                If the member only has a wrong storage path or an unmounted disk, correct that instead. If its disk is lost, start it with \
+                an empty storage path and --cluster.join first.
+                """)
 
         @Argument(help: "The name of the member to remove.") var member: String
         @Argument(help: "The new node's address, as host:port.") var address: String

@@ -12,8 +12,9 @@ public struct RecoverCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "recover", abstract: "Turns a stopped node, or a backup, into a cluster with one voter.",
         discussion: """
-            Use it on one machine, and only when a majority of the voters is lost for good. Targets, maintenance, counters and history \
-            are kept. It shows the data and asks before it changes anything, and it keeps the old store.
+            Use it on one machine, and only when a majority of the voters is lost for good. First check their storage paths, and that \
+            their disks are mounted. Targets, maintenance, counters and history are kept. \
+            It shows the data and asks before it changes anything, and it keeps the old store.
             """)
 
     @Option(name: "storage.path", help: ArgumentHelp("The stopped node's storage path.", valueName: "directory"))
@@ -54,7 +55,9 @@ public struct RecoverCommand: ParsableCommand {
 
     private func recover() throws {
         let restored = try backup.map { try SavedState(backup: $0) }
-        let noStore = CommandFailure(description: "\(storagePath): there is no store. --from FILE recovers from a backup")
+        let noStore = CommandFailure(
+            description: "\(storagePath): there is no store. Check the path, and that its disk is mounted. If the store is gone, "
+                + "--from FILE recovers from a backup")
         guard unsafe restored != nil || access(storagePath, F_OK) == 0 || errno != ENOENT else { throw noStore }
         let store = try StoppedStore(path: storagePath)
         guard let state = try restored ?? SavedState(in: store) else { throw noStore }

@@ -78,7 +78,7 @@ extension PeerLink {
         let delay = backoff.next(jitter: Double.random(in: 0...1))
         if !failureLogged {
             failureLogged = true
-            core.logPeer(.info, "no connection to a peer", metadata(["problem": "\(problem)"]))
+            core.logPeer(.info, "no connection to a peer", metadata(["problem": "\(problem.withoutAdvice)"]))
         }
         state = .waiting(
             core.loop.schedule(after: delay) { [self] in

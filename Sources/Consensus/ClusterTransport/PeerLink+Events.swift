@@ -24,9 +24,10 @@ extension PeerLink {
         case (.greeting, .hello(let hello)): received(hello, on: connection)
         case (.greeting, .rejection(let rejection)), (.open, .rejection(let rejection)):
             backoff.peerRefused()
+            // The transport's owner logs the advice.
             core.logOnce(
                 RejectionLog.Key(address: endpoint.address, member: endpoint.name, kind: "\(rejection.reason)"),
-                "refused by a peer", metadata(["reason": "\(rejection.reason)", "text": "\(rejection.text)"]))
+                "refused by a peer", metadata(["reason": "\(rejection.reason)", "text": "\(rejection.text.withoutAdvice)"]))
             core.emit(.refusedByPeer(knownEndpoint, rejection))
             guard !connection.isFinished else { return }
             end(connection, problem: rejection.words)
@@ -83,7 +84,7 @@ extension PeerLink {
         case .open(let current, _) where current === connection:
             backoff.connectionBroke(at: .now)
             roundTrip = nil
-            core.logPeer(.warning, "connection to a peer lost", metadata(["problem": "\(problem)"]))
+            core.logPeer(.warning, "connection to a peer lost", metadata(["problem": "\(problem.withoutAdvice)"]))
             failureLogged = true
             wait(problem: problem, event: connection.isAnnounced ? .closed(connection.id) : nil)
         case .idle, .dialling, .greeting, .open, .waiting:

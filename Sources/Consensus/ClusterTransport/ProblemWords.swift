@@ -47,6 +47,11 @@ func tlsProblem(_ error: TLSError) -> String {
     }
 }
 
+extension String {
+    /// The first sentence of a problem. A refusal continues with a paragraph of advice, which the log should have only once.
+    var withoutAdvice: String { Words.firstSentence(of: self).phrase }
+}
+
 extension Refusal {
     /// The frame lengths that result when the bytes `HTTP` or `GET ` are read as a length prefix.
     private static let httpLengths: [Int] = [0x4854_5450, 0x4745_5420]

@@ -5,6 +5,8 @@
 struct RejectionLog {
     private var known: Set<Key> = []
     private var order: [Key] = []
+    /// The latest texts that were logged with their advice.
+    private var explained: [String] = []
     private let maximum: Int
     private var budget = LineBudget()
 
@@ -27,6 +29,13 @@ struct RejectionLog {
         known.insert(key)
         order.append(key)
         if order.count > maximum { known.remove(order.removeFirst()) }
+        return true
+    }
+
+    /// Whether a line needs the whole text. The same refusal usually occurs in both directions, and its advice is needed only once.
+    mutating func isUnexplained(_ text: String) -> Bool {
+        guard !explained.contains(text) else { return false }
+        explained = (explained + [text]).suffix(LineBudget.linesPerMinute)
         return true
     }
 }

@@ -227,12 +227,14 @@ final class TransportCore {
         rejections[refusal.cause, default: 0] += 1
         let address = connection.address
         let isInbound = connection.direction == .inbound
-        logOnce(
-            RejectionLog.Key(address: isInbound ? connection.remoteHost : address, member: refusal.member, kind: refusal.cause.rawValue),
-            "connection cut off",
-            [
-                "address": "\(address)", "direction": "\(connection.direction)", "reason": "\(refusal.cause.rawValue)",
-                "text": "\(refusal.text)",
+        let key = RejectionLog.Key(
+            address: isInbound ? connection.remoteHost : address, member: refusal.member, kind: refusal.cause.rawValue)
+        let isNew: Bool = rejectionLog.isNew(key, at: .now)
+        let text: String = isNew && rejectionLog.isUnexplained(refusal.text) ? refusal.text : refusal.text.withoutAdvice
+        logger.log(
+            level: isNew ? .warning : .debug, "connection cut off",
+            metadata: [
+                "address": "\(address)", "direction": "\(connection.direction)", "reason": "\(refusal.cause.rawValue)", "text": "\(text)",
             ])
     }
 

@@ -40,7 +40,13 @@ package struct WaitingList {
             missing.contains { $0 == other.name } || peer(at: other.address).map { $0.outboundOpen && !$0.inboundOpen } == true
         }
         guard absent.isEmpty else {
-            return absent.map { other in document(other) { $0.inboundOpen ? WaitingList.elsewhere : oneWay } }
+            return absent.map { other in
+                var waiting: WaitingDocument = document(other) { $0.inboundOpen ? WaitingList.elsewhere : oneWay }
+                if waiting.reason == WaitingList.elsewhere {
+                    waiting.advice = "To add \(own.name) to that cluster, restart \(own.name) with --cluster.join=\(other.address)."
+                }
+                return waiting
+            }
         }
         let founder = others.min { ($0.name ?? "") < ($1.name ?? "") }
         guard let founder, let name = founder.name, name < own.name else { return [] }
@@ -72,7 +78,7 @@ package struct WaitingList {
         guard (voters.count - absent.count) * 2 <= voters.count else { return [] }
         return absent.sorted { $0.name < $1.name }.map { voter in
             var waiting: WaitingDocument = document(PeerEndpoint(id: voter.id, name: voter.name, address: voter.address)) { peer in
-                if emptied.contains(voter.id) { return "its disk was emptied or replaced" }
+                if emptied.contains(voter.id) { return "it runs without its old store" }
                 return peer.inboundOpen ? "connected, but it does not respond" : oneWay
             }
             if waiting.advice == nil, waiting.state == "unreachable" { waiting.advice = adviceAfterMove(in: membership) }
@@ -138,6 +144,11 @@ extension TransportStatistics.Peer {
     package var oneWayProblem: String? { isHeard && !outboundOpen ? problem : nil }
 }
 
+extension WaitingDocument {
+    /// The reason without the advice of a refusal, which the log already has.
+    fileprivate var loggedReason: String { state == "unreachable" || state == "name_taken" ? reason.withoutAdvice : reason }
+}
+
 /// Decides when to log what this node is waiting for: once, and again when something has changed.
 package struct WaitingLog {
     /// The lines that were logged within `memory`, oldest first.
@@ -156,7 +167,7 @@ package struct WaitingLog {
     package mutating func line(_ nodes: [WaitingDocument], at now: MonotonicInstant) -> String? {
         guard !nodes.isEmpty else { return nil }
         let advice: String = nodes.compactMap(\.advice).first.map { ". " + $0 } ?? ""
-        let line = "waiting for " + nodes.map { "\($0.member) (\($0.reason))" }.joined(separator: ", ") + advice
+        let line = "waiting for " + nodes.map { "\($0.member) (\($0.loggedReason))" }.joined(separator: ", ") + advice
         return unlessKnown(line, at: now)
     }
 

@@ -66,8 +66,9 @@ extension AlertSender {
             case .connect(let others): "It runs, but cannot reach \(Words.list(others)).\n\(Words.connectionAdvice)"
             case .rejoin:
                 """
-                It runs, but its disk was emptied or replaced. Run `quorum-exporter members remove \(member.name)`. It then joins again, \
-                if it has --cluster.join. Without a quorum, follow `quorum-exporter status` first.
+                It runs without its old store. \(Words.storeCheck(of: [member.name]))
+                Only if the store is gone, run `quorum-exporter members remove \(member.name)`. It then joins again, if it has \
+                --cluster.join. Without a quorum, follow `quorum-exporter status` first.
                 """
             case .heal: standing?.healingText ?? ""
             case .start, .wait, .promote, nil: process.whyItDoesNotRun

@@ -123,11 +123,13 @@ public struct Headline {
     private var noLeader: HeadlineDocument {
         let emptied: [MemberStanding] = standing.voters.filter { $0.remedy == .rejoin }
         if !emptied.isEmpty, standing.voters.count - emptied.count < standing.majority {
+            let names: [String] = emptied.map(\.name)
             return HeadlineDocument(
                 level: "critical",
-                title: "There is no leader: the disks of \(Words.list(emptied.map(\.name))) were emptied or replaced.",
-                detail: "Too few members still have the cluster's data. Put the old disks back. If they are gone, stop all nodes "
-                    + "and run 'quorum-exporter recover' on one that has the data.",
+                title: "There is no leader: \(Words.list(names)) \(names.count == 1 ? "runs without its" : "run without their") old "
+                    + "\(names.count == 1 ? "store" : "stores").",
+                detail: "\(Words.storeCheck(of: names)) Put the old disks back if they were replaced. Only if the stores are gone, stop "
+                    + "all nodes and run 'quorum-exporter recover' on one that has the data.",
                 concerns: unreached, runbook: "QuorumNoLeader")
         }
         if advice == nil || missingConnections.isUndialled, let cause = missingConnections.finding {
@@ -182,7 +184,7 @@ public struct Headline {
     }
 
     private func absence(of member: MemberStanding) -> String {
-        if member.remedy == .rejoin { return "It runs without its old store." }
+        if member.remedy == .rejoin { return "It runs without its old store. \(Words.storeCheck(of: [member.name]))" }
         let reason: String? =
             member.contact == .silent
             ? "it is connected, but does not respond: it hangs, or cannot reach \(own) at \(status.node.address)"
@@ -208,8 +210,8 @@ public struct Headline {
                 case (.down, .connect(let others)): "It runs, but cannot reach \(Words.list(others))."
                 case (.down, .heal), (.suspect, .heal): standing.healingText
                 case (.down, .rejoin):
-                    "It runs, but its disk was emptied or replaced. Run 'quorum-exporter members remove \(member.member)'. "
-                        + "It then joins again, if it has --cluster.join."
+                    "It runs without its old store. \(Words.storeCheck(of: [member.member])) Only if the store is gone, run "
+                        + "'quorum-exporter members remove \(member.member)'. It then joins again, if it has --cluster.join."
                 case (.down, .wait) where standing[member.member]?.counts == true:
                     Trouble.explanation(ofDown: member) + " It already counts for the quorum."
                 default:

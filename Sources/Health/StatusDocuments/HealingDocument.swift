@@ -34,12 +34,13 @@ public struct HealingDocument: Codable, Equatable, Sendable {
             return "Wait a few seconds, and do not empty a storage path. If this lasts, run 'quorum-exporter status' on the other nodes."
         }
         let gone: String = Words.list(awaited, joinedBy: "or")
+        let check: String = Words.storeCheck(of: members)
         if hasLeader == true {
-            return "Start \(Words.list(awaited)), or repair the network. The cluster has a leader, and works meanwhile. If \(gone) cannot "
-                + "run again with its store, give \(Words.list(members)) a new store: see \"A lost disk\" in docs/recovery.md. "
-                + "Do that also if \(gone) was removed or replaced."
+            return "\(check) Start \(Words.list(awaited)), or repair the network. The cluster has a leader, and works meanwhile. "
+                + "If \(gone) cannot run again with its store, give \(Words.list(members)) a new store: see \"A lost disk\" in "
+                + "docs/recovery.md. Do that also if \(gone) was removed or replaced."
         }
-        return "Start \(Words.list(awaited)), or repair the network, and do not empty a storage path. "
+        return "\(check) Start \(Words.list(awaited)), or repair the network, and do not empty a storage path. "
             + "If \(gone) cannot run again with its store, and no node has a leader, stop all nodes and run "
             + "'quorum-exporter recover' on \(newest ?? "the one with the newest data")."
     }

@@ -31,7 +31,7 @@ public struct MemberStanding: Equatable, Sendable {
         case wait
         /// The member runs, but cannot dial the named members.
         case connect([String])
-        /// The member runs with a different store, so it must be removed and join again.
+        /// The member runs with a different store, so it needs its old one back, or must be removed and join again.
         case rejoin
         /// The member's store was rolled back. `HealingDocument` says which voters it waits for.
         case heal

@@ -198,7 +198,7 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     public var version: String?
     /// The latest round-trip time.
     public var roundTripSeconds: Double?
-    /// True if a node with a different store responds in the peer's place, because its disk was emptied or replaced. Absent otherwise.
+    /// True if a node with a different store responds in the peer's place, as with a wrong path or a new disk. Absent otherwise.
     public var hasLostStore: Bool?
     /// True if the peer responds, but says that its store was rolled back and that it cannot take part yet. Absent otherwise.
     public var waitsToHeal: Bool?

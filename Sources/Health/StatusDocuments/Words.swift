@@ -3,6 +3,11 @@ public enum Words {
     public static let connectionAdvice: String =
         "Each member must be able to dial each other one: check NAT, firewalls and --cluster.advertise-address."
 
+    /// The harmless causes of a missing or old store. A text names them before it advises anything that gives the store up.
+    public static func storeCheck(of names: [String]) -> String {
+        "First check the --storage.path of \(list(names)), and that \(names.count == 1 ? "its disk is" : "their disks are") mounted."
+    }
+
     /// Escapes a value for a URL query. Everything except letters, digits and `-._` is percent-encoded.
     public static func percentEncoded(_ text: String) -> String {
         var encoded: String = ""
@@ -40,7 +45,7 @@ public enum Words {
     public static func sentence(_ phrase: String) -> String { phrase.prefix(1).uppercased() + phrase.dropFirst() + "." }
 
     /// Splits a text into its first sentence, without the full stop, and the further ones.
-    static func firstSentence(of text: String) -> (phrase: String, rest: String?) {
+    public static func firstSentence(of text: String) -> (phrase: String, rest: String?) {
         guard let end = text.indices.first(where: { text[$0...].hasPrefix(". ") }) else { return (text, nil) }
         return (String(text[..<end]), text[end...].dropFirst(2) + (text.hasSuffix(".") ? "" : "."))
     }

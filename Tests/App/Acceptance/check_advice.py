@@ -89,9 +89,9 @@ def test_an_emptied_disk(cluster: Restorable) -> None:
     cluster.says("a", "members remove c")
 
     def is_recorded() -> None:
-        assert "c: runs, but its disk was emptied or replaced" in cluster.succeed("events")
+        assert "c: runs without its old store" in cluster.succeed("events")
     eventually(is_recorded)
-    cluster.succeed(*logged(cluster, "c", r"To add \S+ again: 'quorum-exporter (.*?)'")[1].split())
+    cluster.succeed(*logged(cluster, "c", r"mounted.*Only if the store is gone, run 'quorum-exporter (.*?)'")[1].split())
     cluster.kill("c")
     cluster.join_empty("c")
     cluster.expect_whole()
@@ -125,7 +125,7 @@ def test_most_disks_are_replaced(cluster: Restorable, tmp_path: Path, has_old_di
         (tmp_path / name).rename(tmp_path / f"{name}.copy")
     for name in "bc":
         cluster.start(name)
-    cluster.says("a", "Put the old disks back")
+    cluster.says("a", "First check the --storage.path of b and c, and that their disks are mounted. Put the old disks back")
     cluster.says("a", "quorum-exporter recover")
     if has_old_disks:
         cluster.restore("bc", stopping="bc")
@@ -155,6 +155,7 @@ def test_a_member_that_has_bootstrapped_a_cluster_of_its_own(cluster: Restorable
     wipe(cluster, "c")
     start_with(cluster, "c", *identity(cluster, "c"))
     # A peer that dials before the first entry is written gets the general wording, because the node names no voters yet.
+    logged(cluster, "c", 'is mounted|are mounted')
     logged(cluster, "c", '(stop "c", and start it|the other side, and start them) with --cluster.join and an empty')
     wipe(cluster, "c")
     cluster.start("c", f"--cluster.join={cluster.peers['a']}")
@@ -231,7 +232,7 @@ def test_refused_additions_to_a_single_node(cluster: Restorable) -> None:
     cluster.kill("a")
     start_with(cluster, "a", "--cluster.member=a", f"{flag}={cluster.peers['a']}")
 
-    advice = "The new node must run there, with an empty storage path and --cluster.join"
+    advice = "Check that address first. The new node must run there, with an empty storage path and --cluster.join"
     refused_addition(cluster, "b", cluster.peers["b"], f"no process listens there. {advice}")
     start_waiting(cluster, "b")
     refused_addition(cluster, "b", cluster.web["b"], "members connect to the port of --cluster.listen-address")
@@ -250,7 +251,7 @@ def test_a_refused_addition_under_the_name_of_a_lost_member(cluster: Restorable)
     wipe(cluster, "c")
     cluster.peers["c"] = free_addresses(1)[0]
     start_waiting(cluster, "c")
-    removal = refused_addition(cluster, "c", cluster.peers["c"], "another node is the member c: 'quorum-exporter (.*?)' first")[1]
+    removal = refused_addition(cluster, "c", cluster.peers["c"], "the member c. First check.*'quorum-exporter (.*?)' first")[1]
     cluster.succeed(*removal.split())
     add(cluster, "c")
     cluster.expect_whole()

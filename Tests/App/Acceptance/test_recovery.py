@@ -247,7 +247,7 @@ def test_a_damaged_backup_is_refused(saved, binary, tmp_path):
         (tmp_path / "backup").write_bytes(content)
         result = recover(binary, tmp_path / "new", "--from", tmp_path / "backup", "--yes")
         assert result.returncode == 1 and "damaged" in result.stderr
-    assert "there is no store" in recover(binary, tmp_path / "new", "--yes").stderr
+    assert "there is no store. Check the path" in recover(binary, tmp_path / "new", "--yes").stderr
     assert not (tmp_path / "new").exists()
     assert recover(binary, tmp_path / "new", "--from", saved / "backup", "--yes").returncode == 0
 

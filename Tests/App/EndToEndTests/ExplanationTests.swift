@@ -92,6 +92,7 @@ extension EndToEnd {
                         greeting("x") { $0.clusterID = ClusterID(high: 7, low: 7) }, "cluster_id", .otherCluster,
                         "cluster \"test\" has the identity \(ClusterID(high: 7, low: 7)) on \"x\", and \(own) on \"\(leader.name)\". "
                             + "One of them was recovered or bootstrapped again. "
+                            + "First check the --storage.path of both nodes, and that their disks are mounted. "
                             + "After 'recover', keep the recovered node and those that have joined it. "
                     ),
                     (greeting("x") { $0.kind = .agent }, "member_name", .unknownMember, #""x" is an agent, and only nodes may connect"#),
@@ -105,7 +106,7 @@ extension EndToEnd {
                     ),
                     (
                         greeting(other.member), "incarnation", .nameTaken,
-                        "\"\(other.member)\" has an emptied or replaced store, with the ID 7 instead of \(other.id)"
+                        "\"\(other.member)\" runs without its old store, with the ID 7 instead of \(other.id)"
                     ),
                     (
                         greeting("x") { $0.listenAddress = other.address }, "address", .unknownMember,

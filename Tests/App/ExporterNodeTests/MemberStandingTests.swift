@@ -82,7 +82,9 @@ import ViewDocuments
         var rules: AlertRules = AlertRules(scene.sender)
         rules.evaluate(scene.snapshot.view, titles: [], standing: scene.standing)
         let alert: Alert = try #require(rules.firing.first { $0.name == .nodeDown })
-        #expect(alert.annotations["description"].contains("members remove c") && !alert.annotations["description"].contains("systemctl"))
+        let description: String = alert.annotations["description"]
+        #expect(description.contains("its disk is mounted.\nOnly if the store is gone, run `quorum-exporter members remove c`"))
+        #expect(!description.contains("systemctl"))
     }
 
     @Test func aFrozenMemberStaysSilentWhileTheObserverWithdrawsItsOpinion() {

@@ -34,7 +34,8 @@ def count_leaders(cluster):
 def follow_exit(cluster, name):
     """Does what a node says that has exited beside a leader."""
     assert cluster.running.pop(name).wait(60) == 3
-    assert f'run "quorum-exporter members remove {name}" at another node' in cluster.log(name).replace("\\", "")
+    advice = f'First check the --storage.path of {name}.*run "quorum-exporter members remove {name}" at another node'
+    assert re.search(advice, cluster.log(name).replace("\\", ""))
     cluster.succeed("members", "remove", name)
     cluster.join_empty(name)
 

@@ -93,8 +93,8 @@ import Testing
         let concern = HeadlineDocument(one.status, one.view).concerns.first
         #expect(
             concern?.text
-                == "It runs, but its disk was emptied or replaced. Run 'quorum-exporter members remove c'. It then joins again, "
-                + "if it has --cluster.join.")
+                == "It runs without its old store. First check the --storage.path of c, and that its disk is mounted. Only if the store "
+                + "is gone, run 'quorum-exporter members remove c'. It then joins again, if it has --cluster.join.")
         one.set("b", "down", reason: "stopped")
         #expect(
             HeadlineDocument(one.status, one.view).concerns.first?.text
@@ -110,8 +110,9 @@ import Testing
         all.status.peers[0].hasLostStore = true
         all.expect(
             "critical",
-            "There is no leader: the disks of b and c were emptied or replaced. Too few members still have the cluster's data. Put the old "
-                + "disks back. If they are gone, stop all nodes and run 'quorum-exporter recover' on one that has the data.")
+            "There is no leader: b and c run without their old stores. First check the --storage.path of b and c, and that their disks "
+                + "are mounted. Put the old disks back if they were replaced. Only if the stores are gone, stop all nodes and run "
+                + "'quorum-exporter recover' on one that has the data.")
     }
 
     @Test func `the worst state makes the headline, and the worst members come first`() {

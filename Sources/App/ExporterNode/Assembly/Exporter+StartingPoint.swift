@@ -27,7 +27,7 @@ extension Exporter {
 
     private static func growthAdvice(_ cluster: NodeConfiguration.Cluster) -> String {
         """
-        To grow its cluster and keep the targets, replace --cluster.initial-members by \
+        \(RepairAdvice.storeCheck(of: cluster.member)) To grow its cluster and keep the targets, replace --cluster.initial-members by \
         --cluster.advertise-address=\(cluster.advertiseAddress), and start the others with an empty storage path and \
         --cluster.join=\(cluster.advertiseAddress) (docs/operating.md#from-one-node-to-three). Only if the others have the data that you \
         want, give this node an empty --storage.path and --cluster.join instead

@@ -38,8 +38,8 @@ extension NodeDriver {
                 """
                 member \(name) has lost entries that it had stored: its log reached entry \(acknowledged) and now ends at \(last). An \
                 older copy of its store was put back, or its disk lost confirmed writes. It no longer counts toward the failure tolerance. \
-                If a clone of \(name) runs beside the original, only stop the clone. Otherwise, unless this node loses its \
-                leadership within seconds, \(RepairAdvice.newStore(for: name))
+                \(RepairAdvice.storeCheck(of: name)) If a clone of \(name) runs beside the original, only stop the clone. If there is no \
+                newer store, and this node keeps its leadership for some more seconds, \(RepairAdvice.newStore(for: name))
                 """)
         case .belowFloor(let floor, let stored):
             let loss: String =

@@ -5,8 +5,7 @@ import NodeReplica
 import RaftCore
 import ViewDocuments
 
-/// Records an event when a member runs with an emptied or replaced store. The cluster refuses such a node, so no verdict shows that it is
-/// running.
+/// Records an event when a member runs without its old store. The cluster refuses such a node, so no verdict shows that it is running.
 struct LostStoreService: Service {
     let driver: NodeDriver
     let inbox: EventInbox
@@ -25,7 +24,7 @@ struct LostStoreService: Service {
                     guard await driver.emptiedMembers.contains(member.id) else { continue }
                     told.append(member.id)
                     let now: Int64 = SystemClock.wall().milliseconds
-                    inbox.add([RecordedEvent(.node, of: [member.name], "runs, but its disk was emptied or replaced", at: now)])
+                    inbox.add([RecordedEvent(.node, of: [member.name], "runs without its old store", at: now)])
                 }
             }
         }

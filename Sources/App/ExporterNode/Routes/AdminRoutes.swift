@@ -121,7 +121,8 @@ struct AdminRoutes: Sendable {
             return .failure(
                 refusal(
                     409, "no_such_node",
-                    "\(name) at \(address): \(reason). The new node must run there, with an empty storage path and --cluster.join"))
+                    "\(name) at \(address): \(reason). Check that address first. The new node must run there, with an empty storage "
+                        + "path and --cluster.join"))
         }
     }
 

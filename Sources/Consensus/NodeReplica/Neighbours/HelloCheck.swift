@@ -67,11 +67,13 @@ struct HelloCheck {
                 + "\"\(other.memberName)\", and start them"
         }
         for (one, other) in sides where one.voters == [one.incarnation] && other.voters.count > 1 {
-            return "\"\(one.memberName)\" is its cluster's only voter. Unless you have recovered it or it has your history, keep "
-                + "\"\(other.memberName)\": run 'quorum-exporter members remove \(one.memberName)' there if it lists that member, "
+            return "\"\(one.memberName)\" is its cluster's only voter. \(RepairAdvice.storeCheck(of: one.memberName)) If they are right, "
+                + "and you have not recovered it and do not need its history, keep \"\(other.memberName)\": run "
+                + "'quorum-exporter members remove \(one.memberName)' there if it lists that member, "
                 + "then stop \"\(one.memberName)\", and start it"
         }
-        return "After 'recover', keep the recovered node and those that have joined it. Otherwise keep the side that has your history. "
+        return "First check the --storage.path of both nodes, and that their disks are mounted. "
+            + "After 'recover', keep the recovered node and those that have joined it. Otherwise keep the side that has your history. "
             + "Stop the nodes of the other side, and start them"
     }
 
@@ -103,13 +105,16 @@ struct HelloCheck {
     private func incarnationRefusal(_ hello: Hello) -> Refusal? {
         let known = members.first { $0.name == hello.memberName }?.id ?? expected?.id
         if let known, known != hello.incarnation {
+            let name: String = hello.memberName
             return Refusal(
                 cause: .incarnation,
-                text:
-                    "\"\(hello.memberName)\" has an emptied or replaced store, with the ID \(hello.incarnation) instead of \(known). "
-                    + "To add \"\(hello.memberName)\" again: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster. "
-                    + "If \"\(hello.memberName)\" then does not join by itself, start it with --cluster.join and an empty --storage.path. "
-                    + "Without a quorum, " + RepairAdvice.withoutQuorum)
+                text: """
+                    "\(name)" runs without its old store, with the ID \(hello.incarnation) instead of \(known). \
+                    \(RepairAdvice.storeCheck(of: name)) Its log begins with the path in use. If you find the store, restart \(name) on \
+                    it. Only if the store is gone, run 'quorum-exporter members remove \(name)' at a node of the cluster. If \(name) then \
+                    does not join by itself, start it with --cluster.join and an empty --storage.path. Without a quorum, \
+                    \(RepairAdvice.withoutQuorum)
+                    """)
         }
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {
             return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" has the store of member \"\(other)\"")

@@ -22,7 +22,7 @@ struct Admission: Sendable {
     /// Requests to join that were passed on to the leader.
     private(set) var forwarded: [ForwardedJoin] = []
     /// The refusals that have been logged, so that each is logged only once.
-    private var refusals: [String] = []
+    private var refusals: [(peer: String, text: String)] = []
 
     private static let maximumRefusals = 64
 
@@ -68,9 +68,10 @@ struct Admission: Sendable {
     ///
     /// - Returns: a line for the log, or nil if the refusal has been logged already, or `maximumRefusals` is reached.
     mutating func refused(by peer: PeerEndpoint, _ rejection: Rejection) -> String? {
-        let line = "refused by \(peer.name ?? peer.address): \(rejection.text)"
-        guard refusals.count < Admission.maximumRefusals, !refusals.contains(line) else { return nil }
-        refusals.append(line)
-        return line
+        let name: String = peer.name ?? peer.address
+        let earlier: [String] = refusals.filter { $0.text == rejection.text }.map(\.peer)
+        guard refusals.count < Admission.maximumRefusals, !earlier.contains(name) else { return nil }
+        refusals.append((peer: name, text: rejection.text))
+        return "refused by \(name): \(earlier.first.map { "for the same reason as by \($0)" } ?? rejection.text)"
     }
 }

@@ -38,7 +38,9 @@ public struct Bootstrap: Equatable, Sendable {
             guard initialNames.first == own.name else { return }
             refusal =
                 "\(hello.memberName) already belongs to cluster \(hello.clusterID?.description ?? "of another time"): this node will "
-                + "not bootstrap another; if its disk was wiped, remove the member \(own.name) from the cluster and add it again"
+                + "not bootstrap another. \(RepairAdvice.storeCheck(of: own.name)) Only if the store is gone, run "
+                + "'quorum-exporter members remove \(own.name)' on \(hello.memberName) if it lists that member, and restart \(own.name) "
+                + "with --cluster.join"
             return
         }
         answered.removeAll { $0.name == hello.memberName }

@@ -26,8 +26,9 @@ public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
             "this node was removed from the cluster and stops; to bring it back, empty its storage path and start it with --cluster.join"
         case .storeWentBack(let name, let obstacle):
             "the data of this node are older than it once was: an older copy was put back, or the disk lost confirmed writes. It "
-                + "stops, because \(obstacle.words). If this is a clone and \(name) still runs elsewhere, do not remove \(name): leave the "
-                + "clone stopped. Otherwise \(RepairAdvice.newStore(for: name, withoutQuorum: obstacle.remedyWithoutQuorum))"
+                + "stops, because \(obstacle.words). \(RepairAdvice.storeCheck(of: name)) If this is a clone and \(name) still runs "
+                + "elsewhere, do not remove \(name): leave the clone stopped. If there is no newer store, "
+                + "\(RepairAdvice.newStore(for: name, withoutQuorum: obstacle.remedyWithoutQuorum))"
         case .diverged(let reason, let member):
             "this replica differs from the cluster and stops: \(reason). Start it again. If it then stops again, "
                 + RepairAdvice.newStore(for: member)

@@ -115,7 +115,9 @@ public struct OperatorWords: Equatable, Sendable {
         case .noOwnTermCommit: "the leader has only just been elected; try again in a moment"
         case .noSuchMember: "\(name) is no longer a member"
         case .alreadyMember: "\(name) is a member already"
-        case .nameTaken: "another node is the member \(name): 'quorum-exporter members remove \(name)' first, if that one is gone for good"
+        case .nameTaken:
+            "another node is the member \(name). \(RepairAdvice.storeCheck(of: name)) Only if that member's store is gone for good, run "
+                + "'quorum-exporter members remove \(name)' first"
         case .addressTaken: addressTaken(name, address)
         case .notLearner: "\(name) is a voter already"
         case .notVoter: "\(name) is a learner already"
