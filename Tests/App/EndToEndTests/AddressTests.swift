@@ -12,9 +12,9 @@ extension EndToEnd {
                 victim.kill()
                 try newcomer.start(["--cluster.listen-address=\(victim.clusterAddress)", "--cluster.join=\(leader.clusterAddress)"])
                 _ = try await eventually("the refusal", within: .hangLimit) {
-                    newcomer.log.contains("would be dialled at \(victim.clusterAddress), where member") ? true : nil
+                    newcomer.log.contains("members remove \(victim.name)'") ? true : nil
                 }
-                #expect(newcomer.log.contains("members remove \(victim.name)'"), "\(newcomer.lastLogLines)")
+                #expect(newcomer.log.contains("would be dialled at \(victim.clusterAddress), where member"), "\(newcomer.lastLogLines)")
                 #expect(try await !leader.command(["members", "list"]).text.contains("\nd "))
 
                 watch.willRemove(victim.name)
