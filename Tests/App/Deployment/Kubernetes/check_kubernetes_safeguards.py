@@ -229,10 +229,13 @@ def test_a_kubectl_function_reads_stores_on_workers_that_the_pods_no_longer_sele
     assert site.run(f"{function}\npackaging/kubernetes/recover quorum").count("targets: 1") == 3
 
 
-def test_a_hung_exec_stops_a_recovery_and_an_unused_claim_stops_no_update(site, cleanup):
+def test_a_hung_exec_stops_both_scripts_and_an_unused_claim_stops_no_update(site, cleanup):
     install(site)
     with site.wrapped_kubectl('[[ $* != *" exec "* ]] || exec sleep 3600'):
-        assert "kubectl exec has timed out" in site.run(f"PATIENCE=1 {SURVIVOR}", status=1)
+        before = containers(site)
+        for script in [SURVIVOR, UPDATE]:
+            assert "kubectl exec has timed out" in site.run(f"export PATIENCE=3\n{script}", status=1)
+        assert containers(site) == before
 
     # As after scaling down, if another controller still holds the claim.
     name = f"data-{pod(4)}"
