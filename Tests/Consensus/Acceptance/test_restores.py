@@ -11,7 +11,8 @@ def test_a_restored_node_and_a_lagging_one_wait_for_the_node_with_the_data(clean
     cluster.restore("b")
     cluster.start_in_turn("bc")
     for name in "bc":
-        cluster.says(name, "the store of b went back, and cannot heal without a. Start a")
+        cluster.says(name, "the store of b went back, and cannot heal without a. "
+                           "First check the --storage.path of b, and that its disk is mounted. Start a")
     cluster.start("a")
     cluster.expect_whole()
     timeline = cluster.succeed("events")
