@@ -106,6 +106,9 @@ def test_replace_removes_only_a_voter_that_has_failed(start_led_by_a, former, su
     def waits():
         assert installer(cluster, "new", "waiting_states") == ("name_taken\n" if successor == "c" else "unreachable\n")
     eventually(waits)
+    if successor == "c":
+        said = installer(cluster, "new", "members=; describe_cluster")
+        assert re.search("(?s)First check that the disk .* is mounted.*Only if the store is gone.*members remove", said), said
     assert installer(cluster, "new", "ask watch export --if-any; echo done") == "done\n"
     result = cluster.run("members", "replace", "c", address, f"--with={successor}", name="b")
     assert result.returncode == 0, result.stderr
