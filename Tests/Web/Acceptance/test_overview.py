@@ -104,7 +104,7 @@ def test_single_probes_do_not_push_an_election_off_the_overview(browser, site):
     site.changes.update(timeline=with_a_flaky_target)
     browser.open(site.url())
     browser.wait(text("#events"), re.compile("web1: timed out.*is the leader of term.*b is down", re.S))
-    assert browser.value(each("#events li") + ".length") == 12
+    assert browser.value(each("#events [data-state=probe_failed]") + ".length") == 3
     browser.picture("flaky-target", 4000)
     browser.value("$('more-events').click()")
     browser.wait(each("#events [data-state=probe_failed]") + ".length >= 50")

@@ -244,7 +244,7 @@ def test_an_outage_that_runs_into_maintenance_has_one_length(site, browser, clea
     assert datetime.fromisoformat(outage["end"]) - datetime.fromisoformat(outage["start"]) > timedelta(seconds=outage["down_seconds"])
     browser.open(url)
     length = browser.value(f"span({outage['down_seconds']})")
-    browser.wait("document.querySelector('details li')?.textContent.replace(/\\s/g, ' ') ?? ''", re.compile(f", for {length}$"))
+    browser.wait("document.querySelector('details li')?.textContent ?? ''", re.compile(f", for {length}$"))
 
 
 def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cluster, browser):

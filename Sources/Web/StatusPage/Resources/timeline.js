@@ -16,8 +16,8 @@ const zonedMoment = (time, now) =>
 /** One list of events. It follows the newest page, and keeps the older pages that the reader has asked for. */
 class Timeline {
   /**
-   * `earlier` gives lines for the time before the record, newest first. With `isSummary`, single probes get only the rows that the other
-   * events leave, until the reader asks for more.
+   * `earlier` gives lines for the time before the record, newest first. With `isSummary`, single probes get only a few of the rows that
+   * the other events leave, until the reader asks for more.
    */
   constructor(id, { step, isOldestFirst = false, isSummary = false, earlier = () => [] }) {
     Object.assign(this, { id, step, isOldestFirst, isSummary, earlier });
@@ -89,11 +89,11 @@ class Timeline {
   }
 }
 
-/** Leaves out the oldest lines about single probes, as far as they would push other events out of `rows` rows. */
+/** Keeps the latest three lines about single probes, or fewer if they would push other events out of `rows` rows. */
 function withFewProbes(lines, rows) {
   const probes = lines.filter(line => /^(probe_|address_|flapping$)/.test(line.state));
   const others = lines.filter(line => !line.routine).length - probes.length;
-  const omitted = new Set(probes.slice(Math.max(0, rows - others)));
+  const omitted = new Set(probes.slice(Math.max(0, Math.min(3, rows - others))));
   return lines.filter(line => !omitted.has(line));
 }
 
