@@ -91,7 +91,9 @@ def https_node(stack: ExitStack, binary: Path, targets: int, *flags: str) -> Clu
     subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "365", "-subj", "/CN=web",
          "-addext", f"subjectAltName=IP:{HOST}", "-keyout", "web.key", "-out", "web.pem"], cwd=place, check=True, capture_output=True)
-    start_nginx(stack, place, [f"listen {address} ssl; ssl_certificate web.pem; ssl_certificate_key web.key; return 200 ok;"])
+    # On a busy machine, handshakes pile up, and nginx would close those beyond its limit.
+    server = f"listen {address} ssl backlog=4096; ssl_certificate web.pem; ssl_certificate_key web.key; return 200 ok;"
+    start_nginx(stack, place, [server], connections=targets + 100)
     (place / "targets.json").write_text(json.dumps([
         {"targets": [f"https://{address}/{number}"], "labels": {"member": f"https://site-{number:05}.example/", "team": "web"}}
         for number in range(targets)]))

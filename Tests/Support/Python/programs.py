@@ -83,11 +83,11 @@ def start(stack, directory, name, *command):
     return process
 
 
-def start_nginx(stack, directory, servers):
+def start_nginx(stack, directory, servers, connections=512):
     temporary = " ".join(f"{kind}_temp_path {kind};" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
     (directory / "nginx.conf").write_text(
-        f"daemon off; master_process off; pid nginx.pid; events {{}} http {{ access_log off; {temporary} "
-        + " ".join(f"server {{ {server} }}" for server in servers) + "}")
+        f"daemon off; master_process off; pid nginx.pid; events {{ worker_connections {connections}; }} "
+        + f"http {{ access_log off; {temporary} " + " ".join(f"server {{ {server} }}" for server in servers) + "}")
     start(stack, directory, "nginx", "nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr")
 
 
