@@ -31,7 +31,7 @@ struct Probe: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "A module of the file, or a built-in one: http_2xx, tcp_connect, icmp, ssh_banner or tls_connect. "
+            "A module of the file, or a built-in one: \(BuiltInModule.names). "
                 + "By default a URL is probed by HTTP, and any other target by TCP.", valueName: "name"))
     var module: String?
 

@@ -8,7 +8,7 @@ public import ProbeRuntime
 /// The `dns` prober: sends one query to the target, which is a name server, and validates the response.
 ///
 /// As in blackbox_exporter, a lost query is not repeated, and a truncated response is validated as it is.
-public final class DNSProbe: ProbeKind {
+public final class DNSProbe: ConfigurableKind {
     /// The query to send; nil if `query_name` is invalid, which makes the module unusable.
     private let query: DNSQuery?
     private let preference: IPPreference

@@ -6,7 +6,7 @@ public import ProbeOptions
 public import ProbeRuntime
 
 /// The `grpc` prober: calls `grpc.health.v1.Health/Check`, and succeeds when the service is `SERVING`.
-public struct GRPCProbe: ProbeKind {
+public struct GRPCProbe: ConfigurableKind {
     private let client: HTTPClient
     private let preference: IPPreference
     private let usesTLS: Bool

@@ -8,7 +8,7 @@ public import ProbeRuntime
 import Zlib
 
 /// The `http` prober: sends a request, follows redirects, and checks the final response.
-public struct HTTPProbe: ProbeKind {
+public struct HTTPProbe: ConfigurableKind {
     /// The probe of a URL that has no module.
     public static let builtIn: any ProbeKind = BuiltInHTTPProbe()
 

@@ -5,7 +5,7 @@ public import ProbeOptions
 public import ProbeRuntime
 
 /// The `icmp` prober: one echo request.
-public struct ICMPProbe: ProbeKind {
+public struct ICMPProbe: ConfigurableKind {
     private var choice = AddressChoice.any
     private var echo = EchoOptions()
 

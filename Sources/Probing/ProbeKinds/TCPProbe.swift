@@ -7,7 +7,7 @@ public import ProbeRuntime
 import RegularExpressions
 
 /// The `tcp` prober: connects, optionally with TLS, and goes through `query_response`.
-public struct TCPProbe: ProbeKind {
+public struct TCPProbe: ConfigurableKind {
     private let choice: AddressChoice
     private let source: NetworkAddress?
     private let usesTLS: Bool
@@ -47,7 +47,7 @@ public struct TCPProbe: ProbeKind {
 
     public func check(_ address: String) throws(AddressError) { _ = try Self.endpoint(address) }
 
-    private static func endpoint(_ address: String) throws(AddressError) -> HostPort {
+    static func endpoint(_ address: String) throws(AddressError) -> HostPort {
         let endpoint: HostPort = try HostPort(address, allowed: "host:port")
         guard endpoint.port != nil else { throw AddressError("has no port", allowed: "host:port") }
         return endpoint

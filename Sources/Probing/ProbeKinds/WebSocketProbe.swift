@@ -5,7 +5,7 @@ public import ProbeOptions
 public import ProbeRuntime
 
 /// The `websocket` prober: upgrades a connection, and goes through `query_response`.
-public struct WebSocketProbe: ProbeKind {
+public struct WebSocketProbe: ConfigurableKind {
     private let client: HTTPClient
     private let headers: HeaderFields
     private let steps: [QueryResponse.Step]

@@ -9,11 +9,6 @@ public import ProbeOptions
 ///         }
 ///     }
 public protocol ProbeKind: Sendable {
-    /// Reads and validates a module's options.
-    ///
-    /// - Parameter options: the module's section for this kind, such as `tcp`.
-    init(_ options: OptionSection) throws(OptionError)
-
     /// Throws for an address with which every probe would fail.
     func check(_ address: String) throws(AddressError)
 
@@ -25,6 +20,14 @@ public protocol ProbeKind: Sendable {
 
     /// Whether each probe opens a TCP connection.
     var usesTCP: Bool { get }
+}
+
+/// A kind of probe that the module file can name as a `prober`.
+public protocol ConfigurableKind: ProbeKind {
+    /// Reads and validates a module's options.
+    ///
+    /// - Parameter options: the module's section for this kind, such as `tcp`.
+    init(_ options: OptionSection) throws(OptionError)
 }
 
 extension ProbeKind {

@@ -1,3 +1,5 @@
+import NameResolution
+
 /// What a target's probes have learned for its next probes, such as which address works. When probes keep failing, a learned choice is
 /// given up, because it may be the cause of the failures.
 public struct ProbeLessons: Sendable {
@@ -13,6 +15,8 @@ public struct ProbeLessons: Sendable {
     var closing: SocketCloser.Lesson?
     /// The names that the latest failed probe has looked up.
     var doubtedNames: [String] = []
+    /// The most recently probed address comes last.
+    var databases: [(address: NetworkAddress, lessons: DatabaseLessons)] = []
 }
 
 /// Decides whether a target is asked for a compressed response.

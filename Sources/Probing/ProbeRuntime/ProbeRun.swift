@@ -15,6 +15,8 @@ public final class ProbeRun {
     public var tls: TLSFacts?
     /// False when the first lookup is that of a proxy, which says nothing about the target.
     public var reportsLookup = true
+    /// False for a probe that accepts any certificate, so that the certificate raises no warning.
+    public var reportsCertificates: Bool = true
     /// Set while a response may come from a proxy itself. Such a response does not show that the target is reachable.
     public var speaksToProxy = false
     /// Runs once however the run ends, before the result is made.
@@ -97,6 +99,8 @@ public final class ProbeRun {
     public var followsRedirects: Bool { worker.environment.followsRedirects }
     /// Whether the built-in HTTP probe may ask for gzip.
     public var allowsCompression: Bool { worker.environment.allowsCompression }
+    /// Whether a probe may log in to a database.
+    public var mayLogIn: Bool { worker.environment.mayLogIn }
     /// Whether this run is a scheduled probe of a listed target, so that another probe follows.
     public var isScheduled: Bool { request.isScheduled }
     /// Whether results include the beginning of an HTTP error response.
@@ -135,7 +139,7 @@ public final class ProbeRun {
     public func beginRequest(redirectedTo host: String?) { (redirectHost, dialled, errorResponse) = (host, nil, nil) }
 
     func note(_ shown: ShownCertificates) {
-        guard certificates?.joined(with: shown) ?? shown !== certificates else { return }
+        guard reportsCertificates, certificates?.joined(with: shown) ?? shown !== certificates else { return }
         let located: ShownCertificates = redirectHost.map { shown.afterRedirect(to: masking($0)) } ?? shown
         certificates = certificates?.joined(with: located) ?? located
     }

@@ -12,17 +12,17 @@ public struct BuiltInModule: Sendable {
     /// probes, and therefore published as ordinary labels.
     private(set) var keepsLabel = false
     private var isSecure = false
-    /// The port for an address without one. Only `ssh_banner` and `tls_connect` have it, so it also marks the modules that do more than
-    /// connect.
+    /// The port for an address without one. Only the TCP modules that do more than connect have it, so it also marks them.
     private var defaultPort: UInt16?
 
     public static let tcp = BuiltInModule("tcp_connect", .tcp)
     static let http = BuiltInModule("http_2xx", .http)
     static let icmp = BuiltInModule("icmp", .icmp)
-    static let names = "tcp_connect, http_2xx, icmp, ssh_banner, tls_connect"
-    static let exactNames: Set<String> = [
-        "tcp", "tcp_connect", "http", "http_2xx", "https", "https_2xx", "icmp", "ping", "ssh_banner", "tls_connect",
-    ]
+    public static let names: String = "tcp_connect, http_2xx, icmp, ssh_banner, tls_connect, postgres_ping, mysql_ping, redis_ping"
+    static let exactNames: Set<String> = Set(["tcp", "tcp_connect", "http", "http_2xx", "https", "https_2xx", "icmp", "ping"])
+        .union(defaultPorts.keys)
+    private static let defaultPorts: [String: UInt16] = Dictionary(
+        uniqueKeysWithValues: [("ssh_banner", 22), ("tls_connect", 443)] + Target.Database.allCases.map { ($0.rawValue, $0.defaultPort) })
 
     private init(_ name: String, _ probe: Target.Probe) {
         self.name = name
@@ -31,9 +31,9 @@ public struct BuiltInModule: Sendable {
 
     public init?(named written: String) {
         switch written {
-        case "ssh_banner", "tls_connect":
+        case _ where Self.defaultPorts[written] != nil:
             self.init(written, .tcp)
-            (keepsLabel, defaultPort) = (true, written == "ssh_banner" ? 22 : 443)
+            (keepsLabel, defaultPort) = (true, Self.defaultPorts[written])
         case "ping":
             self = .icmp
             keepsLabel = true

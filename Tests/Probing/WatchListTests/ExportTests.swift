@@ -17,6 +17,7 @@ import WatchList
         ]
         static let modules: [String] = [
             "tcp", "tcp_connect", "http_2xx", "https", "http_post", "icmp", "ping", "ssh_banner", "tls_connect", "own", "builtin:icmp",
+            "mysql_ping",
             "builtin:http_2xx", "builtin:tls_connect",
         ]
         static let texts: [String] = [

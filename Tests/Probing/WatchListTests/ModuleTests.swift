@@ -16,6 +16,10 @@ import Testing
     private static let groups: [(String, String, Bool, String, String?)] = [
         ("a", "module: ssh_banner", false, "a a:22 builtin:ssh_banner module=ssh_banner", nil),
         ("a:8", "__param_module: tls_connect", false, "a:8 a:8 builtin:tls_connect", nil),
+        ("a", "module: postgres_ping", false, "a a:5432 builtin:postgres_ping module=postgres_ping", nil),
+        ("a", "module: mysql_ping", false, "a a:3306 builtin:mysql_ping module=mysql_ping", nil),
+        ("a", "__param_module: redis_ping", false, "a a:6379 builtin:redis_ping", nil),
+        ("a:8", "module: redis_ping", true, "a:8 a:8 redis_ping module=redis_ping", nil),
         ("::1", "module: ping", false, "::1 ::1 (icmp) module=ping", nil),
         ("a", "__watch_interval__: 1m, __watch_timeout__: 300ms", false, "a a:80 (tcp) 60000 300", nil),
         ("a", "__watch_interval: 1m", false, "a a:80 (tcp)", "has no effect"),

@@ -74,7 +74,7 @@ import Testing
         #expect(
             try read("- targets: [a]\n  labels: {__param_module: dns_udp}").mistakes == [
                 "a.yml:2:12: __param_module \"dns_udp\" is no known probe; allowed: tcp_connect, http_2xx, icmp, ssh_banner, "
-                    + "tls_connect, or a module of --probe.config-file"
+                    + "tls_connect, postgres_ping, mysql_ping, redis_ping, or a module of --probe.config-file"
             ])
         let ordinary = try read("- targets: [a]\n  labels: {module: kernel}")
         #expect(ordinary.labels == ["module=kernel"])

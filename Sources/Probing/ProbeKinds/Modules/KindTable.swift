@@ -1,9 +1,10 @@
+import ClusterHealth
 import ProbeRuntime
 
 /// Every kind of probe. A new kind is its own file and one line here.
 enum KindTable {
     /// The kinds by the value of `prober`, which is also the key of the kind's section.
-    static let kinds: KeyValuePairs<String, any ProbeKind.Type> = [
+    static let kinds: KeyValuePairs<String, any ConfigurableKind.Type> = [
         "dns": DNSProbe.self,
         "grpc": GRPCProbe.self,
         "http": HTTPProbe.self,
@@ -22,5 +23,8 @@ enum KindTable {
         "tcp": ProbeModule(prober: "tcp", kind: TCPProbe.builtIn),
         "ssh_banner": ProbeModule(prober: "tcp", kind: TCPProbe.sshBanner),
         "tls_connect": ProbeModule(prober: "tcp", kind: TCPProbe.tlsConnect),
+        Target.Database.postgres.rawValue: ProbeModule(prober: "tcp", kind: DatabaseProbe(database: .postgres)),
+        Target.Database.mysql.rawValue: ProbeModule(prober: "tcp", kind: DatabaseProbe(database: .mysql)),
+        Target.Database.redis.rawValue: ProbeModule(prober: "tcp", kind: DatabaseProbe(database: .redis)),
     ]
 }

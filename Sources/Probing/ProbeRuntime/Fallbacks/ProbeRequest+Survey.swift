@@ -8,7 +8,10 @@ extension ProbeRequest {
     public func inherit(from former: ProbeRequest) {
         guard isBuiltIn, former.isBuiltIn, address == former.address else { return }
         let learned: ProbeLessons = former.lessons.withLock { $0 }
-        lessons.withLock { ($0.compression, $0.lastWinners, $0.survey) = (learned.compression, learned.lastWinners, learned.survey) }
+        lessons.withLock {
+            ($0.compression, $0.lastWinners, $0.survey) = (learned.compression, learned.lastWinners, learned.survey)
+            $0.databases = learned.databases
+        }
     }
 
     /// Updates the survey. Call this with the final result of each scheduled probe.

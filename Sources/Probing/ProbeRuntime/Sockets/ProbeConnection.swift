@@ -11,6 +11,12 @@ public final class ProbeConnection {
     public var treatsResetAsEnd = false
     /// Whether the server is of a kind that expects clients to reset a connection after its response.
     public var isResetExpected: Bool = false
+    /// Whether the close waits for the server's last bytes, such as the end of TLS, so that they cause no reset.
+    public var awaitsLastBytes: Bool = false
+    /// False if the server closes without reading any further. It would respond to the end of TLS with a reset.
+    public var announcesEndOfTLS: Bool = true
+    /// If set, this gets the cause of any end of the connection, also during a TLS handshake. The run then does not fail by itself.
+    public var onLoss: ((String) -> Void)?
 
     private let socket: ProbeSocket
     /// The TLS layers, beginning with the one next to the socket. There are two behind an HTTPS proxy.
@@ -191,6 +197,10 @@ public final class ProbeConnection {
             onData(bytes)
         }
         guard wantsInput, let ending else { return }
+        if let onLoss = onLoss.take() {
+            (onData, onEnd, onHandshake) = (nil, nil, nil)
+            return onLoss(cause(of: ending))
+        }
         if case .failed(let problem, let detail) = ending {
             // Another attempt would only hide the cause of a TLS error after the handshake.
             if onHandshake == nil { run.retry = nil }
@@ -203,6 +213,14 @@ public final class ProbeConnection {
         let end = onEnd
         (onData, onEnd) = (nil, nil)
         end?()
+    }
+
+    private func cause(of ending: Ending) -> String {
+        switch ending {
+        case .closed: layers.last?.causeOfEarlyClose ?? "the server closed the connection"
+        case .failed(_, let detail): detail
+        case .broken(let code): "the connection broke: \(systemReason(code))"
+        }
     }
 
     private func enqueue(_ bytes: [UInt8]) {
@@ -238,7 +256,7 @@ public final class ProbeConnection {
     }
 
     private func shutDown() -> SocketCloser.Manner {
-        layers.last?.shutDown()
+        if announcesEndOfTLS { layers.last?.shutDown() }
         flush()
         // Closing with unread bytes would reset the connection, which servers log.
         if ending == nil, !isDrained, writes > 0 || ready.contains(.read) {
@@ -247,7 +265,8 @@ public final class ProbeConnection {
             isDrained = count == 0
         }
         let usedTLS: Bool = !layers.isEmpty
-        (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
+        (onData, onEnd, onHandshake, onLoss, layers) = (nil, nil, nil, nil, [])
+        if awaitsLastBytes { return isDrained ? .orderly : .orderlyAfterLastBytes }
         guard run.isScheduledSuccess, let server = socket.server, !awaitsResponse, outgoing.isEmpty else { return .orderly }
         let environment: ProbeEnvironment = run.worker.environment
         if isResetExpected {

@@ -23,6 +23,8 @@ final class SocketCloser {
         /// local port for a minute, so that many probes of one server could use up the ports. If a crowded server does not close, this
         /// resets.
         case orderlyAfterServer(LocalPorts.Server, usedTLS: Bool)
+        /// Closes the sending side, and then waits for the server's last bytes. A closed socket would respond to them with a reset.
+        case orderlyAfterLastBytes
         case reset
         /// Resets after a short wait for a server that has responded and may be about to close. Without the wait, two FINs could cross,
         /// which is an orderly close.
@@ -67,6 +69,10 @@ final class SocketCloser {
         switch manner {
         case .orderly: break
         case .orderlyAfterServer(let server, let usedTLS): return closeAfterServer(descriptor, server, usedTLS: usedTLS)
+        case .orderlyAfterLastBytes:
+            guard budget.isPlentiful else { return drainAndClose(descriptor, .orderly) }
+            shutdown(descriptor, Int32(SHUT_WR))
+            return hold(descriptor, for: SocketCloser.waitForSlowServer) { [self] in drainAndClose(descriptor, .orderly) }
         case .reset where hasServerClosed(descriptor), .resetAfterServer where hasServerClosed(descriptor):
             var abort: linger = linger(l_onoff: 1, l_linger: 0)
             unsafe setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &abort, socklen_t(MemoryLayout<linger>.size))
@@ -105,13 +111,10 @@ final class SocketCloser {
         }
     }
 
-    /// Ends a connection that an HTTP server has left open. With TLS, only the sending side closes at first, because the server may
-    /// respond to the FIN with its close_notify, and a closed socket would respond to that with a reset.
+    /// Ends a connection that an HTTP server has left open. With TLS, the server may respond to the FIN with its close_notify.
     private func closeBeforeServer(_ descriptor: Int32, _ server: LocalPorts.Server, usedTLS: Bool) {
         if isCrowded(server) { return drainAndClose(descriptor, .reset) }
-        guard usedTLS, budget.isPlentiful else { return drainAndClose(descriptor, .orderly) }
-        shutdown(descriptor, Int32(SHUT_WR))
-        hold(descriptor, for: SocketCloser.waitForSlowServer) { [self] in drainAndClose(descriptor, .orderly) }
+        if usedTLS { close(descriptor, .orderlyAfterLastBytes) } else { drainAndClose(descriptor, .orderly) }
     }
 
     /// Counts a connection that the probe closes first, and returns whether it should end with a reset.

@@ -1,0 +1,162 @@
+import ClusterHealth
+import Testing
+
+@testable import ProbeKinds
+
+/// What servers send.
+enum ServerBytes {
+    static func postgres(_ type: Unicode.Scalar, _ body: String) -> [UInt8] {
+        [UInt8(ascii: type), 0, 0, 0, UInt8(4 + body.utf8.count)] + body.utf8
+    }
+
+    static func postgresError(_ code: String, _ message: String, in routine: String = "ProcessStartupPacket") -> [UInt8] {
+        postgres("E", "SFATAL\0C\(code)\0M\(message)\0R\(routine)\0\0")
+    }
+
+    static let trust = postgres("R", "\0\0\0\0")
+
+    static func mySQL(_ number: UInt8, _ body: [UInt8]) -> [UInt8] { [UInt8(body.count), 0, 0, number] + body }
+
+    static func mySQLError(_ code: Int, number: UInt8) -> [UInt8] {
+        mySQL(number, [0xFF, UInt8(code & 0xFF), UInt8(code >> 8)] + (number == 0 ? "Sorry" : "#HY000Sorry").utf8)
+    }
+
+    static func greeting(offersTLS: Bool = false) -> [UInt8] {
+        let start: [UInt8] = [10] + "9.6.0\0".utf8 + [7, 0, 0, 0] + "12345678\0".utf8
+        let flags: [UInt8] = [0xFF, offersTLS ? 0xFF : 0xF7, 0xFF, 2, 0, 0xFF, 0xDF, 21] + [UInt8](repeating: 0, count: 10)
+        return mySQL(0, start + flags + "123456789012\0caching_sha2_password\0".utf8)
+    }
+
+    static let accepted = mySQL(2, [0, 0, 0, 2, 0, 0, 0])
+}
+
+/// The steps of a dialogue, up to its verdict. A TLS handshake succeeds at once.
+private func steps(of dialogue: some DatabaseDialogue, _ chunks: [[UInt8]]) -> [DatabaseStep] {
+    var reader = DatabaseReader(dialogue)
+    var steps = [reader.dialogue.connected()]
+    for chunk in chunks where verdict(in: steps) == nil {
+        let further = reader.received(chunk)
+        steps += further
+        if case .startTLS = further.last { steps.append(.send(reader.dialogue.secured())) }
+    }
+    return steps
+}
+
+/// `up`, or the reason.
+private func verdict(in steps: [DatabaseStep]) -> String? {
+    switch steps.last {
+    case .finish(.up, _), .leave: "up"
+    case .finish(.down(let problem, _), _): problem.label
+    default: nil
+    }
+}
+
+struct DatabaseDialogueTests {
+    private static let postgres: [([UInt8], String)] = [
+        (ServerBytes.postgres("R", "\0\0\0\nSCRAM-SHA-256\0\0"), "up"),
+        (ServerBytes.postgresError("28000", "no pg_hba.conf entry"), "up"),
+        (ServerBytes.postgresError("XX000", "Tenant or user not found"), "up"),
+        (ServerBytes.trust + ServerBytes.postgresError("28000", "role does not exist"), "up"),
+        (ServerBytes.trust + ServerBytes.postgresError("53300", "too many for role", in: "InitializeSessionUserId"), "up"),
+        (ServerBytes.trust + ServerBytes.postgresError("53300", "slots are reserved", in: "InitPostgres"), "too many connections"),
+        (ServerBytes.postgresError("53300", "sorry, too many clients already"), "too many connections"),
+        (ServerBytes.postgresError("08P01", "no more connections allowed (max_client_conn)"), "too many connections"),
+        (ServerBytes.postgresError("57P03", "the database system is starting up"), "starting up"),
+        (ServerBytes.postgresError("57P03", "the database system is in recovery mode"), "starting up"),
+        (ServerBytes.postgresError("57P03", "the database system is shutting down"), "shutting down"),
+        (ServerBytes.postgresError("57P03", "das Datenbanksystem startet"), "not accepting connections"),
+        (ServerBytes.postgresError("58030", "could not read"), "server error"),
+        (Array("Ecould not fork new process for connection\n\0".utf8), "server error"),
+        (Array("HTTP/1.1 400 Bad Request\r\n".utf8), "no PostgreSQL"), (Array("SSH-2.0-OpenSSH\r\n".utf8), "no PostgreSQL"),
+    ]
+
+    private static let redis: [(String, String)] = [
+        ("+PONG", "up"), ("-NOAUTH Authentication required.", "up"), ("-DENIED " + String(repeating: "protected ", count: 120), "up"),
+        ("-LOADING Redis is loading", "starting up"), ("-BUSY Redis is busy", "busy with a script"),
+        ("-MASTERDOWN Link with MASTER is down", "replica without its master"),
+        ("-ERR max number of clients reached", "too many connections"), ("+OK POP3 ready", "no Redis"), ("220 mail", "no Redis"),
+    ]
+
+    private static let mySQL: [([UInt8], String, MySQLDialogue.Login)] = [
+        (ServerBytes.greeting() + ServerBytes.accepted, "up", .accepted),
+        (ServerBytes.greeting() + ServerBytes.mySQL(2, [1, 3]) + ServerBytes.accepted, "up", .accepted),
+        (ServerBytes.greeting() + ServerBytes.mySQL(2, [0xFE, 0]) + ServerBytes.mySQLError(1045, number: 4), "up", .refused),
+        (ServerBytes.greeting() + ServerBytes.mySQL(2, [1, 4]), "up", .refused),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(1040, number: 2), "too many connections", .accepted),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(1226, number: 2), "up", .unfinished),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(3159, number: 2), "up", .needsTLS),
+        (ServerBytes.greeting() + [0, 0, 0, 2], "up", .unfinished),
+        (ServerBytes.mySQLError(1129, number: 0), "up", .barred), (ServerBytes.mySQLError(1130, number: 0), "up", .barred),
+        (ServerBytes.mySQLError(1040, number: 0), "too many connections", .notBegun),
+        (ServerBytes.mySQLError(1053, number: 0), "shutting down", .notBegun),
+        (ServerBytes.mySQLError(2003, number: 0), "server error", .notBegun), (Array("SSH-2.0-OpenSSH\r\n".utf8), "no MySQL", .notBegun),
+    ]
+
+    @Test(arguments: postgres) func `PostgreSQL's response decides, however it is split`(response: [UInt8], expected: String) {
+        for chunks in [[response], response.map { [$0] }] {
+            #expect(verdict(in: steps(of: PostgresDialogue(asksForTLS: false), chunks)) == expected)
+            for offer in "SN".utf8 { #expect(verdict(in: steps(of: PostgresDialogue(asksForTLS: true), [[offer]] + chunks)) == expected) }
+        }
+    }
+
+    @Test func `a PostgreSQL that trusts the prober gets a goodbye`() {
+        let response = ServerBytes.trust + ServerBytes.postgres("S", "a\0b\0") + ServerBytes.postgres("Z", "I")
+        #expect(steps(of: PostgresDialogue(asksForTLS: false), [response]).last == .finish(.up(), goodbye: [88, 0, 0, 0, 4]))
+    }
+
+    @Test(arguments: redis) func `Redis's first line decides, however it is split`(line: String, expected: String) {
+        let response = Array((line + "\r\n").utf8)
+        for chunks in [[response], response.map { [$0] }] { #expect(verdict(in: steps(of: RedisDialogue(), chunks)) == expected) }
+    }
+
+    @Test(arguments: mySQL)
+    func `MySQL's greeting means up, unless the server is full`(response: [UInt8], expected: String, login: MySQLDialogue.Login) {
+        #expect(verdict(in: steps(of: MySQLDialogue(.logIn(mayUseTLS: true)), response.map { [$0] })) == expected)
+        var reader = DatabaseReader(MySQLDialogue(.logIn(mayUseTLS: true)))
+        #expect(verdict(in: reader.received(response)) == expected)
+        #expect(reader.dialogue.login == login)
+    }
+
+    @Test func `a probe that only reads MySQL's greeting sends nothing`() {
+        let taken = steps(of: MySQLDialogue(.readGreeting(note: "why")), [ServerBytes.greeting(offersTLS: true)])
+        #expect(taken == [.wait, .finish(.up(note: "why"))])
+    }
+
+    @Test func `bytes from before the TLS handshake count for nothing`() {
+        let early = ServerBytes.greeting(offersTLS: true) + ServerBytes.mySQLError(1040, number: 3)
+        #expect(verdict(in: steps(of: MySQLDialogue(.logIn(mayUseTLS: true)), [early, ServerBytes.accepted])) == "up")
+    }
+
+    @Test(arguments: 0..<UInt64(20)) func `whatever a server sends, the dialogue is bounded and its words stay text`(seed: UInt64) {
+        var state = seed
+        func random(below limit: Int) -> Int {
+            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
+            return Int(state >> 33) % limit
+        }
+        func check(_ dialogue: some DatabaseDialogue, _ samples: [[UInt8]]) {
+            var bytes = (0...random(below: 3)).flatMap { _ in samples[random(below: samples.count)] }
+            for _ in 0..<random(below: 6) { bytes[random(below: bytes.count)] = UInt8(random(below: 256)) }
+            bytes.removeLast(random(below: 2) * random(below: bytes.count))
+            let cut = random(below: bytes.count)
+            // The server never stops sending.
+            let endless = [[UInt8]](repeating: bytes, count: 1 + DatabaseReader<RedisDialogue>.maximumBytes / bytes.count)
+            let taken = steps(of: dialogue, [Array(bytes[..<cut]), Array(bytes[cut...])] + endless)
+            #expect(taken.count <= 8)
+            let words: String? =
+                switch taken.last {
+                case .leave: ""
+                case .finish(.up(let note), _): note
+                case .finish(.down(_, let detail), _): detail
+                default: nil
+                }
+            #expect(words?.unicodeScalars.allSatisfy { (" "..."~").contains($0) || $0 == "…" } == true, "\(bytes)")
+            #expect(words?.count ?? 0 <= 320)
+        }
+        let offers: [[UInt8]] = [[UInt8(ascii: "S")], ServerBytes.trust]
+        for _ in 0..<25 {
+            check(PostgresDialogue(asksForTLS: random(below: 4) == 0), Self.postgres.map(\.0) + offers)
+            check(RedisDialogue(), Self.redis.map { Array(($0.0 + "\r\n").utf8) })
+            check(MySQLDialogue(.logIn(mayUseTLS: true)), Self.mySQL.map(\.0) + [ServerBytes.greeting(offersTLS: true)])
+        }
+    }
+}
