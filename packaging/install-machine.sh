@@ -540,7 +540,9 @@ change() {
 # --- Afterwards
 
 is_held() { ask status --json 2>/dev/null | grep -q '"target_list_held"'; }
-is_template() { [ ! -s $targets ] || template | cmp -s - $targets; }
+
+# Before 1.5, the template's databases had the module tcp_connect.
+is_template() { [ ! -s $targets ] || template | cmp -s - $targets || template | sed s/postgres_ping/tcp_connect/ | cmp -s - $targets; }
 
 # The cluster's list takes the place of the template, and of a list from this directory that has gone stale.
 fill_list() {

@@ -101,7 +101,7 @@ public struct SetupChange {
             throw SetupChange.missingList(stored.shown(list.path), askingAt: running.host)
         }
         let formerLists: [String] = try formerMachines.map { $0 + SetupPlan.targetsPath }.filter { path in
-            try !lists.contains { $0.path == path } && directory.text(path) == SetupPlan.targetsTemplate + "\n"
+            try !lists.contains { $0.path == path } && SetupPlan.isTargetsTemplate(directory.text(path))
         }
         environment = try EnvironmentFiles(for: plan, in: directory, moved: movedMachines, lookUp: lookUp)
         let gone: [String] = formerMachines.filter { name in !plan.machines.contains { $0.name == name } }

@@ -58,18 +58,23 @@ extension SetupPlan {
     /// The machines that have a `watch.file`. If there are none, the target list comes from `watch apply`.
     var machinesWithTargetFiles: [Machine] { machines.filter { !allSettings($0).texts("watch.file").isEmpty } }
 
-    /// The initial target file. It has only comments, so that nothing is probed unasked. The installer recognises the file by its bytes,
-    /// also on machines of version 0.3.
+    /// The initial target file. It has only comments, so that nothing is probed unasked. The installer and `isTargetsTemplate`
+    /// recognise the file by its bytes, so they must also know each former text.
     static let targetsTemplate: String = """
         # The targets to probe, in the format of Prometheus's file_sd_configs. A change reaches the whole cluster, without a restart.
         #
         # - targets: ["https://www.example.com/"]
         #   labels: {module: http_2xx}
         # - targets: ["db1.example:5432", "db2.example:5432"]
-        #   labels: {module: tcp_connect, team: db}
+        #   labels: {module: postgres_ping, team: db}
         # - targets: ["router.example"]
         #   labels: {module: icmp}
         """
+
+    /// Whether a file has the unedited template. Before 1.5, its databases had the module `tcp_connect`.
+    static func isTargetsTemplate(_ text: String?) -> Bool {
+        text?.replacing("module: tcp_connect,", with: "module: postgres_ping,") == targetsTemplate + "\n"
+    }
 
     /// A text for the user that lists the open ports, and who can use each.
     var ports: String {

@@ -228,3 +228,22 @@ def test_a_moved_machine_is_installed_first(binary, tmp_path):
     assert re.findall(r"ssh root@(\w+)", setup.update()) == ["moved", "a", "b"]
     setup.edit("setup.yml", "\nsettings:\n", "\nsettings:\n  log.level: debug\n")
     assert re.findall(r"ssh root@(\w+)", setup.update()) == ["a", "b", "moved"]
+
+
+@pytest.mark.parametrize("addition, is_template", [("", True), ("# Nothing, on purpose.\n", False)])
+@pytest.mark.parametrize("is_former", [True, False])
+def test_the_template_of_each_release_is_no_list_of_the_users(new, is_former, addition, is_template):
+    """An installer that took it for the user's list would remove all targets."""
+    targets = new.path / f"a/{NODE}/targets.yml"
+    if is_former:
+        with tarfile.open(FORMER) as archive:
+            [member] = [member for member in archive if member.name.endswith("targets.yml")]
+            targets.write_bytes(archive.extractfile(member).read())
+    targets.write_text(targets.read_text() + addition)
+    functions = re.findall(r"(?ms)^template\(\) \{.*?^\}$|^is_template\(\) [^\n]*", new.text("a/install"))
+    asked = subprocess.run(["sh", "-c", "\n".join([f"targets={targets}", *functions, "is_template"])], timeout=150)
+    assert asked.returncode == (0 if is_template else 1)
+    for machines in ["  a: a.example\n  b: b.example\n  c: c.example\n", "  d: d.example\n"]:
+        new.edit("setup.yml", "  a: a.example\n", machines)
+        new.update()
+    assert targets.exists() != is_template
