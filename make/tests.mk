@@ -72,6 +72,14 @@ test-large: $(CHECK_READY)
 test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(LOGGING_SERVERS)
 	$(CHECK) --numprocesses=5 --dist=loadfile Tests/Probing/Acceptance/check_{mdns,fallbacks,names,server_logs,replaced_server}.py
 
+.PHONY: test-databases
+
+# -rP prints what each server has logged and counted.
+## probes real databases that are healthy, frozen, full or restarting, and reads their logs (root)
+test-databases: export QUORUM_STRICT := 1
+test-databases: $(CHECK_READY) $(LOGGING_SERVERS) $(DATABASES) former-program
+	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) -rP --numprocesses=2 --dist=loadfile Tests/Probing/Acceptance/check_database_{logs,outages}.py
+
 ## compares JSON conditions with blackbox_exporter's
 test-conditions: $(CHECK_READY) $(BLACKBOX_WITH_CEL)
 	PATH="$(abspath .build-blackbox/usr/bin):$$PATH" $(CHECK) -s Tests/Probing/Acceptance/check_conditions.py

@@ -72,11 +72,20 @@ $(RESOLVED):
 		libip4tc2 libkmod2 libgcrypt20 libgpg-error0 libseccomp2
 
 # Installing them would start them.
-LOGGING_SERVERS := .build-logging-servers/usr/sbin/haproxy
+LOGGING_SERVERS := .build-logging-servers/usr/lib/postgresql/15/bin/psql
 
 $(LOGGING_SERVERS):
 	Tests/Support/unpack-debian-packages.sh .build-logging-servers bookworm openssh-server libwrap0 postgresql-15 libpq5 libicu72 libxml2 \
-		libldap-2.5-0 libsasl2-2 haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
+		libldap-2.5-0 libsasl2-2 haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1 postgresql-client-15 libreadline8
+
+DATABASES := .build-databases/usr/sbin/mariadbd .build-mysql/bin/mysqld
+
+.build-databases/usr/sbin/mariadbd:
+	Tests/Support/unpack-debian-packages.sh .build-databases bookworm mariadb-server-core mariadb-server mariadb-client-core \
+		mariadb-client libmariadb3 libaio1 libnuma1 liburing2 libedit2 libncurses6 redis-tools redis-server libjemalloc2 liblzf1 libatomic1
+
+.build-mysql/bin/mysqld:
+	micromamba create --yes --quiet --prefix $(abspath .build-mysql) --channel conda-forge mysql-server=9.6 mysql-client=9.6
 
 BLACKBOX_WITH_CEL := .build-blackbox/usr/bin/prometheus-blackbox-exporter
 

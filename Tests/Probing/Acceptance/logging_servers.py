@@ -18,6 +18,19 @@ FOR_SSHD = 'mount --bind "$0/passwd" /etc/passwd && mount -t tmpfs none /run && 
 AS_NOBODY = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
 
 
+def libraries(unpacked: Path) -> str:
+    """The variable with which the programs of unpacked packages find their libraries."""
+    return "LD_LIBRARY_PATH=" + ":".join(str(path) for top in ["lib", "usr/lib"] for path in unpacked.glob(f"{top}/*-linux-gnu"))
+
+
+def copy_postgres(directory: Path) -> Path:
+    """Returns the directory of the programs. They are copied, because the clone may be closed to the user `nobody`."""
+    for part in ["lib", "share"]:
+        shutil.copytree(UNPACKED / f"usr/{part}/postgresql", directory / f"{part}/postgresql", ignore=shutil.ignore_patterns("bitcode"))
+    [programs] = directory.glob("lib/postgresql/*/bin")
+    return programs
+
+
 class LoggingServers:
     """nginx logs at the level `info`, which is below its default. The others have their default levels."""
 
@@ -25,9 +38,8 @@ class LoggingServers:
         # PostgreSQL refuses to run as root, and pytest's directories are closed to other users.
         self.directory = directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         shutil.chown(directory, 65534)
-        libraries = ":".join(str(path) for pattern in ["lib/*-linux-gnu", "usr/lib/*-linux-gnu"] for path in UNPACKED.glob(pattern))
         late = preloaded(Path(__file__).with_name("late_accept.c"), directory) if accept_late else []
-        self.launcher = launcher = [*host.launcher, "env", f"LD_LIBRARY_PATH={libraries}"]
+        self.launcher = launcher = [*host.launcher, "env", libraries(UNPACKED)]
 
         def run(*command):
             subprocess.run(command, cwd=directory, check=True, capture_output=True, timeout=150)
@@ -46,10 +58,7 @@ class LoggingServers:
         start(stack, directory, "sshd", *launcher, "sh", "-c", FOR_SSHD, directory, *late, UNPACKED / "usr/sbin/sshd", "-De",
               "-f", "/dev/null", "-h", directory / "site.key", "-o", "PidFile=none")
 
-        # The clone may be closed to other users too.
-        for part in ["lib", "share"]:
-            shutil.copytree(UNPACKED / f"usr/{part}/postgresql", directory / f"{part}/postgresql", ignore=shutil.ignore_patterns("bitcode"))
-        [programs] = directory.glob("lib/postgresql/*/bin")
+        programs = copy_postgres(directory)
         run(*AS_NOBODY, programs / "initdb", "--no-sync", "--locale=C", "data")
         postgres = start(stack, directory, "postgres", *launcher, *late, *AS_NOBODY, programs / "postgres", "-D", "data", "-h", "0.0.0.0",
                          "-k", "", "-F")

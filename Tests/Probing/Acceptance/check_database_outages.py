@@ -1,0 +1,278 @@
+"""Real databases that hang, start, stop or are full, followed to a receiver, and an upgrade from the program in FORMER_BINARY."""
+
+import json
+import os
+import re
+import signal
+import socket
+import socketserver
+import subprocess
+import threading
+import time
+from contextlib import suppress
+
+import pytest
+from alertmanagers import Alertmanager, Webhook
+from database_servers import HAProxy, MariaDB, MySQL, Postgres, Redis, Site
+from programs import Cluster, eventually, fetch, serve
+
+PAGE = "QuorumServerDown"
+MYSQLS = pytest.mark.parametrize("kind", [MariaDB, MySQL])
+
+
+@pytest.fixture
+def site(cleanup):
+    return Site(cleanup)
+
+
+def write_list(directory, servers, **labels):
+    groups = [{"targets": [one.address], "labels": {"member": name, "module": one.module, **labels}} for name, one in servers.items()]
+    (directory / "targets.json").write_text(json.dumps(groups))
+    return "--watch.file=targets.json"
+
+
+class Watched:
+    """Three nodes with the default times of probes, and a receiver."""
+
+    def __init__(self, stack, directory, binary, servers):
+        self.webhook = Webhook(stack)
+        alertmanager = Alertmanager(stack, directory / "alertmanager", self.webhook)
+        self.cluster = Cluster(stack, directory, binary, write_list(directory, servers), "--alert.for=2s",
+                               f"--alert.alertmanager={alertmanager.url}")
+        self.cluster.wait_for(dict.fromkeys(servers, "up"))
+
+    def wait_for_page(self, name, cause):
+        def check():
+            summaries = [alert["annotations"]["summary"] for one in list(self.webhook.notifications) for alert in one["alerts"]
+                         if alert["labels"]["alertname"] == PAGE and alert["labels"]["member"] == name and alert["status"] == "firing"]
+            assert [summary for summary in summaries if cause in summary], summaries
+        eventually(check)
+
+
+def fill(server):
+    """An ordinary user connects until the server turns that user away."""
+    clients = []
+
+    def is_full():
+        clients.append(server.occupy())
+        time.sleep(1)
+        attempt = subprocess.run([*server.client(), *server.request], capture_output=True, text=True, timeout=150)
+        assert re.search("(?i)too many|max number|are reserved", attempt.stdout + attempt.stderr)
+    eventually(is_full, seconds=60, pause=0)
+    return clients
+
+
+def test_a_frozen_server_pages(site, cleanup, tmp_path, binary):
+    frozen = {"postgres": Postgres(site, tls=True).wait(), "mariadb": MariaDB(site).wait().create_account(),
+              "mysql": MySQL(site).wait().create_account(), "redis": Redis(site, "--requirepass", "secret").wait()}
+    servers = frozen | {"proxied": HAProxy(site, server=frozen["redis"]).wait()}
+    watched = Watched(cleanup, tmp_path, binary, servers)
+    began = time.monotonic()
+    for server in frozen.values():
+        server.process.send_signal(signal.SIGSTOP)
+    watched.cluster.wait_for(dict.fromkeys(servers, "down"))
+    print(f"All are down after {time.monotonic() - began:.1f} s.")
+    for name in servers:
+        watched.wait_for_page(name, "is down: hangs after connecting")
+    for server in frozen.values():
+        server.process.send_signal(signal.SIGCONT)
+    for name in servers:
+        watched.webhook.wait_for("resolved", PAGE, name)
+
+
+def test_a_full_server_pages(site, cleanup, tmp_path, binary):
+    full = {"postgres": Postgres(site, "--max_connections=4", "--superuser_reserved_connections=0", rule="host all all all trust").wait(),
+            "mariadb": MariaDB(site, "--max-connections=10").wait().create_account(),
+            "mysql": MySQL(site, "--max-connections=4").wait().create_account(), "redis": Redis(site, "--maxclients", "4").wait()}
+    reserved = Postgres(site, "--max_connections=6", "--superuser_reserved_connections=3").wait()
+    watched = Watched(cleanup, tmp_path, binary, full | {"reserved": reserved})
+    fill(reserved)
+    clients = [client for server in full.values() for client in fill(server)]
+    for name in full:
+        watched.wait_for_page(name, "is down: too many connections")
+    for client in clients:
+        client.kill()
+    for name in full:
+        watched.webhook.wait_for("resolved", PAGE, name)
+    assert watched.webhook.about(PAGE, "reserved") == []
+
+
+def test_a_server_that_stops_or_starts_pages(site, cleanup, tmp_path, binary):
+    servers = {"stopping": Postgres(site).wait(), "starting": Postgres(site, tls=True).wait(), "loading": Redis(site).wait(),
+               "replica": Redis(site).wait(), "mariadb": MariaDB(site).wait().create_account(),
+               "mysql": MySQL(site).wait().create_account()}
+    servers["proxied"] = HAProxy(site, server=servers["mariadb"]).wait()
+    servers["loading"].ask("EVAL", "for i = 1, 5000 do redis.call('SET', i, string.rep('x', 10) .. i) end", "0")
+    servers["loading"].ask("SAVE")
+    watched = Watched(cleanup, tmp_path, binary, servers)
+
+    # PostgreSQL waits for its sessions to end.
+    session = servers["stopping"].occupy()
+    eventually(lambda: servers["stopping"].sql("SELECT 1 / count(*) FROM pg_stat_activity WHERE usename = 'app'"))
+    servers["stopping"].process.terminate()
+    for name in ["starting", "loading", "mariadb", "mysql"]:
+        servers[name].stop()
+    (servers["starting"].data / "recovery.signal").touch()
+    servers["starting"].start(f"--restore_command=timeout 600 sh -c 'until [ -e {site.directory}/restored ]; do sleep 1; done'; false")
+    cleanup.callback((site.directory / "restored").touch)
+    servers["loading"].start("--key-load-delay", "8000", "--loading-process-events-interval-bytes", "1024")
+    servers["replica"].ask("CONFIG", "SET", "replica-serve-stale-data", "no")
+    servers["replica"].ask("REPLICAOF", "127.0.0.1", "1")
+    causes = {"stopping": "shutting down", "starting": "starting up", "loading": "starting up", "replica": "replica without its master",
+              "mariadb": "connection refused", "mysql": "connection refused", "proxied": "connection closed"}
+    for name, cause in causes.items():
+        watched.wait_for_page(name, f"is down: {cause}")
+
+    session.kill()
+    servers["stopping"].stop()
+    for name in ["stopping", "mariadb", "mysql"]:
+        servers[name].start()
+    (site.directory / "restored").touch()
+    servers["replica"].ask("REPLICAOF", "NO", "ONE")
+    for name in servers:
+        watched.webhook.wait_for("resolved", PAGE, name)
+    assert servers["mysql"].counters()["SUM_CONNECT_ERRORS"] == 0
+
+
+class SlowLink(socketserver.ThreadingTCPServer):
+    """Passes a server through, and delays all that the client sends."""
+
+    class Handler(socketserver.BaseRequestHandler):
+        def handle(self):
+            def carry(source, sink, delay):
+                with suppress(OSError):
+                    while data := source.recv(65536):
+                        time.sleep(delay)
+                        sink.sendall(data)
+                    sink.shutdown(socket.SHUT_WR)
+            with socket.create_connection(self.server.upstream, timeout=60) as upstream:
+                back = threading.Thread(target=carry, args=[upstream, self.request, 0])
+                back.start()
+                carry(self.request, upstream, self.server.delay)
+                back.join()
+
+    def __init__(self, stack, server):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.upstream, self.module, self.delay = (server.site.host.address, server.port), server.module, 0
+        self.address = "{}:{}".format(*self.server_address)
+        serve(stack, self)
+
+
+def detail(node, name="db"):
+    return node.succeed("watch", "show", name)
+
+
+def wait_for_detail(node, text):
+    def check():
+        assert text in detail(node)
+    eventually(check, seconds=300)
+
+
+def wait_for_probes(node, count):
+    def probes():
+        return sum(value for series, value in node.metrics().items() if series.startswith("quorum_target_probes_total"))
+    wanted = probes() + count
+
+    def check():
+        assert probes() >= wanted
+    eventually(check, seconds=300)
+
+
+@MYSQLS
+@pytest.mark.parametrize("trouble", ["slow", "full"])
+def test_a_server_with_the_account_blocks_nobody_after_a_bad_minute(kind, trouble, site, cleanup, tmp_path, binary):
+    server = kind(site, "--max-connections=10", *[MySQL.CONNECTION_CONTROL] * (kind is MySQL and trouble == "full")).wait().create_account()
+    link = SlowLink(cleanup, server)
+    flag = write_list(tmp_path, {"db": link}, __watch_interval__="1s", __watch_timeout__="2s")
+    node = Cluster(cleanup, tmp_path, binary, flag, names="a")
+    node.wait_for({"db": "up"})
+    if trouble == "slow":
+        link.delay, clients = 3, []
+        wait_for_detail(node, "login")
+    else:
+        clients = fill(server)
+        node.wait_for({"db": "down"})
+    time.sleep(60)
+    link.delay = 0
+    for client in clients:
+        client.kill()
+    # More probes than the server's limit of errors.
+    write_list(tmp_path, {"db": link}, __watch_interval__="200ms", __watch_timeout__="2s")
+    wait_for_probes(node, 150)
+
+    def is_clean():
+        counters = server.counters()
+        assert (counters["SUM_CONNECT_ERRORS"], counters["COUNT_HOST_BLOCKED_ERRORS"]) == (0, 0)
+    eventually(is_clean, seconds=60)
+    assert site.run(*server.client(), *server.request) == "1\n"
+    history = json.loads(node.succeed("watch", "show", "db", "--json"))["history"]
+    assert bool(history["outages"]) == (trouble == "full")
+
+
+@MYSQLS
+def test_the_advice_lifts_a_block_for_good(kind, site, cleanup, tmp_path, binary):
+    server = kind(site).wait()
+
+    def probe():
+        return subprocess.check_output([binary, "probe", server.address, "--module=mysql_ping"], text=True, timeout=150)
+    assert "\nup\nthe account quorum_probe is missing" in probe()
+    node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": server}, __watch_interval__="200ms", __watch_timeout__="20s"),
+                   names="a")
+    node.wait_for({"db": "up"})
+    wait_for_detail(node, "the account quorum_probe is missing")
+    wait_for_detail(node, "has blocked this address")
+    assert "\nup\nthe server has blocked this address" in probe() and "'mysqladmin flush-hosts'" in probe()
+    server.create_account().lift_block()
+    wait_for_probes(node, 150)
+    assert server.counters()["COUNT_HOST_BLOCKED_ERRORS"] == 0
+    assert "quorum_probe" not in detail(node) and probe().endswith("\nup\n")
+    assert server.sql(f"SHOW GRANTS FOR quorum_probe@'{site.prober}'").startswith("GRANT USAGE ON")
+
+
+def test_the_probe_route_never_logs_in(site, cleanup, tmp_path, binary):
+    server = MariaDB(site).wait()
+    node = Cluster(cleanup, tmp_path, binary, "--web.enable-probe", names="a")
+    server.new_lines()
+    assert "\nprobe_success 1\n" in eventually(lambda: fetch(f"http://{node.web['a']}/probe?module=mysql_ping&target={server.address}"))
+
+    def has_counted():
+        assert server.counters()["SUM_CONNECT_ERRORS"] == 1
+    eventually(has_counted)
+    assert not [line for line in server.new_lines() if "quorum_probe" in line]
+
+
+def test_a_list_waits_for_the_last_member_and_allows_a_downgrade(site, cleanup, tmp_path, binary):
+    former, server = os.path.abspath(os.environ["FORMER_BINARY"]), Redis(site).wait()
+    server.module = "tcp_connect"
+    cluster = Cluster(cleanup, tmp_path, former)
+
+    def install(program, name, *flags):
+        cluster.command[0] = program
+        cluster.kill(name)
+        cluster.start(name, *flags)
+        eventually(cluster.leader)
+
+    def module():
+        return cluster.targets()["db"]["module"]
+
+    flag = write_list(tmp_path, {"db": server})
+    install(binary, "a", flag)
+    install(binary, "b")
+    cluster.wait_for({"db": "up"})
+    server.module = "redis_ping"
+    write_list(tmp_path, {"db": server})
+
+    def is_refused():
+        assert "member c is too old for postgres_ping" in cluster.run("watch", "apply", "targets.json").stderr
+        assert "member c is too old for postgres_ping" in cluster.log("a")
+    eventually(is_refused)
+    assert module() == "tcp"
+
+    install(binary, "c")
+
+    def is_active():
+        assert module() == "redis_ping"
+    eventually(is_active)
+    install(former, "c")
+    server.process.send_signal(signal.SIGSTOP)
+    assert cluster.wait_for({"db": "down"}, name="c")["db"]["reason"] == "hangs after connecting"
