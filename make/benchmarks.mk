@@ -1,5 +1,6 @@
 # Measurements for the manual.
 
+.PHONY: bench-instructions
 .PHONY: lab bench bench-etcd bench-slow-disks bench-long-list bench-sites bench-watch bench-real-sites bench-connections bench-names
 .PHONY: bench-notifications bench-prometheus
 
@@ -66,3 +67,10 @@ bench-prometheus: servers former-source $(PROGRAM_READY) $(PYTHON_READY)
 	PYTHONPATH="$$PYTHONPATH:Tests/Metrics/DashboardTests" $(PYTHON) -B Tests/Metrics/Stores/bench_prometheus.py $(PROGRAM) \
 		$(or $(FORMER_BINARY),$(FORMER_FOLDER)/.build-release/release/quorum-exporter) $(FORMER_FOLDER)/rules \
 		$(BENCH_PROMETHEUS_OPTIONS)
+
+## counts the instructions of a probe, beside FORMER (root)
+bench-instructions: former-source $(PROGRAM_READY) $(PYTHON_READY)
+	@$(call require,valgrind iproute2 util-linux)
+	$(if $(FORMER_BINARY),,$(MAKE) -C $(FORMER_FOLDER) build QUORUM_COMMIT=$(FORMER))
+	$(PYTHON) -B Tests/Probing/Acceptance/bench_instructions.py $(PROGRAM) \
+		$(or $(FORMER_BINARY),$(FORMER_FOLDER)/.build-release/release/quorum-exporter)
