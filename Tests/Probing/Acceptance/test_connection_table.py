@@ -173,6 +173,13 @@ def test_only_a_server_that_would_use_up_the_ports_is_reset(module, kind, cleanu
     assert re.findall(r"the probes of (\S+) may now end with TCP resets", node.log()) == ["[::1]:8000"]
 
 
+def test_a_server_that_closes_first_is_not_reset(cleanup, tmp_path, binary):
+    node, table = with_few_ports(cleanup, tmp_path, binary, "http")
+    assert probes_after(400, node) == {"up"}
+    assert "CLOSE" not in table.states()[8000] and table.states()[8000]["TIME_WAIT"] >= 100
+    assert "TCP resets" not in node.log()
+
+
 def test_the_ports_last_for_almost_as_many_targets(cleanup, tmp_path, binary):
     node, _ = with_few_ports(cleanup, tmp_path, binary, "tcp", kind="tcp", count=260, interval="5s")
     assert probes_after(800, node) == {"up"}
