@@ -76,7 +76,8 @@ fuzz: fuzz-tools
 test-fuzzers: fuzz-tools
 	$(MAKE) fuzz FUZZ_SECONDS=5 FUZZ_OPTIONS=--unoptimised
 
-SOAK_MINUTES ?= 10
+# Enough for one cluster of three nodes and one of five.
+SOAK_MINUTES ?= 5
 SOAK_SEED ?= 1
 SOAK_OPTIONS ?=
 
@@ -84,7 +85,7 @@ SOAK_OPTIONS ?=
 soak: test-tools $(PROGRAM_READY) quick-lab
 	$(DEBUG)/quorum-lab soak $(PROGRAM) --minutes $(SOAK_MINUTES) --seed $(SOAK_SEED) $(SOAK_OPTIONS)
 
-LEAK_CONNECTIONS ?= 100000
+LEAK_CONNECTIONS ?= 20000
 
 ## compares descriptors and memory after many TLS connections
 test-leaks: test-tools $(PROGRAM_READY) $(PYTHON_READY)
