@@ -16,6 +16,5 @@ build-arm64: .build-arm64/toolchain.complete
 	packaging/tests/symbols .build-arm64/build/release/quorum-exporter
 
 ## builds for arm64 with Debian sid's Swift, and runs that node beside two x86-64 nodes (root)
-test-arm64: build-arm64 $(PYTHON_READY) $(TESTED_READY)
-	@$(call require,$(BUILD_PACKAGES) iproute2 util-linux)
+test-arm64: build-arm64 $(CHECK_READY)
 	$(CHECK) -s Tests/App/Arm64/check_mixed_cluster.py

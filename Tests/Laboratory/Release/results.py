@@ -29,7 +29,7 @@ def matches(path: str, patterns: tuple[str, ...]) -> bool:
 
 
 def counts(path: str, name: str) -> bool:
-    return path == EMBEDDED or not matches(path, PRIVATE) or matches(path, suite(name).reads + suite(name).examples)
+    return path in EMBEDDED or not matches(path, PRIVATE) or matches(path, suite(name).reads + suite(name).examples)
 
 
 def without_prose(page: bytes) -> bytes:

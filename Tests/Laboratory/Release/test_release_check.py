@@ -94,8 +94,32 @@ def test_an_edit_repeats_only_the_suites_that_read_the_file(clone: Path) -> None
         assert set(runs(clone)) == readers | {"test-all"}, path
 
 
-def test_a_planted_bug_counts_only_for_the_suites_that_read_it() -> None:
-    assert {name for name in SUITES if counts("Tests/Laboratory/Mutants/01-bug.patch", name)} == {"test-patches", "test-all"}
+def readers_of(path: str) -> set[str]:
+    return {name for name in SUITES if counts(path, name)}
+
+
+@pytest.mark.parametrize(("path", "readers"), [
+    ("Tests/Laboratory/Mutants/01-bug.patch", "test-patches"), ("packaging/kubernetes/recover", "test-kubernetes test-deploy"),
+    ("packaging/debian/postinst", "test-package test-kubernetes test-docker test-dockerfile test-deploy test-openssl"),
+    (".github/workflows/test.yml", "lint-workflows"), ("Tests/App/Arm64/build", "test-arm64"), ("docs/status-page.png", ""),
+])
+def test_a_file_counts_only_for_the_suites_that_read_it(path: str, readers: str) -> None:
+    assert readers_of(path) == {*readers.split(), "test-all"}
+
+
+@pytest.mark.parametrize("path", ["packaging/new-script", "Tests/App/Deployment/new_helper.py", "rules/essential.yml", "make/docker.mk"])
+def test_a_file_that_no_rule_names_counts_for_all_suites(path: str) -> None:
+    assert readers_of(path) == set(SUITES)
+
+
+def test_whatever_makes_the_program_counts_for_all_suites() -> None:
+    sources = [path for path in (ROOT / "Sources").rglob("*") if path.is_file() and path.suffix != ".md"]
+    embedded = [(path.parent / name).resolve() for path in sources if path.suffix == ".c"
+                for name in re.findall(r'#embed "(.*)"', path.read_text())]
+    scripts = [ROOT / name for name in re.findall(r"packaging/[\w.-]+", make("--dry-run", "--always-make", "build"))]
+    assert ROOT / "docs/runbooks.md" in embedded and ROOT / "packaging/link-flags" in scripts
+    paths = [str(path.relative_to(ROOT)) for path in [*sources, *embedded, *scripts, ROOT / "packaging/portability.c"]]
+    assert [path for path in paths if readers_of(path) != set(SUITES)] == []
 
 
 @pytest.mark.parametrize(("page", "old", "new", "readers"), [
@@ -199,7 +223,7 @@ def test_a_stopped_run_ends_its_suite_and_resumes_there(clone: Path, number: sig
 
 
 @pytest.mark.parametrize("suite", SUITES)
-def test_a_suite_builds_nothing_beside_others_and_names_the_tests_and_pages_that_it_reads(suite: str, monkeypatch) -> None:
+def test_a_suite_builds_nothing_beside_others_and_names_the_files_that_it_reads(suite: str, monkeypatch) -> None:
     monkeypatch.chdir(ROOT)
     target = phony_targets()[suite]
     recipe = make("--dry-run", "RELEASE_CHECK=1", *(f"--old-file={one}" for one in target.prerequisites), suite)
@@ -211,8 +235,12 @@ def test_a_suite_builds_nothing_beside_others_and_names_the_tests_and_pages_that
         text = Path(path).read_text() if path.endswith(".py") else ""
         imported = re.findall(r"(?m)^(?:from|import) (\w+)", text)
         found = {str(one) for one in modules if one.stem in imported} | set(re.findall(r'"([\w/-]+\.md)"', text))
+        found |= set(re.findall(r'ROOT / "([^"]+)"', text))
         read += found - set(read)
-    assert [path for path in read if not counts(path, suite)] == []
+    # A directory stands for its files, without its README.
+    read += [str(one) for path in read for one in Path(path).glob("*") if one.suffix != ".md"]
+    read += re.findall(r"\b(?:packaging|Tests)/[\w/.-]+", make("--dry-run", "RELEASE_CHECK=1", "FORMER_PACKAGE=former.deb", suite))
+    assert [path for path in read if not Path(path).is_dir() and not counts(path, suite)] == []
 
 
 def test_each_suite_installs_the_libraries_before_it_builds() -> None:
