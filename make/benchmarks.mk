@@ -1,8 +1,7 @@
 # Measurements for the manual.
 
-.PHONY: bench-instructions
 .PHONY: lab bench bench-etcd bench-slow-disks bench-long-list bench-sites bench-watch bench-real-sites bench-connections bench-names
-.PHONY: bench-notifications bench-prometheus
+.PHONY: bench-notifications bench-prometheus bench-instructions
 
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
