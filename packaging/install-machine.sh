@@ -109,7 +109,8 @@ check_identity() {
 	fi
 	found=$(identity $etc/member.pem)
 	[ -z "$found" ] || [ "${found##*/}" = "$member" ] ||
-		refuse "This directory is for $member, but the store in $store belongs to ${found##*/}." "$again"
+		refuse "This directory is for $member, but the store in $store belongs to ${found##*/}." \
+			"If this machine is ${found##*/}, run the install of that member's directory instead." "$again"
 }
 
 check_services() {
@@ -583,7 +584,7 @@ describe_cluster() {
 	fi
 	for name in $(member_names); do
 		case " $members " in *" $name "*) continue ;; esac
-		echo "$name is not in setup.yml. To remove it: quorum-exporter members remove $name"
+		echo "$name is not in setup.yml. If that is intended, remove it: quorum-exporter members remove $name"
 		is_back || without_quorum
 	done
 }

@@ -154,7 +154,7 @@ def remove_the_machines_that_are_not_listed(site: Site) -> None:
     a = site.machines["a"]
     said = a.sh("cd; sed -i '/^  [bc]: /d' setup/setup.yml; quorum-exporter init --update; setup/a/install")
     for name in "bc":
-        removal = re.search(f"{name} is not in setup.yml. To remove it: (.*)", said)[1]
+        removal = re.search(f"{name} is not in setup.yml. If that is intended, remove it: (.*)", said)[1]
         eventually(lambda removal=removal: a.sh(removal))
         site.destroy(name)
     expect_whole(site)
