@@ -7,8 +7,11 @@ import urllib.parse
 
 import pytest
 from conftest import SITE
-from docker_hosts import DEAD, NODE, PAGE_SECONDS, UPGRADE, DockerHost, blocks, images_of, wait_until_whole
-from programs import eventually, fetch, samples
+from containers import run
+from docker_hosts import DEAD, NODE, PAGE_SECONDS, UPGRADE, DockerHost, blocks, images_of, section, wait_until_whole
+from programs import ROOT, eventually, fetch, samples
+
+STORE = "$(docker volume inspect --format '{{.Mountpoint}}' quorum-exporter_data)/quorum.sqlite"
 
 
 @pytest.fixture(scope="module")
@@ -63,6 +66,14 @@ def test_a_copy_of_the_directory_leaves_the_services_working(hosts):
             --key alertmanager-client.key --request POST https://localhost:9093/-/reload""")
 
 
+def test_a_name_in_the_machines_hosts_file_is_found_after_a_restart(hosts):
+    hosts["b"].sh("echo 10.77.0.11 added.example >>/etc/hosts")
+    assert "name not found" in hosts["b"].refuse(f"{NODE} probe added.example:22")
+    hosts["b"].sh(re.search(r"`/etc/hosts`, run `(.*?)`", section("Name servers"))[1])
+    hosts["b"].sh(f"{NODE} probe added.example:22")
+    wait_until_whole(hosts)
+
+
 def test_each_container_reads_only_its_own_keys(hosts):
     hosts["b"].sh(f"{NODE} check-config")
     said = hosts["b"].sh(f"! {NODE} certificates show /etc/prometheus/alertmanager-tls/api.key 2>&1")
@@ -109,6 +120,17 @@ def test_a_lost_volume_is_replaced(hosts):
     hosts["c"].wait_for_targets({DEAD: "down"})
 
 
+def test_a_restore_deletes_no_store_that_it_cannot_save(hosts):
+    cluster = wait_until_whole(hosts)
+    hosts["a"].follow("Backup", "clone")
+    hosts["c"].sh(f"docker stop quorum-node; chown 0:0 {STORE}")
+    assert "Permission denied" in hosts["a"].refuse("cd clone; " + blocks("Restoring a backup")[0][1])
+    hosts["c"].sh(f"chown 65532:65532 {STORE}")
+    for name, host in hosts.items():
+        host.sh(f"cd {name}; docker compose up --detach --wait")
+    assert wait_until_whole(hosts) == cluster
+
+
 def test_a_damaged_backup_deletes_nothing_and_a_good_one_restores_the_cluster(hosts, lan):
     admin, cluster = hosts["a"], wait_until_whole(hosts)
     admin.sh(f"{NODE} maintenance on {DEAD} --for 2h --reason from-the-backup")
@@ -123,8 +145,8 @@ def test_a_damaged_backup_deletes_nothing_and_a_good_one_restores_the_cluster(ho
     later = "http://b.example:9/"
     admin.sh("cd clone; mv good.backup quorum.backup; " + blocks("Targets")[0][1].replace(DEAD, later))
     hosts["c"].wait_for_targets({DEAD: "maintenance", later: "down"})
-    for name in "ab":
-        hosts[name].sh(f"cd {name}; docker compose down --volumes")
+    admin.sh("cd a; docker compose down --volumes")
+    hosts["b"].sh(f"docker stop quorum-node; head --bytes 65536 /dev/urandom >{STORE}")
     hosts["c"].sh("docker restart quorum-node")
     saving = "exec 2>&1; cd clone; " + blocks("Saving a survivor's data")[0][1]
     assert "2, 1 in maintenance" in eventually(lambda: admin.sh(saving), pause=1)
@@ -133,6 +155,11 @@ def test_a_damaged_backup_deletes_nothing_and_a_good_one_restores_the_cluster(ho
     assert later in admin.sh("docker run --rm -i quorum-exporter watch export --backup - <$(ls -t clone/stores.*/c.backup | head -1)")
     hosts["c"].wait_for_targets({DEAD: "maintenance", later: "down"})
     assert "from-the-backup" in hosts["c"].sh(f"{NODE} maintenance list")
+
+
+def test_git_ignores_the_backups_in_the_clone(hosts):
+    files = hosts["a"].sh("cd clone; find . -type f ! -path './setup/*' ! -path './config/*'").split()
+    assert "./survivor.backup" in files and run("git", "check-ignore", *files, cwd=ROOT).split() == files
 
 
 def test_a_password_reaches_all_machines_and_they_stay_healthy(hosts):
