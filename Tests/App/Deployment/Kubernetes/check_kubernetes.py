@@ -7,7 +7,21 @@ import shutil
 import subprocess
 import time
 
-from installation import BACKUP, DEAD, FIRST, KUBECTL, SECOND, SURVIVOR, THIRD, blocks, containers, install, pod, put_into_maintenance
+from installation import (
+    BACKUP,
+    DEAD,
+    FIRST,
+    KUBECTL,
+    SECOND,
+    SURVIVOR,
+    THIRD,
+    blocks,
+    containers,
+    give_up,
+    install,
+    pod,
+    put_into_maintenance,
+)
 from programs import ROOT, eventually
 
 pytest_plugins = ["kubernetes_fixtures"]
@@ -185,6 +199,11 @@ def test_a_backup_is_restored_while_two_workers_are_dead(site, kubernetes):
     assert re.search(r"The backup is .* old", question) and re.search(rf"store of {pod(1)} is .* old", question)
     assert f"store of {pod(0)} cannot be reached" in question and f"Warning: the store of {pod(1)} is newer" in question
     assert re.findall(r"(?m)^    data-(.*)", question) == [f"{pod(0)} (not saved)", pod(1), f"{pod(2)} (not saved)"]
+    # The Nodes are gone, but the script cannot know that, or the volumes belong to a zone.
+    for lines in ['[[ $* != *" node"[s/]* ]] || set -- --as nobody "$@"',
+                  'if [[ $* = *" persistentvolume/"* ]]; then kubectl "$@" | sed s,kubernetes.io/hostname,example.com/zone,; exit; fi']:
+        with site.wrapped_kubectl(lines):
+            assert re.findall(r"The store of (\S+) may be intact", site.run(BACKUP, status=1, answer="y\n")) == [pod(0), pod(2)]
     assert everything() == before
 
     # One worker is left, so only the first pod can run, and it monitors alone.
@@ -214,7 +233,9 @@ def test_a_survivor_that_has_restarted_is_recovered(site):
     assert re.search(rf"store of {pod(1)} is .* old.*1 in maintenance", stores), stores
     assert re.search(f"{pod(0)} cannot be read: .*damaged", stores) and f"{pod(2)} cannot be reached" in stores, stores
     claims = site.identities("pvc")
-    site.interrupt(f"PATIENCE=60 {SURVIVOR}", "Applying the ConfigMap")
+    give_up(site, site.run(f"PATIENCE=60 {SURVIVOR}", status=1, answer="y\n"), 2)
+    eventually(lambda: site.status(2), seconds=300, pause=2)
+    site.interrupt(SURVIVOR, "Applying the ConfigMap")
     # Too early, as a user does who corrects the list. It makes a pod 3.
     site.apply()
     eventually(lambda: site.get(f"pvc data-{pod(3)}"), pause=1)

@@ -6,7 +6,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from installation import BACKUP, FIRST, KUBECTL, SURVIVOR, TAG, blocks, containers, install, pod, put_into_maintenance
+from installation import BACKUP, FIRST, KUBECTL, SURVIVOR, TAG, blocks, containers, give_up, install, pod, put_into_maintenance
 from programs import eventually
 
 pytest_plugins = ["kubernetes_fixtures"]
@@ -188,10 +188,11 @@ def test_no_store_is_given_up_for_a_failing_helper_or_an_abandoned_recovery(site
     before = state(site)
     for failure in ["echo 'command terminated with exit code 137' >&2; exit 137", 'exec kubectl "$@" >/dev/null']:
         with site.wrapped_kubectl(f'if [[ $* = *"exec quorum-exporter-recover-0"* ]]; then {failure}; fi'):
-            assert f"{pod(0)} may be intact, but its backup has failed" in site.run(SURVIVOR, status=1, answer="y\n")
-    with site.wrapped_kubectl('if [[ $* = *" create "* ]]; then sed "/- image:/s/$/-missing/" | kubectl "$@"; exit; fi'):
+            assert f"{pod(0)} may be intact" in site.run(SURVIVOR, status=1, answer="y\n")
+    missing_image = "sed '/recover-0,/,$ {/- image:/s/$/-missing/}'"
+    with site.wrapped_kubectl(f'if [[ $* = *" create "* ]]; then {missing_image} | kubectl "$@"; exit; fi'):
         output = site.run(f"PATIENCE=45 {SURVIVOR}", status=1, answer="y\n")
-    assert "the pod that would save it does not start" in output and "Still waiting. quorum-exporter-recover-0 is Pending" in output
+    assert re.search(f"{pod(0)} may be intact.*Image", output) and "Still waiting. quorum-exporter-recover-0 is Pending" in output
 
     site.run(f"{KUBECTL} annotate statefulset quorum-exporter "
              f"""quorum-exporter/recovery-backup="{pod(1)} $(cksum <quorum.backup | tr ' ' -) $PWD/quorum.backup" """)
@@ -208,11 +209,13 @@ def test_stores_on_cordoned_and_tainted_workers_are_saved(site, kubernetes, clea
     cleanup.callback(site.run, f"kubectl uncordon {cordoned}")
     before = state(site)
     refusal = site.run(SURVIVOR, status=1, answer="y\n")
-    site.run(f"kubectl taint node {tainted} repair-")
     assert [file.stem for file in saved(refusal)] == list(map(pod, range(3))) and "no pod can be scheduled" in refusal
     restore = f"packaging/kubernetes/recover quorum {re.search('--from .*', refusal)[0]} --yes"
-    with site.wrapped_kubectl('[[ $* != *" persistentvolume/"* ]] || set -- --as nobody "$@"'):
-        assert "its worker cannot be looked up" in site.run(restore, status=1)
+    site.run(f"kubectl uncordon {cordoned}")
+    for kind in ['" persistentvolume/"', '" node"[s/]']:
+        with site.wrapped_kubectl(f'[[ $* != *{kind}* ]] || set -- --as nobody "$@"'):
+            assert re.search(f"{pod(2)} may be intact.*Its worker cannot be looked up", site.run(restore, status=1))
+    site.run(f"kubectl cordon {cordoned}; kubectl taint node {tainted} repair-")
     assert state(site) == before
 
     kubernetes.have_workers(4)
@@ -275,14 +278,55 @@ def test_a_newer_backup_of_another_cluster_gets_a_warning_with_a_way_back(site):
     site.wait_until_whole(KEPT)
 
 
-def test_stopped_stores_that_the_image_cannot_save_are_recovered(site, kubernetes):
-    kubernetes.push("former", os.environ["FORMER_BINARY"])
-    site.edit("kustomization.yaml", f"newTag: {TAG}", "newTag: former")
+def test_stopped_stores_that_the_image_cannot_save_go_only_when_they_are_given_up(site):
     install_with_data(site)
     site.run(STOP)
+    before = state(site)
     # Without the flag, any later program refuses as 1.3.0 does with it.
-    can_save = "is stopped" in " ".join(subprocess.check_output([os.environ["FORMER_BINARY"], "backup", "--help"], text=True).split())
-    with site.wrapped_kubectl('for word; do shift; [ "$word" = --stored ] || set -- "$@" "$word"; done' if can_save else ""):
-        output = site.run(SURVIVOR, answer="y\n")
-    assert output.count("Not saved, because an image before 1.4.0") == 3 and "no file to go back to" in output
+    with site.wrapped_kubectl('for word; do shift; [ "$word" = --stored ] || set -- "$@" "$word"; done'):
+        refusal = site.run(SURVIVOR, status=1, answer="y\n")
+        assert "an image of 1.4.0 or later" in refusal and "no file to go back to" in refusal and state(site) == before
+        give_up(site, refusal, 0, 2)
+        assert not saved(site.run(SURVIVOR, answer="y\n"))
+    site.wait_until_whole(KEPT)
+
+
+def test_stores_that_are_read_only_of_another_owner_or_of_a_later_version_go_only_when_they_are_given_up(site):
+    install_with_data(site)
+    site.follow("Backup")
+    site.run(STOP)
+    stores = [site.volume(number) / "quorum.sqlite" for number in range(3)]
+    site.run(f"""mount -o remount,ro {site.volume(0)}; chown 0:0 {stores[1]}
+        python3 -c 'import sqlite3; sqlite3.connect("{stores[2]}").execute("PRAGMA user_version = 99")'""")
+    before, causes = (state(site), site.run(f"cksum {' '.join(map(str, stores))}")), ["Read-only", "Permission denied", "a later version"]
+    listing, refusal = site.follow("Recovery"), site.run(BACKUP.strip() + " --yes", status=1)
+    for number, cause in enumerate(causes):
+        assert re.search(f"{pod(number)} cannot be read.*{cause}", listing) and re.search(f"{pod(number)} may be intact.*{cause}", refusal)
+    refusal = site.run(SURVIVOR, status=1, answer="y\n")
+    assert f"{pod(1)} may be intact" in refusal and "delete pvc" not in refusal
+    assert (state(site), site.run(f"cksum {' '.join(map(str, stores))}")) == before
+
+    site.run(f"chown 65532:65532 {stores[1]}")
+    give_up(site, site.run(SURVIVOR, status=1, answer="y\n"), 0, 2)
+    site.run(SURVIVOR, answer="y\n")
+    site.wait_until_whole(KEPT)
+
+
+def test_empty_and_damaged_stores_go_without_a_copy_with_this_image_and_the_former_one(site, kubernetes):
+    kubernetes.push("former", os.environ["FORMER_BINARY"])
+    install_with_data(site)
+    site.follow("Backup")
+    site.run(STOP)
+    stores = [site.volume(number) / "quorum.sqlite" for number in range(3)]
+    site.run(f"""
+        quorum-exporter serve --cluster.name production --cluster.member {pod(2)} --cluster.join 127.0.0.1:9 --storage.path new \\
+            --admin.socket socket --web.listen-address 127.0.0.1:0 --cluster.listen-address 127.0.0.1:10411 &>new.log &
+        for _ in $(seq 120); do [ -S socket ] || sleep 1; done
+        kill $!; wait
+        head --bytes 65536 /dev/urandom >{stores[0]}; rm {stores[1]}; cat new/quorum.sqlite >{stores[2]}""")
+    for tag in ["former", TAG]:
+        site.run(f"{KUBECTL} set image statefulset/quorum-exporter quorum-exporter=registry.example/quorum-exporter:{tag}")
+        question = site.run(BACKUP, status=1, answer="n\n")
+        assert question.count("is empty") == 2 and "damaged" in question and question.count("(not saved)") == 2
+    site.run(BACKUP, answer="y\n")
     site.wait_until_whole(KEPT)
