@@ -37,7 +37,7 @@ def machines(stack, lan, clone):
     source = Path(os.environ["FORMER_SOURCE"])
     lan.build_image(os.environ["FORMER_BINARY"], "former", source)
     hosts = {name: DockerHost(stack, lan, name, images_of("machine.yaml")) for name in "abc"}
-    hosts["a"].sh("mkdir clone; cp -r /share/former/packaging clone/")
+    hosts["a"].sh("mkdir clone")
     hosts["a"].load_image("former")
     for heading in ["Three machines", "Targets"]:
         hosts["a"].follow(heading, "clone", source / "docs/docker.md")
