@@ -35,6 +35,8 @@ enum Scenario: CaseIterable, Sendable {
     case brokenLinks
     /// A learner's disk hangs. It gets no vote, and replaces no voter.
     case hungLearner
+    /// A follower's file changes, and its offer to the leader is lost with the connection. The follower must offer the list again.
+    case lostList
 
     /// A prime, so that each scenario meets all settings that follow from a seed's remainders.
     private static let period: UInt64 = 23
@@ -49,7 +51,7 @@ enum Scenario: CaseIterable, Sendable {
     var losesBootstrap: Bool { self == .lostBootstrap || self == .lostBootstrapWithJoin }
     var killsRack: Bool { self == .rack || self == .slowRack }
     var losesUplinks: Bool { self == .lostUplinks || self == .privateNetworks }
-    var needsTargets: Bool { killsRack || losesUplinks || narrowsLinks }
+    var needsTargets: Bool { killsRack || losesUplinks || narrowsLinks || self == .lostList }
     var narrowsLinks: Bool { self == .narrowLinks || self == .narrowLeader }
     /// A real store cannot be copied, and cannot be made to lose a certain write.
     var needsModelledStores: Bool { losesBootstrap || [.oldStore, .lostWrites, .restoredMajority, .restoredCluster].contains(self) }

@@ -66,7 +66,7 @@ struct TargetPlan: Sendable {
         // A rack that dies needs two targets beside the one that some probers cannot reach.
         let killsRack = plan.scenario?.killsRack == true
         racks = 1 + Int(random.number(below: UInt64(max(1, count / (killsRack ? 3 : 2)))))
-        hasFiles = random.number(below: 3) > 0
+        hasFiles = random.number(below: 3) > 0 || plan.scenario == .lostList
         // As much faster than in production as the heartbeats, as far as that is allowed.
         let interval = max(TargetSetTiming.range.lowerBound.wholeNanoseconds, plan.timing.heartbeat * 25)
         timing = try TargetSetTiming(interval: .nanoseconds(interval), second: .nanoseconds(plan.timing.heartbeat * 10))

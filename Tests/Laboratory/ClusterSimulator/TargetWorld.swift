@@ -43,6 +43,8 @@ struct TargetWorld {
     var stage: (phase: Int, next: Int) = (0, 0)
     /// Until when the cluster must have heard of all files, in a phase of calm.
     var filesDue: (phase: Int, at: Int64) = (0, 0)
+    /// Whether the scenario `lostList` has lost its offer.
+    var hasLostList: Bool = false
 
     /// A server that nobody has installed anything on.
     struct Server {

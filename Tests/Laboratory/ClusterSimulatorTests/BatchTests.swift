@@ -19,7 +19,6 @@ import Testing
     /// once.
     @Test func aKilledBatchGoesOnAndCountsEverySeedOnce() throws {
         let folder = try temporaryFolder()
-        // None of these seeds has a scenario, which would take long.
         let batch = ["--seeds", "1..12", "--events", "24000", "--state"]
         let whole = folder.appending(path: "whole").path()
         #expect(try run(batch + [whole]).status == 0)

@@ -15,6 +15,7 @@ extension Simulator {
             if pendingScenario == .lostUplinks { pendingScenario = nil }
         }
         if try awaitsFile() { return true }
+        if try losesList() { return true }
         if targets.stage.phase != phaseNumber { targets.stage = (phaseNumber, 0) }
         targets.stage.next += 1
         switch phase {
@@ -47,6 +48,30 @@ extension Simulator {
             throw Violation("own-list", "the cluster has not heard of the file of \(untold.name), with nothing going on for long enough")
         }
         heap.push(.phaseEnds(number: phaseNumber), at: now + RunPlan.second / 2)
+        return true
+    }
+
+    /// Takes the next step of the scenario `lostList`, once the cluster has heard of all files.
+    ///
+    /// - Returns: whether an offer was lost just now, so that `awaitsFile` has to wait for another one.
+    private mutating func losesList() throws(Violation) -> Bool {
+        guard pendingScenario == .lostList, phase == .calm(isSettled: false) else { return false }
+        guard !targets.hasLostList else {
+            pendingScenario = nil
+            return false
+        }
+        let followers: [Int] = voterSlots.filter { $0 != leadingSlot }
+        guard let leading = leadingSlot, !followers.isEmpty else { throw unmet("there is no leader with a follower") }
+        let slot: Int = targets.random.element(of: followers)
+        let lastArrival: Int64 = links[position(slot, leading)].lastArrival
+        // So far, each file lists all servers.
+        targets.files[slot] = targets.writeList(of: targets.servers.indices.dropLast().map(TargetWorld.name(of:)))
+        try readFile(slot)
+        guard links[position(slot, leading)].lastArrival > lastArrival else { throw unmet("\(machines[slot].name) has sent no offer") }
+        loseFrames(from: slot, to: leading)
+        targets.hasLostList = true
+        targets.filesDue = (0, 0)
+        guard try awaitsFile() else { throw unmet("the cluster knows the new list already") }
         return true
     }
 

@@ -194,6 +194,11 @@ extension Simulator {
         guard !others.isEmpty else { return }
         let slot = targets.random.element(of: others)
         try changeFile(slot, isOld: false)
+        loseFrames(from: slot, to: leading)
+    }
+
+    /// Resets a node's connection to the leader, which loses the frames in flight.
+    mutating func loseFrames(from slot: Int, to leading: Int) {
         breakLink(slot, leading, dialerAfter: plan.network.latency, acceptorAfter: 0)
         checkers.detector.disturbed(slot, now)
         checkers.detector.disturbed(leading, now)
