@@ -5,6 +5,7 @@ import gzip
 import json
 import os
 import re
+import shlex
 import socketserver
 import ssl
 import subprocess
@@ -164,6 +165,51 @@ def test_three_causes_of_one_outage_outlive_a_restart_of_every_node(cleanup, tmp
     cluster.kill("b")
     shows(cluster, events, *(f" a  {cause}" for cause in causes), "Node b does not", "Node c does not")
     assert browser.errors == []
+
+
+def logged(cluster, kind):
+    """The fields of each line that node a has logged for this kind of event."""
+    lines = [dict(word.split("=", 1) for word in shlex.split(line)) for line in cluster.log("a").splitlines()]
+    return [line for line in lines if line.get("event") == kind]
+
+
+def test_the_line_of_a_verdict_has_the_fields_of_its_event(cleanup, tmp_path, start_cluster):
+    target = Target(cleanup)
+    cluster = start_cluster(watch(tmp_path, {"db": target}), "--watch.interval=1s", names="a")
+    cluster.wait_for({"db": "up"})
+    target.kill()
+    cluster.wait_for({"db": "down"})
+    target.start()
+    cluster.wait_for({"db": "up"})
+    cluster.succeed("maintenance", "on", "db", "--for", "1h", "--reason", "new disk")
+    target.kill()
+
+    def check():
+        assert [(line["level"], line["reason"], line.get("maintenance")) for line in logged(cluster, "down")] == [
+            ("warn", "refused", None), ("warn", "refused", "true")]
+    eventually(check, 30)
+    assert [(line["names"], "seconds" in line) for line in logged(cluster, "up")] == [("db", True)]
+    assert [cluster.log("a").count(text) for text in ["db is down", "db is up"]] == [2, 1]
+
+
+def test_targets_that_fail_together_are_each_logged_with_their_reason(cleanup, tmp_path, start_cluster):
+    service, (closed,) = Service(cleanup, ERROR), free_addresses(1)
+    targets = {f"web{number}": (f"{service.url}{number}", {}) for number in range(7)} | {"db": (closed, {})}
+    cluster = start_cluster(listing(tmp_path, **targets), "--watch.interval=1s", names="a")
+
+    def check():
+        reasons = sorted((line["names"], line.get("reason")) for line in logged(cluster, "down"))
+        assert reasons == [("db", "refused"), *((f"web{number}", "status 503") for number in range(7))]
+    eventually(check, 30)
+
+
+def test_verdicts_are_logged_without_a_record(cleanup, tmp_path, start_cluster):
+    (closed,) = free_addresses(1)
+    cluster = start_cluster(listing(tmp_path, db=(closed, {})), "--watch.interval=1s", "--events.retention=0s", names="a")
+
+    def check():
+        assert cluster.log("a").count("db is down: refused") == 1
+    eventually(check, 30)
 
 
 def test_a_redirect_a_check_and_an_edit_are_named(cleanup, tmp_path, binary):

@@ -150,24 +150,27 @@ extension NodeDriver {
         }
     }
 
-    /// Logs a change of a member's state in the view.
+    /// Logs a change of a member's state in the view. A line with fields replaces the one that `EventLog` would write.
     func log(_ transition: ClusterHealthView.Transition) {
         let name = transition.name
         let degradation: RelapseLog.Subject = .degraded(transition.member)
-        var fields: Logger.Metadata = ["event": transition.to.label, "names": name, "of": "member"]
-        fields["reason"] = transition.reason?.label
+        let stateFields: Logger.Metadata = ["event": "state", "names": name]
         if [.down, .maintenance, .unknown].contains(transition.to) { relapses.forget(degradation) }
         switch transition.to {
         case .up where relapses.knows(degradation): logEnd(of: degradation, "\(name) is up again")
         case .up where transition.from == .suspect: logger.debug("\(name) is not suspect any more")
-        case .up: logger.info("\(name) is up\(transition.from == .unknown ? "" : " again")", metadata: fields)
-        case .down: logger.warning("\(name) is down: \(transition.reason?.sentence ?? "the reason is unknown")", metadata: fields)
+        case .up: logger.info("\(name) is up\(transition.from == .unknown ? "" : " again")")
+        case .down:
+            var fields: Logger.Metadata = ["event": "down", "names": name, "of": "member"]
+            fields["reason"] = transition.reason?.label
+            logger.warning("\(name) is down: \(transition.reason?.sentence ?? "the reason is unknown")", metadata: fields)
         // Most suspicions pass in a moment, so this is only `debug`. `Node` reports a suspicion that lasts.
         case .suspect: logger.debug("\(name) is suspect")
         case .degraded:
-            if relapses.began(degradation) { logger.warning("\(name) is degraded: it responds, and reports a problem of its own") }
-        case .maintenance: logger.info("\(name) is in maintenance")
-        case .unknown: logger.info("the state of \(name) is unknown")
+            guard relapses.began(degradation) else { return }
+            logger.warning("\(name) is degraded: it responds, and reports a problem of its own", metadata: stateFields)
+        case .maintenance: logger.info("\(name) is in maintenance", metadata: ["event": "maintenance", "names": name])
+        case .unknown: logger.info("the state of \(name) is unknown", metadata: stateFields)
         }
     }
 
@@ -189,8 +192,10 @@ extension NodeDriver {
     /// Logs an event about targets as one line, however many targets it concerns.
     func log(_ event: TargetSetEvent) {
         switch event.kind {
-        case .down: logger.warning("\(event.subject) down\(event.details): \(event.reasons)", metadata: event.fields)
-        case .up: logger.info("\(event.subject) up\(event.details)", metadata: event.fields)
+        // `EventLog` writes each target's verdict with its fields, so only a group needs a summary.
+        case .down where event.count == 1 && events != nil, .up where event.count == 1 && events != nil: break
+        case .down: logger.warning("\(event.subject) down\(event.details): \(event.reasons)")
+        case .up: logger.info("\(event.subject) up\(event.details)")
         case .blind: logger.error("the state of all targets is unknown: too few probers are ready")
         case .sighted: logger.info("enough probers are ready again")
         case .list where event.removed > 0: logger.info("a list of \(event.count) targets is active, and has removed \(event.removed)")
@@ -204,14 +209,6 @@ extension TargetSetEvent {
     fileprivate var reasons: String {
         guard causes.count > 1 else { return Words.reason(problem?.label ?? "the reason is unknown") }
         return causes.sorted { $0.count > $1.count }.map { "\(Words.reason($0.reason)) (\($0.count))" }.joined(separator: ", ")
-    }
-
-    /// The fields of a verdict's line, as `EventLog` writes them for other events.
-    fileprivate var fields: Logger.Metadata {
-        var fields: Logger.Metadata = ["event": kind == .down ? "down" : "up", "names": names.prefix(5).joined(separator: ",").printable]
-        if count > 1 { fields["count"] = "\(count)" }
-        if kind == .down, causes.count <= 1 { fields["reason"] = problem?.label }
-        return fields
     }
 
     /// The start of the log line, such as `db1:5432 is` or `20 targets are`.

@@ -24,7 +24,7 @@ struct EventLog {
         fields["event"] = event.kind.rawValue
         if event.count > 0 { fields["names"] = event.subjects.joined(separator: ",") }
         if event.count > 1 { fields["count"] = "\(event.count)" }
-        logger.info(event.text(isOfOneSubject: false) { $0 }, metadata: fields)
+        logger.log(level: event.kind == .down ? .warning : .info, event.text(isOfOneSubject: false) { $0 }, metadata: fields)
     }
 
     mutating func reportOmitted() {
@@ -38,7 +38,8 @@ struct EventLog {
     /// Whether `FindingBoard` or the driver logs the same fact. They do so at once, at the fact's own level, and without a rate limit.
     private static func isLoggedElsewhere(_ event: RecordedEvent) -> Bool {
         switch event.kind {
-        case .finding, .node, .down, .up: true
+        case .finding, .node: true
+        case .down: event.fields["of"] == "member"
         // These are the states of members. The events of targets have other summaries.
         case .state, .maintenance: ["degraded", "unknown", "in maintenance"].contains(event.summary)
         default: false
