@@ -90,7 +90,7 @@ extension EndToEnd {
                 #expect(reasons.count == 1)
                 #expect(reasons.first?.labels["reason"] == "refused" && reasons.first?.labels["rack"] == "r1", "\(reasons)")
                 #expect(samples.value("quorum_targets", ["state": "up"]) == 9)
-                await cluster.expectLine("warn", "\(names[3]) is down: refused")
+                await cluster.expectLine("warn", "\(names[3]) is down: connection refused")
             }
         }
 
