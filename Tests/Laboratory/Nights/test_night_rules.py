@@ -87,6 +87,20 @@ def test_a_target_pages_after_its_own_hold() -> None:
     assert broken(*usual, holds={"t00": 15}) == broken(*later) == {"late/page"}
 
 
+@pytest.mark.parametrize(("other", "silenced", "incident", "time", "is_late"), [
+    ("t00", 44, 5, 118, False), ("t00", 44, 5, 150, True), ("t02", 44, 5, 118, True), ("t00", 100, 5, 118, True),
+    ("t00", 44, 28, 118, True),
+], ids=["update", "late-update", "other-owner", "later-silence", "other-incident"])
+def test_only_a_silenced_alert_of_its_own_group_makes_a_page_an_update(
+    other: str, silenced: float, incident: float, time: float, is_late: bool,
+) -> None:
+    notifications = paged("t06", 28, time, 405)
+    for hook in notifications:
+        hook["body"]["alerts"][0]["labels"]["incident"] = date(incident)
+    night = [*down(other, 0, 400), did(silenced, "silence", other, "expires"), *down("t06", 23, 400), *notifications]
+    assert broken(*night) == ({"late/page"} if is_late else set())
+
+
 def test_a_flapping_target_pages_after_its_longer_hold() -> None:
     blips = [deed for start in (0, 40, 80) for deed in down("t00", start, start + 10)]
     assert broken(*blips, *down("t00", 120, 400)) == set()

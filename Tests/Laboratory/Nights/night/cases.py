@@ -86,6 +86,11 @@ CASES = {
     "restart-last-cause": Case("false/first-cause|disagree/last-cause", "t00", 110, [
         *outage("t00", "refused", 0, 70), Step(20, "target", "t00", "silent"), Step(85, "machine", "all", "reboot", 5)]),
 
+    # Each owner's first alert is silenced before it pages. The second joins its group at about the time of the group's first turn.
+    "silenced-group": Case(".*", "t06 t08 t10", 95, [
+        *outage("t00 t02 t04", "refused", 0, 150), *(Step(44, "silence", who, "expires", 150) for who in ("t00", "t02", "t04")),
+        *outage("t06", "refused", 23, 150), *outage("t08", "refused", 26, 150), *outage("t10", "refused", 29, 150)]),
+
     # A receiver fails.
     "receiver-returns": Case(TWICE, "t00", 95, [
         *outage("t00", "refused", 0, 125), Step(50, "receiver", "db", "503", 22)]),

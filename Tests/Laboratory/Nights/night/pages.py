@@ -110,6 +110,19 @@ def is_early(night: Night, outage: Outage, time: float) -> bool:
     return has_whole_hold and time < outage.start + night.hold(outage) - SLACK
 
 
+def follows_silenced_alert(night: Night, outage: Outage, page: Mention) -> bool:
+    """Whether the page has joined a group whose first turn was silenced. It is an update then (verdicts.md, How long a page takes).
+
+    The targets of one owner and one incident share a group.
+    """
+    if "incident" not in page.says:
+        return False
+    incident, posted = night.time(page.says["incident"]), page_due(night, outage, 0)
+    others = (other for who in TARGETS for other in night.outages[who] if who != outage.who and other.owner == outage.owner)
+    return any(incident <= other.down_by and other.start < span.start < min(posted, other.up_by)
+               for other in others for span in night.spans("silence", other.who))
+
+
 def arrivals(night: Night) -> Iterator[Violation]:
     """Each long outage pages its owner in time, and ends with a resolve (alerting.md, What is sent)."""
     everything = mentions(night)
@@ -128,6 +141,7 @@ def arrivals(night: Night) -> Iterator[Violation]:
         group = first.hook["body"]["groupKey"]
         is_update = any(hook["t"] < first.time and hook["body"].get("groupKey") == group for hook in night.all("hook"))
         is_update = is_update or any(m.hook is first.hook and not m.fires for m in everything)  # Its first turn had nothing to send.
+        is_update = is_update or follows_silenced_alert(night, outage, first)
         due = page_due(night, outage, GROUP_INTERVAL if is_update else GROUP_WAIT)
         if first.time > due and not touch(outage.responding(), outage.start, due - PEER_WAITS - GROUP_WAIT) and not outage.flaps:
             yield first.breaks("late/page", f"down since {outage.start:.0f}, and due by {due:.0f}")
