@@ -81,6 +81,8 @@ SUITES: dict[str, Suite] = {
     "test-fallbacks": Suite(
         1.4, (LOGGING_SERVERS,
               *python("check_mdns check_fallbacks check_names check_server_logs check_replaced_server test_connection_table"))),
+    "test-databases": Suite(
+        0.8, (DATABASE_SERVERS, LOGGING_SERVERS, *python("check_database_logs check_database_outages")), examples=("docs/databases.md",)),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),
