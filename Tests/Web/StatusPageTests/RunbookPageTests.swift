@@ -44,7 +44,7 @@ struct RunbookPageTests {
         let page = RunbookPage.html
         let section = page.components(separatedBy: "<h2 id=\"quorumnoleader\">").last?.components(separatedBy: "<h2 ").first ?? ""
         let steps = section.components(separatedBy: "<ol>").dropFirst().map { $0.components(separatedBy: "<li>").count - 1 }
-        #expect(steps == [3, 3], "one list to restart the nodes, and one to recover")
+        #expect(steps == [3, 4], "one list to restart the nodes, and one to recover")
         for tag in ["p", "ol", "ul", "li", "pre", "code", "strong", "h2", "a"] {
             let (begun, ended) = (page.components(separatedBy: "<\(tag)").count, page.components(separatedBy: "</\(tag)>").count)
             #expect(begun >= ended && ended > 1, "\(tag)")
