@@ -56,10 +56,12 @@ public struct ResultCounter: Sendable {
         lastEnded = now
     }
 
-    /// Whether a steady target has failed its latest probes, at least two.
+    /// Whether the target has failed its latest probes, at least two, and not by chance: it was steady before, or none of its recent
+    /// failures has come alone.
     private var isInOutage: Bool {
         let run: Int = (~recent).trailingZeroBitCount
-        return run >= 2 && (recent >> run) & Self.steadyBits == 0
+        let hasSingleFailure: Bool = recent & ~(recent << 1) & ~(recent >> 1) & (.max >> 1) != 0
+        return run >= 2 && ((recent >> run) & Self.steadyBits == 0 || !hasSingleFailure)
     }
 
     /// Returns for how many slots the target's latest probe stands, and marks those slots as counted.

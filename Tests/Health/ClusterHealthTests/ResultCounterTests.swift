@@ -53,6 +53,19 @@ struct ResultCounterTests {
         #expect(abs(world.errorRate - 0.25) < 0.01, "\(world.errorRate)")
     }
 
+    @Test func shortAndFrequentBurstsOfTimeoutsShowAsTheirShareOfTheTime() {
+        let timing = Timing(interval: 5, timeout: 5)
+        var world = timing.world(count: 8)
+        let period = 67.3
+        world.answer = { target, now in
+            let time = Double(now.nanoseconds) / 1e9 / period + Double(target.rawValue) / 8
+            let length = 0.15 + 0.3 * (time.rounded(.down) * 0.618).truncatingRemainder(dividingBy: 1)
+            return time - time.rounded(.down) < length ? timing.failure : (nil, 3)
+        }
+        world.run(seconds: 144 * period)
+        #expect(abs(world.errorRate - 0.3) < 0.01, "\(world.errorRate)")
+    }
+
     @Test func slowSuccessesDoNotOutweighQuickErrors() {
         var world = Timing(interval: 1).world(count: 8)
         var lots = SeededLots(seed: 1)
