@@ -7,6 +7,8 @@ public struct DatabaseLessons: Sendable {
     public var login: Attempts = Attempts(mostSkipped: 19)
     /// When the server last refused the probe's account.
     public var refusedAt: ContinuousClock.Instant?
+    /// Whether the server was full at the last login that got a response.
+    public var wasFull: Bool = false
 
     /// Spaces out an attempt that keeps failing. It skips no probe after the first failure, then 3, then 15, and so on up to a limit.
     public struct Attempts: Sendable {

@@ -171,7 +171,7 @@ def wait_for_detail(node, text):
 def wait_for_probes(node, count):
     def probes():
         return sum(value for series, value in node.metrics().items() if series.startswith("quorum_target_probes_total"))
-    wanted = probes() + count
+    wanted = eventually(probes) + count
 
     def check():
         assert probes() >= wanted
@@ -206,7 +206,7 @@ def test_a_server_with_the_account_blocks_nobody_after_a_bad_minute(kind, troubl
     eventually(is_clean, seconds=60)
     assert site.run(*server.client(), *server.request) == "1\n"
     history = json.loads(node.succeed("watch", "show", "db", "--json"))["history"]
-    assert bool(history["outages"]) == (trouble == "full")
+    assert len(history["outages"]) == (1 if trouble == "full" else 0)
 
 
 @MYSQLS
@@ -227,6 +227,21 @@ def test_the_advice_lifts_a_block_for_good(kind, site, cleanup, tmp_path, binary
     assert server.counters()["COUNT_HOST_BLOCKED_ERRORS"] == 0
     assert "quorum_probe" not in detail(node) and probe().endswith("\nup\n")
     assert server.sql(f"SHOW GRANTS FOR quorum_probe@'{site.prober}'").startswith("GRANT USAGE ON")
+
+
+@MYSQLS
+def test_the_advice_prevents_a_block(kind, site, cleanup, tmp_path, binary):
+    server = kind(site).wait()
+    node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": server}, __watch_timeout__="20s"), names="a")
+    node.wait_for({"db": "up"})
+    wait_for_detail(node, "and then restart the nodes")
+    server.create_account()
+    node.kill("a")
+    write_list(tmp_path, {"db": server}, __watch_interval__="200ms", __watch_timeout__="20s")
+    node.start("a")
+    node.wait_for({"db": "up"})
+    wait_for_probes(node, 150)
+    assert server.counters()["COUNT_HOST_BLOCKED_ERRORS"] == 0
 
 
 def test_the_probe_route_never_logs_in(site, cleanup, tmp_path, binary):

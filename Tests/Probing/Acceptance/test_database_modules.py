@@ -11,6 +11,7 @@ from programs import HOST, eventually, serve
 TLS_REQUEST = bytes.fromhex("0000000804d2162f")
 ASKS_FOR_PASSWORD = b"R\0\0\0\x0c\0\0\0\x05salt"
 STARTS_UP = b"E\0\0\0\x18C57P03\0Mstarting up\0"
+NO_TLS = b"This is no TLS record."
 GREETING = b"\x0a9.6.0\0" + bytes(13) + b"\xff\xff\xff\2\0\xff\xdf\x15" + bytes(23) + b"caching_sha2_password\0"
 
 
@@ -52,7 +53,7 @@ def mysql(client):
     return takes_tls
 
 
-@pytest.mark.parametrize("instead", [b"This is no TLS record.", b""], ids=["fails", "stalls"])
+@pytest.mark.parametrize("instead", [NO_TLS, b""], ids=["fails", "stalls"])
 @pytest.mark.parametrize("module, dialogue, verdict", [
     ("postgres_ping", postgres(ASKS_FOR_PASSWORD), "up"), ("postgres_ping", postgres(STARTS_UP), "down: starting up"),
     ("mysql_ping", mysql, "up")])
@@ -64,10 +65,11 @@ def test_the_handshake_does_not_decide(module, dialogue, verdict, instead, clean
     assert server.sessions[0]
 
 
-@pytest.mark.parametrize("module, dialogue", [("postgres_ping", postgres(ASKS_FOR_PASSWORD)), ("mysql_ping", mysql)])
-def test_a_handshake_that_fails_is_rarely_repeated(module, dialogue, cleanup, tmp_path, start_cluster):
-    server = BrokenTLS(cleanup, dialogue, b"This is no TLS record.")
-    labels = {"module": module, "__watch_interval__": "200ms", "__watch_timeout__": "60s"}
+@pytest.mark.parametrize("module, dialogue, instead", [
+    ("postgres_ping", postgres(ASKS_FOR_PASSWORD), NO_TLS), ("mysql_ping", mysql, NO_TLS), ("mysql_ping", mysql, b"")])
+def test_a_handshake_that_fails_is_rarely_repeated(module, dialogue, instead, cleanup, tmp_path, start_cluster):
+    server = BrokenTLS(cleanup, dialogue, instead)
+    labels = {"module": module, "__watch_interval__": "200ms", "__watch_timeout__": "60s" if instead else "4s"}
     (tmp_path / "targets.json").write_text(json.dumps([{"targets": [server.address], "labels": labels}]))
     start_cluster("--watch.file=targets.json", names="a").wait_for({server.address: "up"})
 

@@ -82,7 +82,7 @@ struct DatabaseDialogueTests {
         (ServerBytes.greeting() + ServerBytes.mySQL(2, [1, 3]) + ServerBytes.accepted, "up", .accepted),
         (ServerBytes.greeting() + ServerBytes.mySQL(2, [0xFE, 0]) + ServerBytes.mySQLError(1045, number: 4), "up", .refused),
         (ServerBytes.greeting() + ServerBytes.mySQL(2, [1, 4]), "up", .refused),
-        (ServerBytes.greeting() + ServerBytes.mySQLError(1040, number: 2), "too many connections", .accepted),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(1040, number: 2), "too many connections", .full),
         (ServerBytes.greeting() + ServerBytes.mySQLError(1226, number: 2), "up", .unfinished),
         (ServerBytes.greeting() + ServerBytes.mySQLError(3159, number: 2), "up", .needsTLS),
         (ServerBytes.greeting() + [0, 0, 0, 2], "up", .unfinished),
@@ -122,6 +122,12 @@ struct DatabaseDialogueTests {
         #expect(taken == [.wait, .finish(.up(note: "why"))])
     }
 
+    @Test func `a refusal without the offered TLS does not count as a missing account`() {
+        var reader = DatabaseReader(MySQLDialogue(.logIn(mayUseTLS: false)))
+        #expect(verdict(in: reader.received(ServerBytes.greeting(offersTLS: true) + ServerBytes.mySQLError(1045, number: 2))) == "up")
+        #expect(reader.dialogue.login == .needsTLS)
+    }
+
     @Test func `bytes from before the TLS handshake count for nothing`() {
         let early = ServerBytes.greeting(offersTLS: true) + ServerBytes.mySQLError(1040, number: 3)
         #expect(verdict(in: steps(of: MySQLDialogue(.logIn(mayUseTLS: true)), [early, ServerBytes.accepted])) == "up")
@@ -150,7 +156,7 @@ struct DatabaseDialogueTests {
                 default: nil
                 }
             #expect(words?.unicodeScalars.allSatisfy { (" "..."~").contains($0) || $0 == "…" } == true, "\(bytes)")
-            #expect(words?.count ?? 0 <= 320)
+            #expect(words?.count ?? 0 <= 600)
         }
         let offers: [[UInt8]] = [[UInt8(ascii: "S")], ServerBytes.trust]
         for _ in 0..<25 {

@@ -11,7 +11,7 @@ struct MySQLLoginTests {
         return (0..<count).filter { number in
             let now = start + .seconds(5 * number)
             let logsIn = lessons.planMySQL(at: now) == .logIn(mayUseTLS: true) && !isBlocked(number)
-            lessons.learn(from: isBlocked(number) ? .barred : logsIn ? outcome(number) : .notBegun, usedTLS: false, at: now)
+            lessons.learn(from: isBlocked(number) ? .barred : logsIn ? outcome(number) : .notBegun, after: .zero, at: now)
             return logsIn
         }
     }
@@ -28,11 +28,21 @@ struct MySQLLoginTests {
         #expect(logins(among: 202, isBlocked: (101..<200).contains) { $0 < 150 ? .refused : .accepted } == [0, 200, 201])
     }
 
+    @Test func `a full server is asked with each probe, unless it holds the logins`() {
+        #expect(logins(among: 50) { _ in .full } == Array(0..<50))
+        var lessons = DatabaseLessons()
+        lessons.learn(from: .full, after: .seconds(2), at: .now)
+        lessons.learn(from: .unfinished, after: .seconds(5), at: .now)
+        #expect((0..<4).map { _ in lessons.planMySQL(at: .now) } == [nil, nil, nil, .logIn(mayUseTLS: true)])
+        lessons.learn(from: .accepted, after: .zero, at: .now)
+        #expect(!lessons.wasFull)
+    }
+
     @Test func `a server that demands TLS gets it at the next login`() {
         var lessons = DatabaseLessons()
         for _ in 0..<3 { lessons.tls.failed() }
         #expect(lessons.planMySQL(at: .now) == .logIn(mayUseTLS: false))
-        lessons.learn(from: .needsTLS, usedTLS: false, at: .now)
+        lessons.learn(from: .needsTLS, after: .zero, at: .now)
         #expect(lessons.planMySQL(at: .now) == .logIn(mayUseTLS: true))
     }
 }

@@ -1,4 +1,5 @@
 import ClusterHealth
+import ProbeRuntime
 
 /// A database's protocol on one connection, as far as a probe needs it. A dialogue only transforms bytes.
 protocol DatabaseDialogue {
@@ -29,6 +30,9 @@ enum DatabaseStep: Equatable {
 enum DatabaseVerdict: Equatable {
     case up(note: String = "")
     case down(TargetProblem, detail: String)
+
+    /// A server's message for a note or a detail, with room for the address and the user that it may name.
+    static func quote(_ message: ArraySlice<UInt8>) -> String { ProbeResult.quote(message, limit: 120) }
 }
 
 /// The reasons for which a database is down. They are values of the label `reason`, and follow "is down:" in a notification.

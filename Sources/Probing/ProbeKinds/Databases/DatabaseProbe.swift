@@ -65,22 +65,30 @@ private struct Server {
         }
     }
 
-    /// After the greeting, the target is up whatever becomes of the connection.
+    /// After the greeting, the target is up whatever becomes of the connection, unless the server is full.
     func askMySQL() {
+        let plan: MySQLDialogue.Plan? = run.mayLogIn ? withLessons { $0.planMySQL(at: .now) } : .readGreeting(note: "")
+        guard let plan else { return stayFull() }
         connect { connection in
-            let plan: MySQLDialogue.Plan = run.mayLogIn ? withLessons { $0.planMySQL(at: .now) } : .readGreeting(note: "")
             let conversation = conversation(MySQLDialogue(plan), on: connection)
+            let began: ContinuousClock.Instant = .now
             var hasGreeted: Bool { conversation.dialogue.login != .notBegun }
-            run.onTimeout = { hasGreeted ? run.succeed(note: "the server has greeted, but the login timed out") : hang() }
+            run.onTimeout = {
+                guard hasGreeted else { return hang() }
+                if withLessons({ $0.wasFull }) { stayFull() } else { run.succeed(note: "the server has greeted, but the login timed out") }
+            }
             run.onFinish = {
-                withLessons { $0.learn(from: conversation.dialogue.login, usedTLS: conversation.tls == .complete, at: .now) }
+                withLessons { lessons in
+                    if conversation.tls == .complete { lessons.tls.succeeded() }
+                    if conversation.tls == .begun { lessons.tls.failed() }
+                    lessons.learn(from: conversation.dialogue.login, after: .now - began, at: .now)
+                }
             }
-            conversation.start { cause in
-                if conversation.tls == .begun { withLessons { $0.tls.failed() } }
-                hasGreeted ? run.succeed(note: "the login failed: \(cause)") : run.fail(TargetProblem(.closed), cause)
-            }
+            conversation.start { hasGreeted ? run.succeed(note: "the login failed: \($0)") : run.fail(TargetProblem(.closed), $0) }
         }
     }
+
+    private func stayFull() { run.fail(DatabaseProblem.isFull, "the server was full at the last login, and delays further logins") }
 
     private func hang() { run.fail(DatabaseProblem.hangs, "the server accepted the connection, but did not respond in time") }
 }

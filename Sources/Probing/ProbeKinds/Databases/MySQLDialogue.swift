@@ -15,6 +15,8 @@ struct MySQLDialogue: DatabaseDialogue {
     /// The number of this side's next packet.
     private var sequence: UInt8 = 0
     private var switches: Int = 0
+    /// Whether the login is in plain text although the server offers TLS.
+    private var declinesTLS: Bool = false
 
     enum Plan: Equatable {
         case logIn(mayUseTLS: Bool)
@@ -28,6 +30,8 @@ struct MySQLDialogue: DatabaseDialogue {
         /// The login has no response yet, or has met an error that may pass.
         case unfinished
         case needsTLS
+        /// The server greets one client more than its limit, and turns that client away after it has accepted the account.
+        case full
         /// The account is missing or unusable.
         case refused
         case accepted
@@ -54,7 +58,7 @@ struct MySQLDialogue: DatabaseDialogue {
 
     static let missingAccount: String =
         "the account \(Target.Database.user) is missing or refused, so the server counts each probe as an error, and may block this "
-        + "address. Create the account as in docs/databases.md"
+        + "address. Create the account as in docs/databases.md, and then restart the nodes one at a time"
     private static let blocked: String =
         "the server has blocked this address (1129). Create the account \(Target.Database.user) as in docs/databases.md, and then run "
         + "'mysqladmin flush-hosts' on the server"
@@ -91,6 +95,7 @@ struct MySQLDialogue: DatabaseDialogue {
             let challengeBytes: Int = max(13, Int(rest.dropFirst(7).first ?? 0) - 8)
             method = Array(rest.dropFirst(18 + challengeBytes).prefix(Self.maximumMethodBytes).prefix { $0 != 0 })
             capabilities = offered & (Capability.wanted | (mayUseTLS ? Capability.tls : 0))
+            declinesTLS = offered & Capability.tls != 0 && !mayUseTLS
             login = .unfinished
             return capabilities & Capability.tls == 0 ? .send(loginPacket()) : .startTLS(after: packet(loginHead))
         }
@@ -130,11 +135,11 @@ struct MySQLDialogue: DatabaseDialogue {
     private mutating func rejected(_ error: ServerError) -> DatabaseVerdict {
         switch error.code {
         case Code.tooManyConnections:
-            // A server greets one client more than its limit, and checks the limit after it has accepted the account.
-            login = .accepted
+            login = .full
             return .down(DatabaseProblem.isFull, detail: error.text)
         case _ where Code.ofAccount.contains(error.code):
-            login = .refused
+            // An account that requires TLS is refused like a missing one.
+            login = declinesTLS ? .needsTLS : .refused
             return .up(note: Self.missingAccount)
         default:
             if error.code == Code.insecureTransport { login = .needsTLS }
@@ -174,7 +179,7 @@ struct MySQLDialogue: DatabaseDialogue {
             code = MySQLDialogue.number(body.dropFirst().prefix(2))
             let rest: ArraySlice<UInt8> = body.dropFirst(3)
             // After a greeting, `#` and five characters of the SQL state come before the message.
-            text = "error \(code), \(ProbeResult.quote(rest.first == UInt8(ascii: "#") ? rest.dropFirst(6) : rest))"
+            text = "error \(code), \(DatabaseVerdict.quote(rest.first == UInt8(ascii: "#") ? rest.dropFirst(6) : rest))"
         }
     }
 }

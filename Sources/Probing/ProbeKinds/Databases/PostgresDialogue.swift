@@ -51,7 +51,7 @@ struct PostgresDialogue: DatabaseDialogue {
         let fields: [ArraySlice<UInt8>] = body.split(separator: 0)
         func field(_ type: Unicode.Scalar) -> ArraySlice<UInt8> { fields.first { $0.first == UInt8(ascii: type) }?.dropFirst() ?? [] }
         func text(_ type: Unicode.Scalar) -> String { String(decoding: field(type), as: UTF8.self) }
-        let quote: String = ProbeResult.quote(field("M"))
+        let quote: String = DatabaseVerdict.quote(field("M"))
         if let problem = problem(code: text("C"), message: text("M"), routine: text("R")) { return .down(problem, detail: quote) }
         return .up(note: "the server refuses only this prober: \(quote); see docs/databases.md")
     }

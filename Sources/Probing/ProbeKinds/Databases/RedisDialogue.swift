@@ -1,5 +1,4 @@
 import ClusterHealth
-import ProbeRuntime
 
 /// Sends `PING` to Redis or Valkey, and reads the first line of the response.
 struct RedisDialogue: DatabaseDialogue {
@@ -22,7 +21,7 @@ struct RedisDialogue: DatabaseDialogue {
         guard isComplete || (type != "+" && type != "-") else { return nil }
         input = []
         if line.elementsEqual("+PONG".utf8) || line.starts(with: "-NOAUTH".utf8) { return .finish(.up()) }
-        let quote: String = ProbeResult.quote(line)
+        let quote: String = DatabaseVerdict.quote(line)
         guard type == "-" else { return .finish(.down(TargetProblem(reason: "no Redis"), detail: "got \(quote)")) }
         let problem: TargetProblem? = Self.problems.first { line.starts(with: $0.key.utf8) }?.value
         return .finish(problem.map { .down($0, detail: quote) } ?? .up(note: "the server responds with \(quote)"))

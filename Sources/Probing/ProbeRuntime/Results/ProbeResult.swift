@@ -42,7 +42,6 @@ public struct ProbeResult: Sendable {
 
     /// The greatest length of `detail`, in Unicode scalars.
     public static let maximumDetail = 300
-    private static let maximumQuote = 60
     private static let maximumMasked: Int = 4_096
 
     public init(outcome: Outcome, detail: String = "", duration: Duration = .zero, phases: [ProbePhase] = []) {
@@ -66,12 +65,12 @@ public struct ProbeResult: Sendable {
     }
 
     /// The beginning of a response in quotes, for a detail. Bytes other than printable ASCII appear as `\x1b`.
-    public static func quote(_ response: some Collection<UInt8>) -> String {
+    public static func quote(_ response: some Collection<UInt8>, limit: Int = 60) -> String {
         // Map each byte to one Unicode scalar, so that invalid UTF-8 passes through `Redaction.text` unchanged.
         let text: String = String(String.UnicodeScalarView(response.prefix(maximumMasked).map { Unicode.Scalar($0) }))
         let bytes: [UInt8] = Redaction.text(text).unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
-        let shown = bytes.prefix(maximumQuote).map { (32..<127).contains($0) ? String(Unicode.Scalar($0)) : "\\x" + hexadecimal([$0]) }
-        return "\"\(shown.joined())\(bytes.count > maximumQuote ? "…" : "")\""
+        let shown = bytes.prefix(limit).map { (32..<127).contains($0) ? String(Unicode.Scalar($0)) : "\\x" + hexadecimal([$0]) }
+        return "\"\(shown.joined())\(bytes.count > limit ? "…" : "")\""
     }
 
     private static func sanitized(_ detail: String) -> String {
