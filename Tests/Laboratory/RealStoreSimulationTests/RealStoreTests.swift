@@ -13,14 +13,16 @@ import Testing
 
     @Test func clustersOnRealStoresHold() throws {
         var total = RunReport(seed: 0, plan: "")
-        for seed in UInt64(1)...8 {
+        var hasBothFaults: Bool { total.faults[.crash] > 0 && total.faults[.powerLoss] > 0 }
+        // A seed's faults change with the simulator, so further seeds run until both kinds have occurred.
+        for seed in UInt64(1)...46 where seed <= 8 || !hasBothFaults {
             let report = try run(seed, events: 1_500)
             if let violation = report.violation { Issue.record("seed \(seed): \(violation)") }
             total.add(report)
         }
         let opened = try #require(total.injected.first { $0.name == "real stores opened" })
         #expect(opened.count > 60, "\(opened.count)")
-        #expect(total.faults[.crash] > 0 && total.faults[.powerLoss] > 0)
+        #expect(hasBothFaults)
     }
 
     @Test func aStoreThatDoesNotSyncIsFound() throws {
