@@ -229,7 +229,8 @@ def test_a_kubectl_function_reads_stores_on_workers_that_the_pods_no_longer_sele
     site.run(f"{STOP}\n{KUBECTL} patch statefulset quorum-exporter --patch '{patch}'")
     # As for `microk8s kubectl`, only the function reaches the cluster.
     function = 'export OWN=$KUBECONFIG KUBECONFIG=/dev/null; kubectl() { KUBECONFIG=$OWN command kubectl "$@"; }; export -f kubectl'
-    assert site.run(f"{function}\npackaging/kubernetes/recover quorum").count("targets: 1") == 3
+    # In the script's own bash, because version 3.2 cannot import a function from a later one.
+    assert site.run("bash", answer=f"{function}\npackaging/kubernetes/recover quorum").count("targets: 1") == 3
 
 
 def test_a_hung_exec_stops_both_scripts_and_an_unused_claim_stops_no_update(site, cleanup):
