@@ -98,3 +98,10 @@ def test_nothing_is_published_with_a_missing_architecture_or_a_damaged_file(tmp_
     collect(tmp_path, "arm64")
     os.truncate(next((tmp_path / "files").glob("*arm64.deb")), 1)
     assert publish(tmp_path)[::2] == (1, "")
+
+
+def test_recover_and_update_each_work_alone_and_limit_kubectl_alike() -> None:
+    scripts = [(ROOT / "packaging/kubernetes" / name).read_text() for name in ["recover", "update"]]
+    assert not [script for script in scripts if re.search(r"(?m)^(source|\.) ", script)]
+    recover, update = (re.search(r"(?ms)^kube_exec\(\) \{.*?^\}", script)[0] for script in scripts)
+    assert recover == update
