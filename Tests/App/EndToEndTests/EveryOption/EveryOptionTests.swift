@@ -81,7 +81,11 @@ extension EndToEnd {
         }
 
         private func checkWhatItSaysOfAHealthyCluster(_ subject: SubjectNode, _ cluster: HarnessCluster) async throws {
-            let view = try await subject.document(ViewDocument.self, "/api/v1/view")
+            // A new leader serves a view once a majority has replied, so another member's report can come a round later.
+            let view = try await eventually("each member's report on its links", within: .hangLimit) {
+                let view = try await subject.document(ViewDocument.self, "/api/v1/view")
+                return Set(view.links.map(\.from)).count == view.members.count ? view : nil
+            }
             #expect(view.members.map(\.member) == ["a", "b", "c", "subject"])
             #expect(view.members.allSatisfy { $0.state == "up" && $0.isUp == true && $0.role == "voter" }, "\(view.members)")
             #expect(view.leader?.member == "subject" && view.cluster.name == "test")
