@@ -203,6 +203,40 @@ def test_targets_that_fail_together_are_each_logged_with_their_reason(cleanup, t
     eventually(check, 30)
 
 
+def test_each_verdict_of_a_flapping_target_is_logged_once(cleanup, tmp_path, start_cluster):
+    target = Target(cleanup)
+    cluster = start_cluster(watch(tmp_path, {"db": target}), "--watch.interval=200ms", "--health.interval=200ms", names="a")
+    cluster.wait_for({"db": "up"})
+    # More changes than the record lists.
+    for _ in range(12):
+        target.kill()
+        cluster.wait_for({"db": "down"})
+        target.start()
+        cluster.wait_for({"db": "up"})
+
+    def check():
+        assert [len(logged(cluster, kind)) for kind in ["down", "up"]] == [12, 12]
+    eventually(check, 30)
+    # A stop releases the events that were held back.
+    cluster.running["a"].terminate()
+    cluster.running["a"].wait(60)
+    assert len(logged(cluster, "flapping")) == 2
+    check()
+
+
+def test_a_warning_counts_the_outages_that_the_rate_limit_leaves_out(cleanup, tmp_path, start_cluster):
+    # Twenty targets with the same reason would share a line.
+    services = [Service(cleanup, response(f"{status} Error", b"")) for status in range(510, 520)]
+    targets = {f"web{index}-{number}": (f"{one.url}{number}", {}) for index, one in enumerate(services) for number in range(19)}
+    cluster = start_cluster(listing(tmp_path, **targets), "--watch.interval=1s", "--log.level=warn", names="a")
+
+    def check():
+        lines = logged(cluster, "down")
+        assert any("omitted" in line for line in lines)
+        assert sum(int(line.get("omitted", 1)) for line in lines) == len(targets)
+    eventually(check, 60)
+
+
 def test_verdicts_are_logged_without_a_record(cleanup, tmp_path, start_cluster):
     (closed,) = free_addresses(1)
     cluster = start_cluster(listing(tmp_path, db=(closed, {})), "--watch.interval=1s", "--events.retention=0s", names="a")

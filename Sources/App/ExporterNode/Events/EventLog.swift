@@ -6,7 +6,7 @@ import Logging
 struct EventLog {
     private let logger: Logger
     private var limits: [RecordedEvent.Kind: RateLimit] = [:]
-    private var omitted: [String: Int] = [:]
+    private var omitted: [RecordedEvent.Kind: Int] = [:]
 
     private static let allowance: RateLimit = RateLimit(burst: 50, thenEveryMilliseconds: 1_000)
 
@@ -18,22 +18,24 @@ struct EventLog {
     mutating func write(_ event: RecordedEvent, at now: Int64) {
         guard !Self.isLoggedElsewhere(event) else { return }
         guard limits[event.kind, default: Self.allowance].admits(at: now) else {
-            return omitted[event.kind.rawValue, default: 0] += max(1, event.count)
+            return omitted[event.kind, default: 0] += max(1, event.count)
         }
         var fields: Logger.Metadata = event.fields
         fields["event"] = event.kind.rawValue
         if event.count > 0 { fields["names"] = event.subjects.joined(separator: ",") }
         if event.count > 1 { fields["count"] = "\(event.count)" }
-        logger.log(level: event.kind == .down ? .warning : .info, event.text(isOfOneSubject: false) { $0 }, metadata: fields)
+        logger.log(level: Self.level(of: event.kind), event.text(isOfOneSubject: false) { $0 }, metadata: fields)
     }
 
     mutating func reportOmitted() {
-        for (kind, count) in exchange(&omitted, with: [:]).sorted(by: { $0.key < $1.key }) {
-            logger.info(
-                "the rate limit has left events out of this log; 'quorum-exporter events' shows them",
-                metadata: ["event": kind, "omitted": "\(count)"])
+        for (kind, count) in exchange(&omitted, with: [:]).sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
+            logger.log(
+                level: Self.level(of: kind), "the rate limit has left events out of this log; 'quorum-exporter events' shows them",
+                metadata: ["event": kind.rawValue, "omitted": "\(count)"])
         }
     }
+
+    private static func level(of kind: RecordedEvent.Kind) -> Logger.Level { kind == .down ? .warning : .info }
 
     /// Whether `FindingBoard` or the driver logs the same fact. They do so at once, at the fact's own level, and without a rate limit.
     private static func isLoggedElsewhere(_ event: RecordedEvent) -> Bool {

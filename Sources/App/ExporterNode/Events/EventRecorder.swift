@@ -87,11 +87,15 @@ actor EventRecorder: Service {
         events += missing.due(at: SystemClock.wall().milliseconds)
         if let targetSet = applied?.story.last?.view.targetSet { events = parents.marking(events, in: targetSet) }
         record(events.filter { damper.admits($0, at: now) }, lost: content.dropped)
+        // The log has every verdict, including those that the damper keeps out of the record.
+        for row in EventRow.rows(of: events.filter(Self.isVerdict)) { log.write(row.event, at: now) }
     }
+
+    private static func isVerdict(_ event: RecordedEvent) -> Bool { event.kind == .down || event.kind == .up }
 
     private func record(_ events: [RecordedEvent], lost: Int = 0) {
         let (rows, now): ([EventRow], Int64) = (EventRow.rows(of: events), SystemClock.steadyMilliseconds)
-        for row in rows { log.write(row.event, at: now) }
+        for row in rows where !Self.isVerdict(row.event) { log.write(row.event, at: now) }
         disk.enqueue(rows, lost: lost, toldThrough: applied?.story.toldThrough)
     }
 }
