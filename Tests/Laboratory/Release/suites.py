@@ -111,11 +111,11 @@ SUITES: dict[str, Suite] = {
     "test-prometheus3-rules": Suite(IDLE, (MANIFEST, *SWIFT_TESTS, "rules/README.md")),
     "test-rolling-upgrade": Suite(ALONE, (LAB,)),
     "soak": Suite(ALONE, (LAB,)),
-    "test-c-ares": Suite(ALONE, (NEWER_LIBRARIES, MANIFEST, *SWIFT_TESTS, *python("test_*"))),
+    "test-c-ares": Suite(ALONE, (NEWER_LIBRARIES, MANIFEST, *SWIFT_TESTS, *SIMULATOR, "docs/options.md", *python("test_*"))),
     "test-mass-notification": Suite(ALONE, python("check_mass_notification bench_direct")),
     "test-dockerfile": Suite(
         ALONE, (*MACHINES, PACKAGE_TESTS, *python("check_image_build")), examples=("docs/docker.md",), is_local=True),
-    "test-fresh": Suite(ALONE, (PACKAGE_TESTS, MANIFEST, *SWIFT_TESTS, *python("test_*")), examples=("README.md",)),
+    "test-fresh": Suite(ALONE, (PACKAGE_TESTS, MANIFEST, *SWIFT_TESTS, "docs/metrics.md", *python("test_*")), examples=("README.md",)),
     # Last, because a fix for any other suite voids its result.
     "test-all": Suite(),
 }
