@@ -63,27 +63,14 @@ final class WatchingCluster {
 
     /// Waits until scrapes show exactly these servers down.
     ///
-    /// Scrapes only when a node has logged something, and once a second, so that asking costs the nodes little.
     /// - Returns: when the first such scrape had ended; nil when there is none in time.
     func shown(down names: Set<String>, within limit: Duration = .seconds(30)) async -> ContinuousClock.Instant? {
         let end = ContinuousClock.now + limit
-        var (size, scraped) = (logSize, ContinuousClock.now)
         while ContinuousClock.now < end {
-            let newSize = logSize
-            if newSize != size || scraped.duration(to: .now) > .seconds(1) {
-                (size, scraped) = (newSize, .now)
-                if let picture = await picture(), picture.down == names { return .now }
-            }
-            await pause(for: .milliseconds(10))
+            if let picture = await picture(), picture.down == names { return .now }
+            await pause(for: .milliseconds(100))
         }
         return nil
-    }
-
-    private var logSize: Int {
-        cluster.nodes.map { node in
-            let attributes = try? FileManager.default.attributesOfItem(atPath: node.logPath)
-            return (attributes?[.size] as? Int) ?? 0
-        }.reduce(0, +)
     }
 }
 
