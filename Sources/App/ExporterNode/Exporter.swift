@@ -73,6 +73,8 @@ public enum Exporter {
         try checkAtStart(configuration)
         let core = try NodeCore(configuration, executor: executor, logger: logger)
         do {
+            // Before the node contacts the others. Otherwise each start that fails on a port would show it as up for a moment.
+            try await NodePorts.check(configuration)
             try await core.start()
             let parts = try NodeParts(configuration, core: core, log: log, reloader: reload.reloader)
             announceWarnings(configuration, logger)

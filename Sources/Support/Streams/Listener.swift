@@ -32,15 +32,16 @@ public final class Listener {
         at address: SocketAddress, backlog: Int, on loop: IOLoop, for use: Descriptors.Use = .own, onShortage: @escaping () -> Void = {},
         onAccept: @escaping (Socket) -> Void
     ) throws(SystemError) {
-        socket = try Listener.listeningSocket(at: address, backlog: backlog)
+        socket = try Listener.boundSocket(at: address)
+        guard listen(socket.descriptor, Int32(clamping: backlog)) == 0 else { throw SystemError(errno) }
         self.address = socket.localAddress ?? address
         self.use = use
         (self.loop, self.onShortage, self.onAccept) = (loop, onShortage, onAccept)
         try watch()
     }
 
-    /// Checks that the address is available, by listening on it for a moment.
-    public static func check(_ address: SocketAddress) throws(SystemError) { _ = try listeningSocket(at: address, backlog: 1) }
+    /// Checks that the address is available, by binding it for a moment. No client can connect meanwhile.
+    public static func check(_ address: SocketAddress) throws(SystemError) { _ = try boundSocket(at: address) }
 
     public func close() {
         loop.cancel(pause)
@@ -49,12 +50,10 @@ public final class Listener {
         socket.close(on: loop)
     }
 
-    private static func listeningSocket(at address: SocketAddress, backlog: Int) throws(SystemError) -> Socket {
+    private static func boundSocket(at address: SocketAddress) throws(SystemError) -> Socket {
         let socket = try Socket(family: address.family)
         socket.set(SO_REUSEADDR, of: SOL_SOCKET, to: 1)
-        let code = unsafe address.withRaw {
-            unsafe bind(socket.descriptor, $0, $1) == 0 && listen(socket.descriptor, Int32(clamping: backlog)) == 0 ? 0 : errno
-        }
+        let code = unsafe address.withRaw { unsafe bind(socket.descriptor, $0, $1) == 0 ? 0 : errno }
         guard code == 0 else { throw SystemError(code) }
         return socket
     }

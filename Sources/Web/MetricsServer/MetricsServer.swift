@@ -117,11 +117,26 @@ public struct MetricsServer: Service {
 
     // MARK: Listening
 
+    /// Checks that servers could listen on these addresses and on this socket now.
+    /// - Throws: the error that such a server would throw.
+    public static func check(listenAddresses: [String], socketPath: String) async throws(MetricsServerError) {
+        let file = try SocketFile(socketPath)
+        defer { file.remove() }
+        var places: [Place] = []
+        for text in listenAddresses { places.append(.address(try ListenAddress(text))) }
+        for place in places + [.socket(file)] {
+            _ = try await bind(place) { address in
+                try Listener.check(address)
+                return address
+            }
+        }
+    }
+
     /// Listens on all addresses. If one fails, closes the other listeners and throws.
     private func listen(_ table: ConnectionTable) async throws(MetricsServerError) {
         do {
             var bound: [ListenAddress] = []
-            for place in places { bound.append(try await listen(at: place, table)) }
+            for place in places { bound.append(try await Self.bind(place) { try await table.listen(at: $0) }) }
             onListening(bound)
         } catch {
             await table.stop()
@@ -130,19 +145,22 @@ public struct MetricsServer: Service {
         }
     }
 
-    private func listen(at place: Place, _ table: ConnectionTable) async throws(MetricsServerError) -> ListenAddress {
+    /// - Parameter open: binds a socket, and returns its address.
+    private static func bind(
+        _ place: Place, with open: (SocketAddress) async throws -> SocketAddress
+    ) async throws(MetricsServerError) -> ListenAddress {
         switch place {
         case .address(let address):
             do {
-                let host = address.host.isEmpty ? Self.wildcardHost : address.host
-                let actual = try await table.listen(at: SystemNames.listenAddress(host: host, port: address.port))
+                let host = address.host.isEmpty ? wildcardHost : address.host
+                let actual = try await open(SystemNames.listenAddress(host: host, port: address.port))
                 return ListenAddress(host: actual.ip ?? host, port: actual.port)
             } catch {
                 throw MetricsServerError(listeningOn: address.description, failed: error)
             }
         case .socket(let file):
             try file.prepare()
-            do { _ = try await table.listen(at: file.address) } catch { throw MetricsServerError(listeningOn: file.path, failed: error) }
+            do { _ = try await open(file.address) } catch { throw MetricsServerError(listeningOn: file.path, failed: error) }
             try file.restrict()
             return ListenAddress(host: file.path, port: 0)
         }

@@ -37,6 +37,12 @@ struct NodePorts {
         }
     }
 
+    /// Throws unless all servers could listen now.
+    static func check(_ configuration: NodeConfiguration) async throws(MetricsServerError) {
+        let addresses = configuration.web.listenAddresses + [configuration.web.publicAddress].compactMap(\.self)
+        try await MetricsServer.check(listenAddresses: addresses.map(\.description), socketPath: configuration.adminSocketPath)
+    }
+
     func webServer() throws -> MetricsServer {
         let web = parts.configuration.web
         let reload: Route = commands.recording(parts.reloader.route(isAllowed: web.allowsReload), isTrusted: false)
