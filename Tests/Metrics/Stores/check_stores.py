@@ -67,7 +67,10 @@ class Night:
         assert screen["Probers ready"].value == 3 - len(dead), store
         assert screen["Targets down"] == targets["Down"] == (len(down), "red" if down else "green"), store
         assert {row["Target"] for row in targets.rows("Down now")} == (down or {"none"}), store
-        assert {name.split()[0] for name, bar in targets["State over time"].items() if bar[-1] != ("● up", "green")} == down, store
+        troubled = {name.split()[0] for name, bar in targets["State over time"].items() if bar[-1] != ("● up", "green")}
+        # With federation, an outage that has ended may stay in the graph: docs/dashboard.md, "Limits".
+        stale = {name for name in self.targets if f"QuorumServerDown {name}" in self.story and store.startswith("federation")}
+        assert troubled - (stale - down) == down, store
 
 
 def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
