@@ -108,9 +108,10 @@ def test_fifty_quiet_servers_that_return_with_a_greeting_can_write_it(cleanup, t
 
     def listen(stack, name):
         with site.visit():
-            server = serve(stack, RoomyServer(("", 8000), handle))
-        server.name, server.endings = name, []
-        return server
+            server = RoomyServer(("", 8000), handle)
+            # Before it serves, because the node may be probing already.
+            server.name, server.endings = name, []
+            return serve(stack, server)
     quiet = cleanup.enter_context(ExitStack())
     listen(quiet, "tcp")
     (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"{site.address}:8000"], "labels": {"member": one}} for one in names]))
