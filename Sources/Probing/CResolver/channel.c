@@ -13,7 +13,8 @@
 #define ARES_OPT_QUERY_CACHE (1 << 21)
 #endif
 
-quorum_channel *quorum_channel_open(const char *server, int uses_tcp, int milliseconds, int tries, quorum_watch watch, void *context) {
+quorum_channel *quorum_channel_open(
+    const char *server, int uses_tcp, int milliseconds, int tries, quorum_opened opened, quorum_watch watch, void *context) {
     // A program built with 1.18 also runs with later versions, which cache responses unless `qcache_max_ttl` is 0. They read that
     // field beyond the end of 1.18's structure.
     union {
@@ -33,6 +34,7 @@ quorum_channel *quorum_channel_open(const char *server, int uses_tcp, int millis
                ARES_OPT_QUERY_CACHE;
     ares_channel channel;
     if (ares_init_options(&channel, options, mask) != ARES_SUCCESS) return NULL;
+    ares_set_socket_configure_callback(channel, opened, context);
     if (ares_set_servers_ports_csv(channel, server) == ARES_SUCCESS) return (quorum_channel *)channel;
     ares_destroy(channel);
     return NULL;

@@ -30,6 +30,10 @@ import Glibc
         self.usesTCP = usesTCP
         unsafe channel = quorum_channel_open(
             server, usesTCP ? 1 : 0, timeoutMilliseconds, tries,
+            { socket, _, context in
+                if let context = unsafe context { unsafe Unmanaged<ServerChannel>.fromOpaque(context).takeUnretainedValue().opened(socket) }
+                return 0
+            },
             { context, socket, isRead, isWritten in
                 guard let context = unsafe context else { return }
                 let owner = unsafe Unmanaged<ServerChannel>.fromOpaque(context).takeUnretainedValue()
@@ -68,10 +72,15 @@ import Glibc
         if let channel = unsafe channel.take() { unsafe quorum_channel_close(channel) }
     }
 
+    /// A connection counts as closed until it is watched, because c-ares 1.34 never reports one that is refused at once.
+    private func opened(_ socket: Int32) {
+        if isFallback(socket) { silentFallback = (socket, loop.now) }
+    }
+
     private func watch(_ socket: Int32, for events: IOLoop.Events) {
         if events.isEmpty, isSilentFallback(socket) { silentFallback?.closedAt = loop.now }
         guard !events.isEmpty else { return loop.unwatch(socket) }
-        if !usesTCP, events.contains(.write), ServerChannel.isTCP(socket) { silentFallback = (socket, .max) }
+        if events.contains(.write) || silentFallback?.socket == socket, isFallback(socket) { silentFallback = (socket, .max) }
         do {
             try loop.watch(socket, for: events) { [self] ready in
                 if isSilentFallback(socket), recv(socket, nil, 1, Int32(MSG_PEEK | MSG_TRUNC)) > 0 { silentFallback = nil }
@@ -81,6 +90,8 @@ import Glibc
             // The kernel is out of memory. The socket's queries time out, and count as failed lookups.
         }
     }
+
+    private func isFallback(_ socket: Int32) -> Bool { !usesTCP && ServerChannel.isTCP(socket) }
 
     private func isSilentFallback(_ socket: Int32) -> Bool { silentFallback?.socket == socket && silentFallback?.closedAt == .max }
 
