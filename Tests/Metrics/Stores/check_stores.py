@@ -49,6 +49,10 @@ class Night:
         has_summary = store.endswith("full")
         assert told == {alert: story for alert, story in self.story.items() if has_summary or alert != MOST}, store
 
+    def check_recorded(self, store: str, members: set[str]) -> None:
+        series = self.stores[store].ask("query", query='ALERTS{alertname=~"QuorumNodeDown|QuorumServerDown"}')
+        assert {one["metric"]["member"] for one in series} == members, store
+
     def check_dashboards(self, store: str) -> None:
         screen = Screen(self.stores[store], seconds=300, scrape_interval=INTERVAL)
         targets = Screen(self.stores[store], seconds=300, scrape_interval=INTERVAL, dashboard=TARGETS)
@@ -93,6 +97,8 @@ def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, bin
     night.targets["db2"].start()
     night.expect(resolved=(f"QuorumNodeDown {follower}", rack[1]))
 
+    # vmalert notifies before it records that an alert has ended: docs/prometheus.md, "Other stores".
+    eventually(functools.partial(night.check_recorded, "victoria-essential", {"db1"}))
     for store in night.stores.values():
         store.process.terminate()
     time.sleep(60)
