@@ -103,7 +103,8 @@ final class AlertmanagerServer: Sendable {
     /// Everything that has arrived at a receiver, in order; problems only, unless asked for their ends, too.
     func received(_ path: String, withEnds: Bool = false) throws -> [Notification] {
         guard let text = try? String(contentsOfFile: folder + "/received", encoding: .utf8) else { return [] }
-        let lines = text.split(separator: "\n", omittingEmptySubsequences: true)
+        // The receiver may still be writing what follows the last line break.
+        let lines = text.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
         return try lines.map { try JSONDecoder().decode(Notification.self, from: Data($0.utf8)) }
             .filter { $0.path == path && (withEnds || $0.body.status != "resolved") }
     }
