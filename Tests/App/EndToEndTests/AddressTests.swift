@@ -32,10 +32,8 @@ extension EndToEnd {
                 try newcomer.start([
                     "--cluster.advertise-address=\(others[0].clusterAddress)", "--cluster.join=\(others[1].clusterAddress)",
                 ])
-                _ = try await eventually("the refusal", within: .hangLimit) {
-                    newcomer.log.contains("would be dialled at \(others[0].clusterAddress), where member") ? true : nil
-                }
-                #expect(newcomer.log.contains("--cluster.advertise-address"), "\(newcomer.lastLogLines)")
+                await [newcomer].expectInLog("would be dialled at \(others[0].clusterAddress), where member")
+                await [newcomer].expectInLog("Give it an address of its own with --cluster.advertise-address")
                 // Long enough for a voter that was taken away to be called down.
                 let refused = ContinuousClock.now
                 try await watch.first("a later view", askedAfter: refused + .seconds(5), within: .hangLimit) {
