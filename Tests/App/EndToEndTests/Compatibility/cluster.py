@@ -125,7 +125,7 @@ class Cluster:
         flags = [
             f"--cluster.member={name}", f"--storage.path={name}", f"--web.listen-address={self.web[name]}", "--web.enable-lifecycle",
             f"--cluster.listen-address={self.peer[name]}", f"--cluster.tls-certificate={name}.pem", f"--cluster.tls-key={name}.key",
-            "--cluster.tls-authority=authority.pem", "--watch.interval=1s", "--raft.snapshot-entries=100",
+            "--cluster.tls-authority=authority.pem", "--watch.interval=1s", "--raft.snapshot-entries=100", "--watch.detail-metrics",
         ]
         if name == "d":
             (self.program.directory / "d").mkdir()
