@@ -14,8 +14,9 @@ FIXTURES: Path = ROOT / "Tests/Consensus/LogStorageTests/Fixtures"
 
 
 @pytest.mark.parametrize(("commit", "names", "notices"), [
-    pytest.param("5b0d5d96", ["dead", "returned", "serviced", "spare", "steady"], ["frozen notice"], id="1.3.0"),
     pytest.param("ec91297b", ["dead", "hasty", "patient", "spare0", "spare1", "spare2", "steady"], [], id="1.4.0"),
+    pytest.param("c6657c6d", ["cache", "http://127.0.0.1:8015/health?token=frozen", "loading", "orders", "shop", "spare0", "spare1",
+                              "spare2", "spare3"], ["frozen notice"], id="1.5.0"),
 ])
 def test_a_node_continues_with_the_targets_and_the_notice_of_the_store(
         tmp_path: Path, cleanup: ExitStack, binary: Path, commit: str, names: list[str], notices: list[str]) -> None:

@@ -139,6 +139,17 @@ import WireFormat
         #expect(down.map { $0.details.page != nil } == [true, true, false])
     }
 
+    /// Release 1.5.0 made it.
+    @Test func aReleasedBackupOpensWithDatabasesAndATokenInAName() throws {
+        let state = try BackupFile.decode(try Self.fixture("backup-c6657c6d.txt"))
+        let view: ClusterHealthView = state.view
+        #expect(state.position.index == LogIndex(118))
+        let down: [String] = OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name }
+        #expect(down.sorted() == ["http://127.0.0.1:8015/health?token=frozen", "loading", "orders", "shop"])
+        let databases: [String] = view.targetSet.targets.compactMap { $0.database?.rawValue }
+        #expect(databases.sorted() == ["mysql_ping", "postgres_ping", "redis_ping", "redis_ping"])
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

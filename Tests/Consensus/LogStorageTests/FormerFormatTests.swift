@@ -263,6 +263,15 @@ import Zlib
         #expect(down.map { $0.details.page != nil } == [true, true, false])
     }
 
+    /// Release 1.5.0 wrote it, and `ClusterRecoveryTests` has its backup.
+    @Test func aStoreOpensWithDatabasesAndATokenInAName() throws {
+        let view: ClusterHealthView = try lastView(in: "store-c6657c6d.gz.txt")
+        let down: [String] = OpenOutages(undecided: view).targets.map { view.targetSet.targets[$0.position].name }
+        #expect(down.sorted() == ["http://127.0.0.1:8015/health?token=frozen", "loading", "orders", "shop"])
+        let databases: [String] = view.targetSet.targets.compactMap { $0.database?.rawValue }
+        #expect(databases.sorted() == ["mysql_ping", "postgres_ping", "redis_ping", "redis_ping"])
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

@@ -93,6 +93,15 @@ struct ReleasedRecordTests {
         #expect(events.contains { $0.summary == "started, with version 1.4.0" })
     }
 
+    /// Release 1.5.0 wrote it.
+    @Test func `a released record opens with databases and a token in a name`() throws {
+        let events: [RecordedEvent] = try events(of: "c6657c6d", at: 1_799_168_293_000)
+        let down: [String] = events.filter { $0.kind == .down }.flatMap(\.subjects)
+        #expect(down.sorted() == ["http://127.0.0.1:8015/health?token=frozen", "loading", "orders", "shop"])
+        #expect(events.contains { $0.subjects == ["loading"] && $0.summary == "down: starting up" })
+        #expect(events.contains { $0.summary == "started, with version 1.5.0" })
+    }
+
     /// Stored events have no other sign of their meaning.
     @Test func `the words by which a timeline knows an event stay`() {
         let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
