@@ -26,7 +26,7 @@ release-suites:
 	@$(PYTHON3) -B Tests/Laboratory/Release/suites.py $(MORE_SUITES)
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= e648b971
+FORMER ?= c6657c6d
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.

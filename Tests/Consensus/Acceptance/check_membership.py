@@ -156,29 +156,17 @@ def test_the_installer_takes_no_silence_for_permission(start_led_by_a):
     assert check("a") == "passed yes" and "fewer than three voters" in refusal(cluster, "can-stop", "a")
 
 
-def test_two_voters_are_posted_only_once_the_last_member_knows_the_kind(cleanup, tmp_path, binary):
-    """The former release stands for 1.4.0, which could not take the alert over. The finding takes five minutes."""
-    former = {"c"}
+def test_two_voters_are_posted_beside_the_former_release_and_the_advice_works(cleanup, tmp_path, binary):
+    """The finding takes five minutes."""
     swap = ["sh", "-c", 'shift; exec "$0" "$@"', os.path.abspath(os.environ["FORMER_BINARY"])]
     alertmanager = Alertmanager(cleanup, tmp_path / "am", None)
     cluster = Cluster(cleanup, tmp_path, binary, "--alert.warnings", "--alert.for=2s", f"--alert.alertmanager={alertmanager.url}",
-                      launcher=lambda name: swap if name in former else [])
+                      launcher=lambda name: swap if name == "c" else [])
     cluster.succeed("transfer-leadership", "--to=a")
     cluster.succeed("members", "demote", "c")
 
     def posted():
         return [alert for alert in alertmanager.alerts("QuorumFinding") if alert["labels"]["kind"] == "two_voters"]
-
-    def is_left_to_the_rules():
-        due = [series for series in cluster.metrics() if re.match(r'quorum_alert_due\{.*kind="two_voters"', series)]
-        assert len(due) == 1 and not re.search(r'quorum_posted="\w', due[0])
-    eventually(is_left_to_the_rules, seconds=420, pause=2)
-    time.sleep(15)
-    assert posted() == [] and cluster.run("status", name="c").returncode == 0
-
-    former.clear()
-    cluster.kill("c")
-    cluster.start("c")
 
     def advice():
         assert (alerts := posted())
