@@ -60,10 +60,7 @@ struct ArgumentReader {
     }
 
     private func value(of option: Parameter, attached: String?, rest: inout ArraySlice<String>) throws(CommandExit) -> String {
-        if option.kind == .flag {
-            guard let attached else { return "true" }
-            throw usage("The option '\(option.flag)' does not take any value, but '\(attached)' was specified.")
-        }
+        if option.kind == .flag { return attached ?? "true" }
         if let attached, !attached.isEmpty { return attached }
         let missing: String = "Missing value for '\(option.label)'"
         guard attached == nil, let next = rest.popFirst() else { throw usage(missing, about: option) }
@@ -107,7 +104,7 @@ struct ArgumentReader {
         guard !values.isEmpty else { return }
         let what: String = values.count == 1 ? "Unexpected argument" : "\(values.count) unexpected arguments:"
         if let flag = flagBeforeBoolean {
-            throw usage("\(what) '\(values.joined(separator: "', '"))'. '\(flag)' takes no value: give it alone, or leave it out")
+            throw usage("\(what) '\(values.joined(separator: "', '"))'. '\(flag)' takes no separate value: join it with =")
         }
         // The user may have given a name without its option, as in `transfer-leadership b` or `events db1`.
         let meant: Parameter? = arguments.isEmpty && values.first == firstWord ? options.first { $0.valueName == "name" } : nil

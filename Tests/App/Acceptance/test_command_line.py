@@ -92,4 +92,4 @@ def test_a_markdown_fence_is_named(run: Run, tmp_path: Path, flag: str) -> None:
 
 def test_a_switch_with_a_separate_value_says_what_to_write(run: Run) -> None:
     assert "allowed: --web.enable-lifecycle=true" in run("check-config", "--web.enable-lifecycle", "true")[2]
-    assert "'--json' takes no value" in run("status", "--json", "true")[2]
+    assert "'--json' takes no separate value" in run("status", "--json", "true")[2]

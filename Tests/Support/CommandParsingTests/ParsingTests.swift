@@ -28,9 +28,14 @@ import Testing
         #expect(order.note == "b" && order.label == ["x,y", "z"] && order.item == "tea" && order.isJSON)
     }
 
+    @Test(arguments: [true, false]) func `a flag takes an attached value`(value: Bool) throws {
+        let order: Shop.Order = try .parse(words("tea --json --json=\(value)"))
+        #expect(order.isJSON == value)
+    }
+
     @Test(arguments: [
         "order tea --jso": "Unknown option '--jso'. Did you mean '--json'?",
-        "order tea --json=true": "The option '--json' does not take any value, but 'true' was specified.",
+        "order tea --json=maybe": "The value 'maybe' is invalid for '--json'",
         "order tea --note=": "Missing value for '--note <text>'", "order --note= tea": "Missing value for '--note <text>'",
         "order tea --note": "Missing value for '--note <text>'", "order tea --note -- x": "Missing value for '--note <text>'",
         "order tea --note -h": "Missing value for '--note <text>'. Write a value that begins with a dash as --note=<text>",

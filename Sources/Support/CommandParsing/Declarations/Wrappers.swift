@@ -44,17 +44,18 @@
     }
 }
 
-/// A flag, written as `--name`, which sets the property to true. Its name is derived like that of an `Option`.
-@propertyWrapper public struct Flag: Sendable, Declaring {
-    private let slot: Slot<Bool>
+/// A flag, written as `--name`, `--name=true` or `--name=false`. The property is a `Bool`, or a `Bool?` that is nil without the flag. Its
+/// name is derived like that of an `Option`.
+@propertyWrapper public struct Flag<Value: ParameterValue>: Sendable, Declaring {
+    private let slot: Slot<Value>
     private let name: String?
     private let help: ArgumentHelp
 
-    public init(wrappedValue: Bool, name: String? = nil, help: ArgumentHelp) {
+    public init(wrappedValue: Value, name: String? = nil, help: ArgumentHelp) {
         (slot, self.name, self.help) = (Slot(fallback: wrappedValue), name, help)
     }
 
-    public var wrappedValue: Bool { slot.value }
+    public var wrappedValue: Value { slot.value }
 
     func declaration(property: String) -> Declaration {
         .parameter(Parameter(kind: .flag, name: name ?? property, help: help, slot: slot))
