@@ -19,14 +19,17 @@ public struct HostAndPort: Hashable, Sendable, CustomStringConvertible {
     /// Whether the host stands for all addresses of this machine.
     public var isWildcard: Bool { host.isEmpty || host == "0.0.0.0" || host == "::" }
 
-    /// Whether a web listener on this address is certain to occupy `other` too. `[::]` includes IPv4. `0.0.0.0` does not cover a host name,
-    /// which may resolve to either family.
-    func covers(_ other: HostAndPort) -> Bool {
-        port != 0 && port == other.port && (host == other.host || isWildcard && (host != "0.0.0.0" || Self.isIPv4(other.host)))
-    }
+    /// Whether listeners on the two addresses are certain to collide. `[::]` includes IPv4. `0.0.0.0` does not include a host name, which
+    /// may resolve to either family.
+    public func overlaps(_ other: HostAndPort) -> Bool { port != 0 && port == other.port && (covers(other) || other.covers(self)) }
+
+    /// The same port on another host.
+    public func replacingHost(with ip: String) -> HostAndPort { HostAndPort(host: ip, port: port) }
 
     /// `host:port`, an IPv6 address in brackets.
     public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+
+    private func covers(_ other: HostAndPort) -> Bool { host == other.host || isWildcard && (host != "0.0.0.0" || Self.isIPv4(other.host)) }
 }
 
 extension HostAndPort {

@@ -2,6 +2,9 @@ extension NodeConfiguration.Cluster {
     /// The maximum number of voters that can bootstrap a cluster.
     static let maximumInitialMembers = 7
 
+    /// The address that the cluster port is bound to. Without a host, that port listens only on IPv4.
+    public var boundAddress: HostAndPort { listenAddress.host.isEmpty ? listenAddress.replacingHost(with: "0.0.0.0") : listenAddress }
+
     static func read(
         _ reader: inout SettingsReader, files: ConfigurationFiles, hostName: String
     ) -> NodeConfiguration.Cluster? {

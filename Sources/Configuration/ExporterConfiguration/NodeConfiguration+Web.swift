@@ -18,10 +18,7 @@ extension NodeConfiguration.Web {
         if allowsProbe.value, path.value == "/probe" {
             reader.note(path.place, path.value, "is taken by --web.enable-probe", allowed: "another path")
         }
-        checkDifferent(addresses, &reader)
-        if let page = publicAddress, let web = addresses.first(where: { $0.value.covers(page.value) || page.value.covers($0.value) }) {
-            reader.note(page.place, page.value, "has the port of the web address \(web.value)", allowed: "another port")
-        }
+        checkPorts(web: addresses, page: publicAddress, cluster: cluster.flatMap { $0.listensForMembers ? $0.boundAddress : nil }, &reader)
         let advertised: HostAndPort? = cluster?.advertiseAddress
         let advertisesHostName: Bool = cluster.map { $0.isAddressGuessed && $0.listenAddress.isWildcard } ?? false
         let fallsBack: Bool = external == nil && first.value.isWildcard && (advertisesHostName || advertised?.isLoopback == true)
@@ -44,10 +41,18 @@ extension NodeConfiguration.Web {
         }
     }
 
-    private static func checkDifferent(_ addresses: [Located<HostAndPort>], _ reader: inout SettingsReader) {
-        for (index, address) in addresses.enumerated() where address.value.port != 0 {
-            guard addresses[..<index].contains(where: { $0.value == address.value }) else { continue }
-            reader.note(address.place, address.value, "is listed twice", allowed: "different addresses")
+    /// Reports each address whose port the node already listens on.
+    private static func checkPorts(
+        web: [Located<HostAndPort>], page: Located<HostAndPort>?, cluster: HostAndPort?, _ reader: inout SettingsReader
+    ) {
+        for (index, address) in (web + [page].compactMap(\.self)).enumerated() {
+            if let earlier = web.prefix(index).first(where: { $0.value.overlaps(address.value) }) {
+                let isRepeated: Bool = index < web.count && earlier.value == address.value
+                let found: String = isRepeated ? "is listed twice" : "has the port of the web address \(earlier.value)"
+                reader.note(address.place, address.value, found, allowed: isRepeated ? "different addresses" : "another port")
+            } else if let cluster, cluster.overlaps(address.value) {
+                reader.note(address.place, address.value, "has the port of the cluster address \(cluster)", allowed: "another port")
+            }
         }
     }
 

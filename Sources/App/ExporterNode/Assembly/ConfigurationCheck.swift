@@ -151,7 +151,7 @@ extension Exporter {
 
     private static var checksOfEachStart: [(NodeConfiguration) throws -> Void] {
         [
-            checkAddresses, checkWeb, checkConsensus, checkTransport, { _ = try $0.prometheus.jobPattern() },
+            checkAddresses, checkResolvedPorts, checkWeb, checkConsensus, checkTransport, { _ = try $0.prometheus.jobPattern() },
             { _ = try $0.prometheus.client() }, { _ = try $0.alerts.client() },
         ]
     }
@@ -197,11 +197,7 @@ extension Exporter {
 
     /// Throws unless this machine has the listen addresses. The check binds a UDP socket to a free port, so nobody can connect to it.
     private static func checkAddresses(_ configuration: NodeConfiguration) throws {
-        let cluster = configuration.cluster
-        let addresses =
-            configuration.web.listenAddresses
-            + [configuration.web.publicAddress, cluster.listensForMembers ? cluster.listenAddress : nil].compactMap { $0 }
-        let mistakes = addresses.filter { !$0.isWildcard }.compactMap { address in
+        let mistakes = listenAddresses(configuration).filter { !$0.isWildcard }.compactMap { address in
             do {
                 try bindOnce(to: address.host)
                 return String?.none
@@ -212,11 +208,38 @@ extension Exporter {
         guard mistakes.isEmpty else { throw ConfigurationMistakes(lines: mistakes) }
     }
 
-    /// Binds a socket to the host's first address, which is the one that the node would listen on.
-    private static func bindOnce(to host: String) throws {
+    /// Throws if a host name leads to the address and port of another listener. The configuration has only compared them as written.
+    private static func checkResolvedPorts(_ configuration: NodeConfiguration) throws {
+        let written: [HostAndPort] = listenAddresses(configuration)
+        let resolved: [HostAndPort] = written.map { address in
+            // `checkAddresses` reports a name that is not found.
+            guard !address.isWildcard, case .success(let found) = Result(catching: { try firstAddress(of: address.host) }),
+                let ip = found.ip
+            else { return address }
+            return address.replacingHost(with: ip)
+        }
+        for (index, address) in resolved.enumerated() {
+            guard let earlier = resolved[..<index].firstIndex(where: address.overlaps) else { continue }
+            throw ConfigurationMistakes(lines: ["\(written[earlier]) and \(written[index]) are the same port; allowed: different ports"])
+        }
+    }
+
+    private static func listenAddresses(_ configuration: NodeConfiguration) -> [HostAndPort] {
+        let cluster = configuration.cluster
+        return configuration.web.listenAddresses
+            + [configuration.web.publicAddress, cluster.listensForMembers ? cluster.boundAddress : nil].compactMap { $0 }
+    }
+
+    /// The host's first address, which is the one that the node would listen on.
+    private static func firstAddress(of host: String) throws -> SocketAddress {
         guard let address = try SocketAddress(ip: host, port: 0) ?? SystemNames.addresses(of: host).first else {
             throw HostLookupFailure.notFound
         }
+        return address
+    }
+
+    private static func bindOnce(to host: String) throws {
+        let address: SocketAddress = try firstAddress(of: host)
         let descriptor: Int32 = socket(address.family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { throw SystemError(errno) }
         defer { close(descriptor) }

@@ -58,10 +58,8 @@ extension Exporter {
         timing.maximumBackoff = timeout
         timing.ping = min(.milliseconds(200), timeout / 4)
         timing.unacknowledged = timeout
-        let listen = cluster.listenAddress
         return try TransportConfiguration(
-            listenAddress: listen.host.isEmpty ? "0.0.0.0:\(listen.port)" : listen.description, advertiseAddress: own.address,
-            security: security, timing: timing)
+            listenAddress: cluster.boundAddress.description, advertiseAddress: own.address, security: security, timing: timing)
     }
 
     static func probeSettings(_ configuration: NodeConfiguration, own: Membership.Member, events: EventInbox?) throws -> ProbeLoop.Settings
