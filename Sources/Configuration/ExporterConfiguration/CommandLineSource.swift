@@ -96,7 +96,7 @@ enum ListText {
     }
 }
 
-/// Reads settings from the environment. Unknown variables are left to `MisspeltVariables`.
+/// Reads settings from the environment. Unknown variables are left to `MisspeltVariable`.
 enum EnvironmentSource {
     /// Returns the options that the environment sets, by their keys. An empty variable counts as unset.
     static func settings(_ environment: [String: String], options: [OptionDescription]) -> [String: [Located<String>]] {

@@ -5,7 +5,8 @@ import Glibc
 import Remarks
 
 extension NodeConfiguration {
-    /// The security options, each with the consequence of leaving it unset.
+    /// The security options, each with the consequence of leaving it unset. A node does not start if one of them seems to be unset by
+    /// accident: by an empty value, or by a misspelt variable.
     private static let protections = [
         (OptionTable.webConfigFile.description, "the web port has neither TLS nor a password"),
         (OptionTable.webListenAddress.description, "the web port listens on its default address"),
@@ -16,7 +17,7 @@ extension NodeConfiguration {
     ///
     /// - Parameters:
     ///   - arguments: the command's arguments, without the program's name and without `serve`.
-    ///   - environment: all environment variables. Unknown and empty ones have no effect.
+    ///   - environment: all environment variables. Unknown and empty ones set nothing.
     ///   - files: the file system.
     ///   - hostName: the default of `--cluster.member`.
     /// - Throws: all errors at once; the process should print their lines and exit with `ConfigurationMistakes.exitStatus`.
@@ -24,7 +25,6 @@ extension NodeConfiguration {
         arguments: [String], environment: [String: String], files: ConfigurationFiles = .system, hostName: String = HostName.current()
     ) throws(ConfigurationMistakes) -> NodeConfiguration {
         var reader = gather(arguments, environment, files)
-        reader.misspeltVariables = MisspeltVariables.remarks(in: environment, options: OptionTable.all)
         return try NodeConfiguration(&reader, files: files, hostName: hostName)
     }
 
@@ -80,22 +80,31 @@ extension NodeConfiguration {
         let commandLine = CommandLineSource(arguments, options: OptionTable.all, files: files)
         let outer = EnvironmentSource.settings(environment, options: OptionTable.all).merging(commandLine.settings) { $1 }
         var reader = SettingsReader(settings: outer, mistakes: commandLine.mistakes.map { Remark(.finding, $0) })
-        guard let path = reader.value(of: OptionTable.configFile) else { return reader }
-        do throws(FileProblem) {
-            let bytes: [UInt8] = try files.read(path.value)
-            let file = YAMLSource(path: path.value, bytes: bytes, options: OptionTable.all)
-            let settings = file.settings.merging(outer) { $1 }
-            reader = SettingsReader(settings: settings, mistakes: reader.mistakes + file.mistakes)
-            reader.missingFiles = MissingFiles.remarks(in: settings)
-            reader.isFileGenerated = bytes.starts(with: Setup.heading.utf8)
-            for (option, consequence) in protections where settings[option.key] == nil {
-                reader.warnings += file.warning(ifEmpty: [option.key], so: consequence)
+        var misspelt: [MisspeltVariable] = MisspeltVariable.all(in: environment, options: OptionTable.all)
+        var file: YAMLSource?
+        if let path = reader.value(of: OptionTable.configFile) {
+            do throws(FileProblem) {
+                let bytes: [UInt8] = try files.read(path.value)
+                let source = YAMLSource(path: path.value, bytes: bytes, options: OptionTable.all)
+                let settings = source.settings.merging(outer) { $1 }
+                reader = SettingsReader(settings: settings, mistakes: reader.mistakes + source.mistakes)
+                reader.missingFiles = MissingFiles.remarks(in: settings)
+                reader.isFileGenerated = bytes.starts(with: Setup.heading.utf8)
+                file = source
+            } catch {
+                reader.note(path.place, path.value, error.text, allowed: "a readable YAML file")
             }
-            return reader
-        } catch {
-            reader.note(path.place, path.value, error.text, allowed: "a readable YAML file")
-            return reader
         }
+        for (option, consequence) in protections where reader.texts[option.key] == nil {
+            if let error = file?.error(ifEmpty: [option.key], so: consequence) { reader.note(error) }
+            if environment[option.variable] == "" {
+                reader.note("the variable \(option.variable) is empty, so \(consequence); give it a value, or remove the variable")
+            }
+            for variable in misspelt where variable.meant == option.variable { reader.note(variable.error(so: consequence)) }
+            misspelt.removeAll { $0.meant == option.variable }
+        }
+        reader.misspeltVariables = misspelt.map(\.warning)
+        return reader
     }
 
     /// Validates each value, first by itself and then against the other options.
@@ -135,8 +144,7 @@ extension NodeConfiguration {
         self.log = log
         self.recordingPath = recordingPath
         missingFiles = reader.missingFiles.map(\.description)
-        let own: [Remark] = reader.warnings + reader.missingFiles + reader.misspeltVariables
-        remarks = own + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)
+        remarks = reader.warnings + reader.missingFiles + reader.misspeltVariables
         given = reader.texts
         let webKeys: [WebFile.PEM?] = [web.file?.tls?.certificate, web.file?.tls?.key, web.file?.tls?.clientAuthority]
         let named: [String] = OptionTable.all.filter { $0.placeholder == "FILE" }.flatMap { reader.texts[$0.key] ?? [] }

@@ -6,7 +6,7 @@ struct SettingsReader {
     var warnings: [Remark] = []
     /// Warnings about relative paths that name no existing file, from `MissingFiles`.
     var missingFiles: [Remark] = []
-    /// Warnings about environment variables that look like misspelt options, from `MisspeltVariables`.
+    /// Warnings about environment variables that look like misspelt options, from `MisspeltVariable`.
     var misspeltVariables: [Remark] = []
     /// Whether `init` has written the configuration file.
     var isFileGenerated: Bool = false

@@ -1,5 +1,3 @@
-public import Remarks
-
 /// The content of `--web.config.file`: TLS, passwords and headers of the web port, in the format that Prometheus's exporters share.
 ///
 /// The value includes the content of the certificate files, so comparing two values also detects a changed certificate.
@@ -12,10 +10,6 @@ public struct WebFile: Equatable, Sendable {
     public let users: [String: String]
     /// Additional headers for every response.
     public let headers: [Header]
-    /// Warnings about empty values that leave TLS or passwords off.
-    var warnings: [Remark] = []
-    /// A warning about an empty value that leaves a check of client certificates off.
-    public internal(set) var clientWarning: Remark?
 
     /// A header that is added to every response.
     public struct Header: Equatable, Sendable {

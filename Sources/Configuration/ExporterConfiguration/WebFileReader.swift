@@ -35,24 +35,29 @@ struct WebFileReader {
         _ = settings.value(of: Options.http2)
         for option in Options.unsupported { _ = settings.value(of: option) }
         guard settings.mistakes.isEmpty else { throw ConfigurationMistakes(settings.mistakes) }
-        var file = WebFile(path: path, tls: tls, users: users, headers: headers)
-        if users.isEmpty { file.warnings = source.warning(ifEmpty: [Options.users.description.key], so: "the web port has no password") }
-        if let tls { file.clientWarning = clientWarning(tls) } else { file.warnings += plainTextWarnings }
-        return file
+        // These come last, because a section with a misspelt key looks empty too.
+        let noPassword: Remark? = source.error(ifEmpty: [Options.users.description.key], so: "the web port has no password")
+        let unprotected: [Remark] = [noPassword, hasTLS ? tls.flatMap(clientError) : plainTextError].compactMap(\.self)
+        guard unprotected.isEmpty else { throw ConfigurationMistakes(unprotected) }
+        return WebFile(path: path, tls: tls, users: users, headers: headers)
     }
 
-    private var plainTextWarnings: [Remark] {
+    /// The error for a file that mentions TLS, but does not turn it on.
+    private var plainTextError: Remark? {
         guard source.settings.keys.contains(where: { $0.hasPrefix("tls_server_config.") }) else {
             let keys = [Options.certificateFile, Options.certificate].map(\.description.key)
-            return source.warning(ifEmpty: keys + ["tls_server_config"], so: "the web port has no TLS")
+            return source.error(ifEmpty: keys + ["tls_server_config"], so: "the web port has no TLS")
         }
-        return [Remark(.ineffective, at: Remark.Place(path), "tls_server_config has no certificate, so the web port has no TLS")]
+        return Remark(
+            .finding, at: Remark.Place(path),
+            "tls_server_config has no certificate, so the web port has no TLS; add cert_file and key_file, or remove the section")
     }
 
-    private func clientWarning(_ tls: WebFile.TLS) -> Remark? {
-        tls.clientCertificates == .none
-            ? source.warning(ifEmpty: [Options.clientCertificates.description.key], so: "clients need no certificate").first
-            : source.warning(ifEmpty: [Options.allowedClientNames.description.key], so: "clients may have any name").first
+    private func clientError(_ tls: WebFile.TLS) -> Remark? {
+        guard tls.clientCertificates != .none else {
+            return source.error(ifEmpty: [Options.clientCertificates.description.key], so: "clients need no certificate")
+        }
+        return source.error(ifEmpty: [Options.allowedClientNames.description.key], so: "clients may have any name")
     }
 
     // MARK: TLS
@@ -90,10 +95,6 @@ struct WebFileReader {
         }
         if !hasAuthority, clients.isVerified {
             settings.note("\(path): tls_server_config.client_ca_file is missing; client_auth_type \(clients.rawValue) needs it")
-        }
-        // Reject an empty `client_allowed_sans`, because treating it as unset would admit every client.
-        if let place = source.emptyLists[Options.allowedClientNames.description.key], clients != .none {
-            settings.note("\(place): is empty, so no client could connect; allowed: at least one name, or the file without this key")
         }
         if let name = names.first, !clients.isRequired {
             settings.note(

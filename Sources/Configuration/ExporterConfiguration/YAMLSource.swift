@@ -3,12 +3,11 @@ import Remarks
 
 /// Reads settings from a YAML file. A dotted key can be written as nested maps, as one key with dots, or as a mix of both.
 ///
-/// An empty value, string or list counts as unset, because templates write these for unset options.
+/// An empty value, string or list counts as unset, because templates write these for unset options. See `error(ifEmpty:so:)` for the
+/// exception.
 struct YAMLSource {
     private(set) var settings: [String: [Located<String>]] = [:]
     private(set) var mistakes: [Remark] = []
-    /// The options that are written as `[]`.
-    private(set) var emptyLists: [String: SettingPlace] = [:]
     /// The options and sections that are written without a value, in any way.
     private var emptyKeys: [String: SettingPlace] = [:]
     private let path: String
@@ -42,10 +41,10 @@ struct YAMLSource {
         }
     }
 
-    /// Returns a warning if one of `keys` is written with an empty value. Callers use this for security features that are off, because the
+    /// Returns an error if one of `keys` is written with an empty value. Callers use this for security features that are off, because the
     /// value may come from a template whose variable was not set.
-    func warning(ifEmpty keys: [String], so consequence: String) -> [Remark] {
-        keys.compactMap { emptyKeys[$0] }.prefix(1).map { $0.remark("is empty, so \(consequence)", as: .advice) }
+    func error(ifEmpty keys: [String], so consequence: String) -> Remark? {
+        keys.compactMap { emptyKeys[$0] }.first?.remark("is empty, so \(consequence); give it a value, or remove the key")
     }
 
     private var isFull: Bool { mistakes.count >= Self.maximumMistakes }
@@ -90,7 +89,7 @@ struct YAMLSource {
         var values: [Located<String>] = []
         switch entry.value.content {
         case .nothing, .text(""): break
-        case .list(let elements) where elements.isEmpty: emptyLists[option.key] = valuePlace
+        case .list(let elements) where elements.isEmpty: break
         case .map(let entries) where option.shape == .map:
             values = entries.compactMap { text(of: $0.value, option, name: $0.key) }
         case .list(let elements) where option.isList:

@@ -64,13 +64,6 @@ public final class WebSecurity: Sendable {
         guard former.users.isEmpty || !file.users.isEmpty else {
             throw ConfigurationMistakes(lines: ["\(file.path): it has no passwords any more; turning them off needs a restart"])
         }
-        // Refuse a reload in which an empty value turns off a check of client certificates. A warning would go unseen, because warnings are
-        // logged only at startup.
-        let checksOtherwise =
-            file.tls?.clientCertificates != former.tls?.clientCertificates || file.tls?.allowedClientNames != former.tls?.allowedClientNames
-        if checksOtherwise, let warning = file.clientWarning {
-            throw ConfigurationMistakes(lines: ["\(warning); if you mean that, remove the key"])
-        }
         let next = try Settings(file)
         settings.withLock { $0 = next }
         return true

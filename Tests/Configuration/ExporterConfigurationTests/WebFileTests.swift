@@ -68,12 +68,11 @@ import Testing
 
     @Test(arguments: [
         "http_server_config: {http2: False}", "http_server_config: {http2: true}", "http_server_config: {http2: off, headers: {}}",
-        "tls_server_config:\nhttp_server_config:\nbasic_auth_users:", "tls_server_config: {cert_file: '', key_file: , min_version: TLS12}",
-        "tls_server_config: {cipher_suites: [], client_auth_type: ''}", "rate_limit: {interval: 0s, burst: 0}", "\u{FEFF}---\r\n",
+        "http_server_config:", "rate_limit: {interval: 0s, burst: 0}", "\u{FEFF}---\r\n",
     ])
     func `what templates write for nothing asks for nothing`(text: String) throws {
         let file = try load(text)
-        #expect(file == WebFile(path: "etc/web.yml", tls: nil, users: [:], headers: [], warnings: file.warnings))
+        #expect(file == WebFile(path: "etc/web.yml", tls: nil, users: [:], headers: []))
     }
 
     @Test func `headers may have stars and any letter case`() throws {
@@ -100,7 +99,7 @@ import Testing
         ("rate_limit:\n  burst: 3", "etc/web.yml:2:10: rate_limit.burst: \"3\" is not supported"),
         (
             "tls_server_config: {cert: a, key: a, client_auth_type: RequireAnyClientCert, client_allowed_sans: []}",
-            "no client could connect"
+            "client_allowed_sans: is empty"
         ),
         ("tls_server_config:\n  cert_fil: a.pem", "etc/web.yml:2:3: tls_server_config.cert_fil: is not a known key"),
         ("tls_server_config:\n  cert_file: b.pem\n  key_file: a.key", "2:14: tls_server_config.cert_file: \"b.pem\" cannot be read"),

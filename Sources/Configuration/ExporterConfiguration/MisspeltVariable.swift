@@ -1,25 +1,39 @@
 import DocumentFiles
 import Remarks
 
-/// Finds environment variables that look like misspelt options.
+/// An environment variable that looks like a misspelt option.
 ///
-/// Such a variable is not an error, because other programs set variables that begin with `QUORUM_` too.
-enum MisspeltVariables {
+/// Such a variable is usually only a warning, because other programs set variables that begin with `QUORUM_` too.
+struct MisspeltVariable {
+    let name: String
+    /// The variable of the nearest option, or nil if none is near.
+    let meant: String?
+
     private static let prefix: String = "QUORUM_"
 
-    static func remarks(in environment: [String: String], options: [OptionDescription]) -> [Remark] {
+    static func all(in environment: [String: String], options: [OptionDescription]) -> [MisspeltVariable] {
         let known: [String] = options.map(\.variable)
         let stems: [String] = known.map(stem)
         return environment.sorted { $0.key < $1.key }.compactMap { name, value in
             guard name.uppercased().hasPrefix(prefix), !value.isEmpty, !known.contains(name), !isOfService(name, value) else { return nil }
             let own: String = stem(of: name)
-            let meant: String? = NearestName.of(own, among: stems).flatMap(stems.firstIndex).map { known[$0] }
+            // A name that lacks its last word, such as `QUORUM_WEB_CONFIG`, can be many edits away from the option.
+            let completions: [String] = stems.filter { $0.hasPrefix(own + "-") }
+            let nearest: String? = NearestName.of(own, among: stems) ?? (completions.count == 1 ? completions.first : nil)
+            let meant: String? = nearest.flatMap(stems.firstIndex).map { known[$0] }
             let isInGroupOfOptions: Bool = stems.contains { $0.prefix { $0 != "-" } == own.prefix { $0 != "-" } }
-            guard meant != nil || isInGroupOfOptions else { return nil }
-            let hint: String = meant.map { "did you mean \($0)?" } ?? "'quorum-exporter serve --help' lists the options"
-            return Remark(.advice, "the variable \(MistakeText.plain(name)) is not an option, and has no effect; \(hint)")
+            return meant != nil || isInGroupOfOptions ? MisspeltVariable(name: name, meant: meant) : nil
         }
     }
+
+    var warning: Remark { Remark(.advice, "the variable \(MistakeText.plain(name)) is not an option, and has no effect; \(hint)") }
+
+    /// The error for a variable whose misspelling leaves a protection off.
+    func error(so consequence: String) -> Remark {
+        Remark(.finding, "the variable \(MistakeText.plain(name)) is not an option, so \(consequence); \(hint)")
+    }
+
+    private var hint: String { meant.map { "did you mean \($0)?" } ?? "'quorum-exporter serve --help' lists the options" }
 
     /// Returns `watch-file` for `QUORUM_WATCH_FILE`. The prefix is dropped because it would make all names look similar.
     private static func stem(of variable: String) -> String {
