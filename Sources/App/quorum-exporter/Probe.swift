@@ -49,8 +49,9 @@ struct Probe: AsyncParsableCommand {
     @Option(help: ArgumentHelp("A check as in a target list, such as quorum_status=401. Can be repeated.", valueName: "name=value"))
     var label: [String] = []
 
-    @Flag(name: "watch.follow-redirects", help: "The built-in HTTP probe follows redirects, as on the nodes that init has set up.")
-    var followsRedirects: Bool = false
+    @Flag(
+        name: "watch.follow-redirects", help: "The built-in HTTP probe follows redirects. That is the default; add =false to turn it off.")
+    var followsRedirects: Bool? = nil
 
     @OptionGroup var output: OutputOptions
 
@@ -60,7 +61,7 @@ struct Probe: AsyncParsableCommand {
         guard (target == nil) != (listed.name == nil) else {
             throw ValidationError("give either an address, or --target with a listed name")
         }
-        let hasSettings: Bool = [module, moduleFile, hostname, timeout, label.first].contains { $0 != nil } || followsRedirects
+        let hasSettings: Bool = [module, moduleFile, hostname, timeout, label.first].contains { $0 != nil } || followsRedirects != nil
         if listed.name != nil, hasSettings {
             throw ValidationError("--target takes the module and all settings from the node; leave them out")
         }
@@ -87,7 +88,7 @@ struct Probe: AsyncParsableCommand {
         }
         var settings: ProbeSettings = ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.release)")
         settings.followsRedirects =
-            followsRedirects || NodeConfiguration.followsRedirects(arguments: [], environment: ProcessInfo.processInfo.environment)
+            followsRedirects ?? NodeConfiguration.followsRedirects(arguments: [], environment: ProcessInfo.processInfo.environment)
         settings.keepsErrorResponses = true
         let probes: OneOffProbes = OneOffProbes(settings)
         let result = await probes.run(target, modules: modules)

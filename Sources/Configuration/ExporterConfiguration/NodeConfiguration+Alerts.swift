@@ -52,7 +52,9 @@ extension NodeConfiguration {
                 labels.append(given.value)
             }
             let warnings: Located<Bool>? = reader.value(of: OptionTable.alertWarnings)
-            if let warnings, warnings.value, !isOn { reader.note(warnings.place, "true", "has no effect", allowed: needed) }
+            if let warnings, warnings.value, reader.isGiven(OptionTable.alertWarnings), !isOn {
+                reader.note(warnings.place, "true", "has no effect", allowed: needed)
+            }
             let stopped: Located<Duration>? = reader.value(of: OptionTable.alertStoppedFor)
             guard let hold = reader.value(of: OptionTable.alertFor), let stopped, let warnings else { return nil }
             return Alerts(
@@ -88,7 +90,7 @@ extension OptionTable {
         help: "Label of all alerts, such as the `job` and `cluster` that Prometheus gives the nodes.",
         parse: label)
     fileprivate static let alertWarnings: ConfigurationOption<Bool> = ConfigurationOption(
-        "alert.warnings", "", .boolean, default: "false",
+        "alert.warnings", "", .boolean, default: "true",
         help: "Also posts the warnings of targets, and the findings about the monitoring itself.", parse: ValueParsers.boolean)
     fileprivate static let alertReloadOnReturn: ConfigurationOption<Bool> = ConfigurationOption(
         "alert.reload-on-return", "", .boolean, default: "false",

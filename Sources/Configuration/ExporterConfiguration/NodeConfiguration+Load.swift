@@ -60,7 +60,7 @@ extension NodeConfiguration {
     /// The value of `--watch.follow-redirects`, also when other settings have errors.
     public static func followsRedirects(arguments: [String], environment: [String: String]) -> Bool {
         var reader: SettingsReader = gather(arguments, environment, .system)
-        return reader.value(of: OptionTable.watchFollowRedirects)?.value ?? false
+        return reader.value(of: OptionTable.watchFollowRedirects)?.value ?? true
     }
 
     /// The keys of the options whose given values differ from those of another configuration, in the order of the help.
@@ -240,7 +240,7 @@ extension NodeConfiguration.Watch {
         let exportsDetails: Bool = reader.value(of: OptionTable.watchDetailMetrics)?.value ?? false
         let thresholds: WarningThresholds = WarningThresholds.read(&reader)
         let protectsList: Bool = reader.value(of: OptionTable.watchProtect)?.value ?? false
-        let followsRedirects: Bool = reader.value(of: OptionTable.watchFollowRedirects)?.value ?? false
+        let followsRedirects: Bool = reader.value(of: OptionTable.watchFollowRedirects)?.value ?? true
         let urlInterval: Duration? = reader.value(of: OptionTable.watchURLInterval)?.value
         let resetsConnections: Bool? = reader.value(of: OptionTable.watchResetConnections)?.value
         guard let interval = reader.value(of: OptionTable.watchInterval) else { return nil }

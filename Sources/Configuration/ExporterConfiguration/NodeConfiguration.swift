@@ -153,7 +153,7 @@ public struct NodeConfiguration: Equatable, Sendable {
         /// Whether an edit of a target file takes effect only if the file matched the active list before (`--watch.protect`).
         public var protectsList: Bool = false
         /// Whether the built-in HTTP probe follows redirects.
-        public var followsRedirects: Bool = false
+        public var followsRedirects: Bool = true
         /// The time between two probes of a target that is a URL; nil to use `interval`.
         public var urlInterval: Duration?
         /// Whether a successful probe may end its connection with a reset. If nil, the size of the connection table decides.

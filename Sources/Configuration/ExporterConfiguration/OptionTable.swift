@@ -144,7 +144,7 @@ public enum OptionTable {
         help: "Applies an edit of `--watch.file` only if the file matched the active list before, so a stale copy deletes no targets.",
         parse: ValueParsers.boolean)
     static let watchFollowRedirects: ConfigurationOption<Bool> = ConfigurationOption(
-        "watch.follow-redirects", "", .boolean, default: "false",
+        "watch.follow-redirects", "", .boolean, default: "true",
         help: "Makes the built-in HTTP probe follow redirects, so that a redirect to a dead page counts as down.",
         parse: ValueParsers.boolean)
     static let watchResetConnections: ConfigurationOption<Bool> = ConfigurationOption(

@@ -46,8 +46,9 @@ public struct AlertSender: Equatable, Sendable {
 
     /// Whether the leader that sent `heartbeat` has the same alert settings as this node.
     public func hasSettings(of heartbeat: Alert) -> Bool {
-        // `--alert.warnings` is compared separately, because the checksum must stay equal to that of version 0.2.0.
-        let warnings: String? = heartbeat.annotations.value(of: "warnings")
+        // `--alert.warnings` is not in the checksum, because its default differs in version 1. That version's annotation is `warnings`, so
+        // neither version compares the option with the other's during an upgrade.
+        let warnings: String? = heartbeat.annotations.value(of: "sends_warnings")
         return heartbeat.annotations.value(of: "settings") == checksum && (warnings == nil || warnings == "\(sendsWarnings)")
     }
 
@@ -135,7 +136,8 @@ extension AlertSender {
         alert(
             .heartbeat, ["severity": "none"],
             texts: [
-                "summary": "Cluster \(title) has a leader that delivers alerts", "settings": checksum, "warnings": "\(sendsWarnings)",
+                "summary": "Cluster \(title) has a leader that delivers alerts", "settings": checksum,
+                "sends_warnings": "\(sendsWarnings)",
                 "description": "This alert always fires. If it stops arriving, the cluster or its Alertmanagers are down.",
             ])
     }

@@ -5,6 +5,13 @@ import Testing
 @Suite struct AlertOptionTests {
     private let server: String = "--alert.alertmanager=http://a:9093"
 
+    @Test func warningsAreOnByDefaultAndOnlyTheFlagNeedsAnAlertmanager() throws {
+        #expect(try load([server]).alerts.sendsWarnings)
+        #expect(try !load([server, "--alert.warnings=false"]).alerts.sendsWarnings)
+        #expect(mistakes([]) == [] && mistakes(["--alert.warnings=false"]) == [])
+        #expect(mistakes(["--alert.warnings"]).map { $0.contains("has no effect") } == [true])
+    }
+
     @Test(arguments: [#"job="quorum""#, "job='quorum'", #""job=quorum""#, "job=quorum"])
     func quotesAreNoPartOfALabel(label: String) throws {
         let found: NodeConfiguration = try load([server, "--alert.label", label])

@@ -24,6 +24,7 @@ MODULES = """modules:
   sums: {prober: http, http: {fail_if_body_json_matches_cel: "body.queue + 1 > 1"}}
 """
 FOLLOW = "--watch.follow-redirects"
+STAY = "--watch.follow-redirects=false"
 
 
 @pytest.fixture(scope="module")
@@ -47,15 +48,16 @@ def probe(binary, directory, target, *words):
     ("/up", [f"quorum_json={HEALTH}"], "up"),
     ("/down", [f"quorum_json={HEALTH}"], f'down: JSON mismatch\nbody.status is "DOWN"; expected: {HEALTH}'),
     ("/html", ["quorum_json=true"], "down: invalid JSON\nthe body of 14 bytes is no JSON (at byte 1); expected: true"),
-    ("/moved", [], "up\nthe redirect was not followed"),
+    ("/moved", [], "after 1 redirect; expected: 2xx"),
+    ("/moved", [STAY], "up\nthe redirect was not followed"),
     ("/moved", [FOLLOW], "after 1 redirect; expected: 2xx"),
-    ("/moved", ["quorum_follow_redirects=True"], "after 1 redirect; expected: 2xx"),
-    ("/moved", [FOLLOW, "quorum_follow_redirects=false"], "up\nthe redirect was not followed"),
-    ("/moved", [FOLLOW, "quorum_status=302"], "up\nthe redirect was not followed"),
-    ("/alive", [FOLLOW, "quorum_status=200,304"], "up"),
-    ("/moved", ["quorum_status=401"], "status 302; expected: 401; the redirect was not followed"),
-    ("/loop", [FOLLOW], "after 10 redirects; expected: 2xx"),
-    ("/alive", [FOLLOW, f"quorum_json={HEALTH}"], "up"),
+    ("/moved", [STAY, "quorum_follow_redirects=True"], "after 1 redirect; expected: 2xx"),
+    ("/moved", ["quorum_follow_redirects=false"], "up\nthe redirect was not followed"),
+    ("/moved", ["quorum_status=200-399"], "up\nthe redirect was not followed"),
+    ("/alive", ["quorum_status=200,304"], "up"),
+    ("/moved", [STAY, "quorum_status=401"], "status 302; expected: 401; the redirect was not followed"),
+    ("/loop", [], "after 10 redirects; expected: 2xx"),
+    ("/alive", [f"quorum_json={HEALTH}"], "up"),
     ("/alive", ["--module=plain", "quorum_status=301"], "after 1 redirect; expected: 301"),
     ("/alive", ["--module=plain", "quorum_follow_redirects=false", FOLLOW], "expected: 2xx; the redirect was not followed"),
     ("/auth", ["--module=strict", "quorum_body=?"], "up"),
@@ -73,6 +75,25 @@ def probe(binary, directory, target, *words):
 def test_a_label_changes_only_what_it_names(binary, tmp_path, site, path, words, ending):
     result = probe(binary, tmp_path, site.url + path, *words)
     assert result.stdout.endswith(ending + "\n") and result.returncode == (not ending.startswith("up")), result.stdout + result.stderr
+
+
+def test_the_flag_of_the_command_overrides_the_variable(binary, tmp_path, site, monkeypatch):
+    monkeypatch.setenv("QUORUM_WATCH_FOLLOW_REDIRECTS", "false")
+    assert [probe(binary, tmp_path, f"{site.url}/moved", *flags).returncode for flags in ([], [FOLLOW])] == [0, 1]
+
+
+@pytest.mark.parametrize(("flags", "state"), [([], "down"), ([STAY], "up")], ids=["default", "off"])
+def test_a_node_follows_redirects_unless_it_is_told_not_to(cleanup, tmp_path, start_cluster, flags, state):
+    broken = [f"broken{number}" for number in range(50)]
+    pages = {f"/{name}": (302, "/dead" if number % 2 else "/gone") for number, name in enumerate([*broken, "ranged", "staying", "other"])}
+    site = Site(cleanup, PAGES | pages | {"/gone": (404, "")})
+    write_list(tmp_path / "targets.yml", site, **{name: {} for name in broken}, alive={}, ranged={"quorum_status": "200-399"},
+               staying={"quorum_follow_redirects": False})
+    node = start_cluster("--watch.file=targets.yml", "--watch.interval=2s", "--web.enable-probe", *flags, names="a")
+    node.wait_for(dict.fromkeys(broken, state) | dict.fromkeys(["alive", "ranged", "staying"], "up"))
+    for path, is_up in ("broken0", state == "up"), ("other", state == "up"), ("alive", True):
+        assert samples(node.get(f"/probe?module=http_2xx&target={site.url}/{path}"))["probe_success"] == is_up
+    assert node.run("probe", "--target=broken0").returncode == (state == "down")
 
 
 def test_tls_checks_can_be_turned_off(binary, tmp_path, cleanup):
@@ -100,7 +121,7 @@ def test_an_outage_by_a_check_pages_once_and_survives_an_edit(cleanup, tmp_path,
     def detail():
         return json.loads(cluster.get("/api/v1/target?name=shop"))
     write(HEALTH)
-    cluster = start_cluster("--watch.file=targets.yml", "--watch.interval=500ms", FOLLOW, "--web.enable-probe", "--alert.for=0s",
+    cluster = start_cluster("--watch.file=targets.yml", "--watch.interval=500ms", "--web.enable-probe", "--alert.for=0s",
                             f"--alert.alertmanager={alertmanager.url}", f"--web.public-listen-address={HOST}:0")
     states = {"auth": "up", "moved": "down", "alive": "up", "shop": "up"}
     assert cluster.wait_for(states)["moved"]["reason"] == "status 502"

@@ -137,7 +137,7 @@ def test_many_scheduled_targets_each_get_their_own_verdict(start_cluster, cleanu
     [address] = free_addresses(1)
     paths = " ".join(f"{kind}_temp_path .;" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
     (tmp_path / "nginx.conf").write_text(f"""daemon off; master_process off; pid nginx.pid; events {{}}
-        http {{ access_log off; {paths} server {{ listen {address}; location /up {{ return 302 /; }} location /down {{ return 500; }} }} }}
+        http {{ access_log off; {paths} server {{ listen {address}; location /up {{ return 204; }} location /down {{ return 500; }} }} }}
     """)
     start(cleanup, tmp_path, "nginx", "nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
     eventually(lambda: request(f"http://{address}/down"), pause=0.05)

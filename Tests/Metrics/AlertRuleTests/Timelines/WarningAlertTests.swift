@@ -120,7 +120,8 @@ struct WarningAlertTests {
         let off: AlertSender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a")
         var on: AlertSender = off
         on.sendsWarnings = true
-        let older: Alert = Alert(labels: off.heartbeat.labels, annotations: off.heartbeat.annotations.filter { $0.name != "warnings" })
+        let older: Alert = Alert(
+            labels: off.heartbeat.labels, annotations: off.heartbeat.annotations.filter { $0.name != "sends_warnings" })
         #expect([on.heartbeat, off.heartbeat, older].map(on.hasSettings) == [true, false, true])
     }
 }
