@@ -27,7 +27,7 @@ import Testing
             ["--cluster.initial-members=a=127.0.0.1:10311", "--cluster.join=127.0.0.1:2"],
             "bootstraps a cluster of its own, unless it finds one at 127.0.0.1:2"
         ),
-        (["--web.listen-address=0.0.0.0:1", "--web.listen-address=[::]:1"], "bootstraps a cluster of its own"),
+        (["--web.listen-address=0.0.0.0:1", "--web.listen-address=[::]:2"], "bootstraps a cluster of its own"),
     ])
     func aNodeWithoutAStoreFollowsItsFlags(flags: [String], start: String) throws { #expect(try check(flags) == start) }
 

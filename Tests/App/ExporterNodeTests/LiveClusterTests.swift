@@ -109,13 +109,17 @@ import Testing
     }
 
     @Test func aStartWhoseWebPortIsTakenFoundsNoCluster() async throws {
-        try await withLiveNodes("a", "d") { nodes in
+        try await withLiveNodes("a", "d", "other") { nodes in
             try await nodes[0].start()
             let cluster = try await status(of: nodes[0]) { $0.isReady }.cluster
-            // Its own cluster port takes the address, after the check at startup has found it free.
-            try await nodes[1].start(["--web.listen-address=\(nodes[1].members)"])
+            // Another node takes the address, after the check at startup has found it free.
+            try await nodes[1].start(beforeListening: {
+                try await nodes[2].start(["--web.listen-address=\(nodes[1].web)"])
+                try await nodes[2].ask("/-/ready") { $0.status == 200 }
+            })
             await #expect(throws: (any Error).self) { try await nodes[1].waitForEnd() }
-            #expect(try await nodes[1].log.contains("cannot listen on \(nodes[1].members): the address is in use"))
+            #expect(try await nodes[1].log.contains("cannot listen on \(nodes[1].web): the address is in use"))
+            try await nodes[2].stop()
             try await nodes[1].start(["--cluster.join=\(nodes[0].members)"])
             #expect(try await status(of: nodes[1]) { $0.isReady }.cluster == cluster, "it is free to join another")
         }

@@ -32,9 +32,11 @@ actor LiveNode {
         self.folder = folder
     }
 
-    /// - Parameter flags: they replace those that every node gets.
+    /// - Parameters:
+    ///   - flags: they replace those that every node gets.
+    ///   - beforeListening: runs after the node has checked its web port, and before the node opens it.
     /// - Throws: what keeps the node from starting.
-    func start(_ flags: [String] = []) async throws {
+    func start(_ flags: [String] = [], beforeListening: @Sendable () async throws -> Void = {}) async throws {
         let usual = [
             "--cluster.name=test", "--cluster.member=\(name)", "--cluster.listen-address=\(members)", "--web.listen-address=\(web)",
             "--storage.path=\(folder)", "--raft.heartbeat-interval=50ms", "--raft.election-timeout=500ms", "--health.interval=100ms",
@@ -49,6 +51,7 @@ actor LiveNode {
         // The signals of the whole test run are not for this node.
         let reload = ReloadService(reloader: reloader, hangUps: await SignalTrap([]))
         let services = try await assembleOncePortsAreFree(configuration, executor: try LoopExecutor(name: name), log: log, reload: reload)
+        try await beforeListening()
         running = (services, log, Task { try await services.run() })
     }
 

@@ -6,7 +6,7 @@ import Testing
     private static let sample = Array(
         """
         # a cluster of three
-        web: {listen-address: [":10310", "[::1]:10310"], max-requests: 40}
+        web: {listen-address: [":10310", "[::1]:10312"], max-requests: 40}
         cluster:
           name: &name "prod"
           member: *name
