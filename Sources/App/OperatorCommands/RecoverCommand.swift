@@ -34,16 +34,27 @@ public struct RecoverCommand: ParsableCommand {
         help: ArgumentHelp("Where the others dial this machine. Default: the member's former address.", valueName: "host:port"))
     var address: String?
     @Flag(name: "yes", help: "Does not ask.") var isConfirmed = false
+    @Flag(
+        name: "inspect",
+        help: "Recovers nothing, and only describes the store. The field 'state' is intact, missing, empty, damaged or unreadable.")
+    var isInspection: Bool = false
 
     public init() {}
 
     public func validate() throws {
         if storagePath.isEmpty { throw ValidationError("--storage.path is empty") }
+        if isInspection, backup != nil || memberName != nil || address != nil || isConfirmed {
+            throw ValidationError("--inspect takes only --storage.path")
+        }
         if backup == "-", !isConfirmed { throw ValidationError("--from - needs --yes, because the backup takes standard input") }
         if let address { try checkAddress(address) }
     }
 
     public func run() throws {
+        guard !isInspection else {
+            for line in TextColumns.lines(StoreInspection(storagePath: storagePath).rows) { print(line) }
+            return
+        }
         do {
             try recover()
         } catch LogStorageError.locked {

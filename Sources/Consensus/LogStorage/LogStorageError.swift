@@ -6,8 +6,9 @@ public enum LogStorageError: Error, Equatable, Sendable {
     case cannotOpen(file: String, reason: String)
     /// A change cannot be made durable: no space, no permission, a failing disk.
     case cannotWrite(file: String, reason: String)
-    /// The store is corrupt, or lacks writes that it has confirmed.
-    case damaged(file: String, reason: String)
+    /// The store is corrupt, or lacks writes that it has confirmed. `mayBeNewer` is true if a row has a value that this version does
+    /// not know, so that a later version may be able to read the store.
+    case damaged(file: String, reason: String, mayBeNewer: Bool = false)
     /// The store belongs to another cluster.
     case otherCluster(file: String, found: String, expected: String)
     /// The store belongs to another member.
@@ -26,7 +27,7 @@ extension LogStorageError: CustomStringConvertible {
         case .locked(let folder): return "\(folder): in use by another process"
         case .cannotOpen(let file, let reason): return "\(file): cannot be opened: \(reason)"
         case .cannotWrite(let file, let reason): return "\(file): cannot be written: \(reason)"
-        case .damaged(let file, let reason): return "\(file): damaged, not used and not changed: \(reason). See docs/recovery.md"
+        case .damaged(let file, let reason, _): return "\(file): damaged, not used and not changed: \(reason). See docs/recovery.md"
         case .otherCluster(let file, let found, let expected):
             return "\(file): contains data of the cluster \"\(found)\", not of \"\(expected)\". \(wayOut("--cluster.name", found))"
         case .otherMember(let file, let found, let expected):

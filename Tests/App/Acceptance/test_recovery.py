@@ -10,8 +10,10 @@ import re
 import shlex
 import shutil
 import signal
+import sqlite3
 import subprocess
 from collections import Counter
+from contextlib import closing
 
 import pytest
 from abilities import need_programs
@@ -38,6 +40,12 @@ class Source(http.server.BaseHTTPRequestHandler):
 def recover(binary, path, *flags, answer="", launcher=()):
     command = [*launcher, binary, "recover", "--storage.path", path, *flags]
     return subprocess.run(command, input=answer, capture_output=True, text=True, timeout=150)
+
+
+def inspect(binary, path):
+    result = recover(binary, path, "--inspect")
+    assert result.returncode == 0, result.stderr
+    return dict(re.split("  +", line, maxsplit=1) for line in result.stdout.splitlines())
 
 
 def documented(start):
@@ -196,6 +204,7 @@ def test_a_backup_replaces_the_store_of_a_node_that_never_joined(saved, binary, 
     eventually(lambda: fetch(f"http://{web}/api/v1/status"))
     node.terminate()
     node.wait(30)
+    assert inspect(binary, tmp_path / "a") == {"state": "empty"}
     assert re.search("replaces +an empty store", recover(binary, tmp_path / "a", "--from", saved / "backup", "--yes").stdout)
 
 
@@ -237,6 +246,22 @@ def test_a_missing_damaged_or_locked_store_replaces_no_backup(saved, binary, tmp
         result = back_up(binary, tmp_path / name, "--stored")
         assert result.returncode == 1 and error in result.stderr, result.stderr
     assert (tmp_path / "copy").read_bytes() == (saved / "backup").read_bytes() and not (tmp_path / "missing").exists()
+
+
+def test_an_inspection_names_the_state_of_a_store_and_changes_nothing(saved, binary, tmp_path, start_cluster):
+    assert inspect(binary, tmp_path / "new") == inspect(binary, tmp_path) == {"state": "missing"} and not (tmp_path / "new").exists()
+    # A later version may store a number that this one refuses.
+    for number, (statement, state) in enumerate([("SELECT 1", "intact"), ("UPDATE state SET term = term + 1", "damaged"),
+                                                 ("PRAGMA user_version = 99", "unreadable"), ("UPDATE log SET term = -1", "unreadable")]):
+        path = shutil.copytree(saved / "a", tmp_path / str(number), ignore=shutil.ignore_patterns("*.sock"))
+        with closing(sqlite3.connect(path / "quorum.sqlite", isolation_level=None)) as store:
+            store.execute(statement)
+        before, fields = (path / "quorum.sqlite").read_bytes(), inspect(binary, path)
+        assert fields["state"] == state and ("identity" if state == "intact" else "cause") in fields, fields
+        assert (path / "quorum.sqlite").read_bytes() == before
+    eventually(start_cluster(names="a").leader)
+    assert inspect(binary, tmp_path / "a") == {"state": "unreadable", "cause": f"{tmp_path}/a: in use by another process"}
+    assert recover(binary, tmp_path / "0", "--inspect", "--yes").returncode == 2
 
 
 def test_a_damaged_backup_is_refused(saved, binary, tmp_path):
