@@ -233,13 +233,12 @@ def test_a_survivor_that_has_restarted_is_recovered(site):
     assert re.search(rf"store of {pod(1)} is .* old.*1 in maintenance", stores), stores
     assert re.search(f"{pod(0)} cannot be read: .*damaged", stores) and f"{pod(2)} cannot be reached" in stores, stores
     claims = site.identities("pvc")
-    give_up(site, site.run(f"PATIENCE=60 {SURVIVOR}", status=1, answer="y\n"), 2)
-    eventually(lambda: site.status(2), seconds=300, pause=2)
-    site.interrupt(SURVIVOR, "Applying the ConfigMap")
+    recover = give_up(site.run(f"PATIENCE=60 {SURVIVOR}", status=1, answer="y\n"), 2)
+    site.interrupt(recover, "Applying the ConfigMap")
     # Too early, as a user does who corrects the list. It makes a pod 3.
     site.apply()
     eventually(lambda: site.get(f"pvc data-{pod(3)}"), pause=1)
-    output = site.run(SURVIVOR)
+    output = site.run(recover)
     assert "Warning" not in output and len(re.findall(r"(?m)^\S+ +voter(, leads)? +up ", output)) == 3, output
     assert [[peer["link_up"] for peer in site.status(number)["peers"]] for number in range(3)] == [[True, True]] * 3
     site.check_whole({FIRST: "maintenance"})

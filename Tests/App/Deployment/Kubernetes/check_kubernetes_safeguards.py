@@ -94,10 +94,11 @@ def test_a_survivor_whose_claim_is_being_deleted_keeps_its_data(site):
     for number in [0, 2]:
         site.wait_without_leader(number)
     site.run(f"{KUBECTL} create quota full --hard pods=3; {KUBECTL} wait quota/full --for 'jsonpath={{.status.used.pods}}=3'")
-    site.interrupt(f"BACKUPS='my backups' {SURVIVOR}", "Recovering the store", keep_lock=True)
+    recover = give_up(site.run(f"BACKUPS='my backups' {SURVIVOR}", status=1, answer="y\n"), 0, 2)
+    site.interrupt(recover, "Recovering the store", keep_lock=True)
     site.run(f"{KUBECTL} delete quota full")
     assert not site.identities("pvc").items() & before[0][0].items()
-    output = site.run(SURVIVOR, answer="y\n")
+    output = site.run(recover.removeprefix(r"BACKUPS=my\ backups "), answer="y\n")
     assert "Another run has the lock" in output and re.search("A trial has restored .*/my backups/", output)
     site.wait_until_whole(KEPT)
     assert not [name for name in site.get("statefulset quorum-exporter")["metadata"].get("annotations", {}) if "recovery" in name]
@@ -283,12 +284,11 @@ def test_stopped_stores_that_the_image_cannot_save_go_only_when_they_are_given_u
     install_with_data(site)
     site.run(STOP)
     before = state(site)
-    # Without the flag, any later program refuses as 1.3.0 does with it.
+    # Without the flag, the program refuses to back up a stopped node.
     with site.wrapped_kubectl('for word; do shift; [ "$word" = --stored ] || set -- "$@" "$word"; done'):
         refusal = site.run(SURVIVOR, status=1, answer="y\n")
-        assert "an image of 1.4.0 or later" in refusal and "no file to go back to" in refusal and state(site) == before
-        give_up(site, refusal, 0, 2)
-        assert not saved(site.run(SURVIVOR, answer="y\n"))
+        assert "cannot be copied" in refusal and "no file to go back to" in refusal and state(site) == before
+        assert not saved(site.run(give_up(refusal, 0, 2), answer="y\n"))
     site.wait_until_whole(KEPT)
 
 
@@ -304,16 +304,15 @@ def test_stores_that_are_read_only_of_another_owner_or_of_a_later_version_go_onl
     for number, cause in enumerate(causes):
         assert re.search(f"{pod(number)} cannot be read.*{cause}", listing) and re.search(f"{pod(number)} may be intact.*{cause}", refusal)
     refusal = site.run(SURVIVOR, status=1, answer="y\n")
-    assert f"{pod(1)} may be intact" in refusal and "delete pvc" not in refusal
+    assert f"{pod(1)} may be intact" in refusal and "--give-up" not in refusal
     assert (state(site), site.run(f"cksum {' '.join(map(str, stores))}")) == before
 
     site.run(f"chown 65532:65532 {stores[1]}")
-    give_up(site, site.run(SURVIVOR, status=1, answer="y\n"), 0, 2)
-    site.run(SURVIVOR, answer="y\n")
+    site.run(give_up(site.run(SURVIVOR, status=1, answer="y\n"), 0, 2), answer="y\n")
     site.wait_until_whole(KEPT)
 
 
-def test_empty_and_damaged_stores_go_without_a_copy_with_this_image_and_the_former_one(site, kubernetes):
+def test_damaged_stores_go_without_a_copy_and_empty_ones_only_if_their_volumes_are_not_local(site, kubernetes):
     kubernetes.push("former", os.environ["FORMER_BINARY"])
     install_with_data(site)
     site.follow("Backup")
@@ -325,9 +324,46 @@ def test_empty_and_damaged_stores_go_without_a_copy_with_this_image_and_the_form
         for _ in $(seq 120); do [ -S socket ] || sleep 1; done
         kill $!; wait
         head --bytes 65536 /dev/urandom >{stores[0]}; rm {stores[1]}; cat new/quorum.sqlite >{stores[2]}""")
-    for tag in ["former", TAG]:
+    # The former program does not report a store's state.
+    for tag, doubted in [("former", [0, 1, 2]), (TAG, [1, 2])]:
         site.run(f"{KUBECTL} set image statefulset/quorum-exporter quorum-exporter=registry.example/quorum-exporter:{tag}")
+        recover = give_up(site.run(BACKUP, status=1, answer="y\n"), *doubted)
+    with site.wrapped_kubectl('[[ $* != *" persistentvolume/"* ]] || set -- --as nobody "$@"'):
+        assert give_up(site.run(BACKUP, status=1, answer="y\n"), 1, 2) == recover
+    # As for a storage plugin's volume, which has no path.
+    with site.wrapped_kubectl('set -- "${@/.spec.local.path/.spec.absent}"'):
         question = site.run(BACKUP, status=1, answer="n\n")
-        assert question.count("is empty") == 2 and "damaged" in question and question.count("(not saved)") == 2
-    site.run(BACKUP, answer="y\n")
+    assert question.count("is empty") == 2 and "damaged" in question and question.count("(not saved)") == 2
+    site.run(recover, answer="y\n")
+    site.wait_until_whole(KEPT)
+
+
+def test_a_local_volume_that_is_not_mounted_goes_only_when_it_is_given_up(site):
+    install_with_data(site)
+    site.run(STOP)
+    volumes, claims = [site.volume(number) for number in range(3)], site.identities("pvc")
+    site.run(f"umount {volumes[0]} {volumes[2]}")
+    refusal = site.run(SURVIVOR.strip() + " --yes", status=1)
+    recover = give_up(refusal, 0, 2)
+    assert f"Check {volumes[2]} on its worker" in refusal and site.identities("pvc") == claims
+
+    # A node creates a new store in the empty directory.
+    site.run(f"mount -o loop {volumes[0]}.img {volumes[0]}; {KUBECTL} scale statefulset quorum-exporter --replicas 3")
+    eventually(lambda: site.status(2), seconds=300, pause=2)
+    eventually(lambda: site.execute(0, "status"), seconds=300, pause=2)
+    assert f"{pod(2)} looks empty" in site.follow("Recovery", status=1)
+
+    site.run(STOP)
+    output = site.run(recover, answer="y\n")
+    assert [file.stem for file in saved(output)] == [pod(0), pod(1)] and f"data-{pod(2)} (not saved)" in output
+    site.wait_until_whole(KEPT)
+
+
+def test_an_interrupted_recovery_continues_on_the_empty_volume_that_it_has_created(site):
+    install_with_data(site)
+    site.follow("Backup")
+    site.run(f"{STOP}\n{KUBECTL} delete pvc --all")
+    with site.wrapped_kubectl('[[ $* != *"exec --stdin quorum-exporter-recover-0 "* ]] || exit 1'):
+        assert "was not recovered" in site.run(BACKUP, status=1, answer="y\n")
+    assert f"{pod(0)} is empty" in site.run(BACKUP, answer="y\n")
     site.wait_until_whole(KEPT)

@@ -244,12 +244,11 @@ def put_into_maintenance(site, target):
     site.execute(0, f"maintenance on {target} --for 1h --reason kept")
 
 
-def give_up(site, refusal, *numbers):
-    """Runs the commands with which `recover` has stopped. They must be for exactly these pods."""
+def give_up(refusal, *numbers):
+    """The command with which `recover` has stopped. It must have stopped for exactly these pods."""
     assert re.findall(r"The store of (\S+) may be intact", refusal) == list(map(pod, numbers)), refusal
-    commands = re.findall(r"(?m)^    (kubectl .*)", refusal)
-    assert len(commands) == len(numbers)
-    site.run("\n".join(commands))
+    (command,) = re.findall(r"(?m)^    (.*--give-up .*)", refusal)
+    return command
 
 
 def containers(site):
