@@ -38,8 +38,8 @@ x-check: &check
   image: *alertmanager
 
 services:
-  # `init` writes files that only their owner can read. This lets each service read its own, and lets the node see when
-  # Alertmanager's certificates expire.
+  # The mode of the directory `etc` keeps other users out, and each service mounts only its own part of it. So the files themselves are
+  # readable by all, and a copy cannot lock a service out by changing their owner.
   permissions:
     image: *alertmanager
     user: "0:0"
@@ -53,12 +53,10 @@ services:
         touch /dns/resolv.conf
         chown -R 0:0 /dns
         chmod 644 /dns/resolv.conf
-        chgrp -R 65532 quorum-exporter
-        chmod -R g+rX quorum-exporter
-        [ -e prometheus/alertmanager.yml ] || exit 0
-        chgrp -R 65534 prometheus default
-        chmod -R g+rX prometheus default
-        chmod o+rX prometheus/alertmanager-tls prometheus/alertmanager-tls/*.pem
+        # The target list belongs to this machine, so a copy of the set-up brings only a template.
+        [ ! -e targets.template ] || [ -e quorum-exporter/targets.yml ] || cp -p targets.template quorum-exporter/targets.yml
+        chmod 700 .
+        chmod -R a+rX ./*
     volumes: ["./etc:/files", "./dns:/dns"]
 
   # Docker gives a container the machine's name servers only when it starts, which can be before DHCP has named any. So this container
@@ -84,7 +82,8 @@ services:
         # The mount does not follow a link that is pointed elsewhere. So a restart of the node, which renews its socket, counts too.
         socket() { awk '$$4 == "00010000" && $$8 ~ "^/var/lib/quorum-exporter/" { print $$7 }' /proc/net/unix; }
         node=$$(socket)
-        while sleep 3 && [ "$$(stamp)" = "$$seen" ] && [ "$$(socket)" = "$$node" ]; do :; done
+        # `rsync --delete` removes resolv.conf, without which the services would not start after a reboot.
+        while sleep 3 && [ -e resolv.conf ] && [ "$$(stamp)" = "$$seen" ] && [ "$$(socket)" = "$$node" ]; do :; done
         stamp >seen
         echo "Restarting, to read the machine's resolv.conf again."
     volumes:
@@ -105,7 +104,7 @@ services:
     volumes:
       - ./dns/resolv.conf:/etc/resolv.conf:ro
       - ./etc/quorum-exporter:/etc/quorum-exporter:ro
-      - ./etc/prometheus/alertmanager-tls:/etc/prometheus/alertmanager-tls:ro
+      - ./etc/prometheus/alertmanager-tls/public:/etc/prometheus/alertmanager-tls:ro
       - data:/var/lib/quorum-exporter
     healthcheck:
       test: [CMD, quorum-exporter, probe, "${HEALTH_CHECK:-http://127.0.0.1:10310/-/healthy}"]
@@ -153,7 +152,6 @@ services:
     <<: *check
     depends_on:
       check-node: *completed
-      check-dns: *completed
       check-address: *completed
       check-alertmanager: *completed
     entrypoint: [echo, All checks have passed.]
@@ -166,38 +164,7 @@ services:
     command: [check-config]
     volumes:
       - ./etc/quorum-exporter:/etc/quorum-exporter:ro
-      - ./etc/prometheus/alertmanager-tls:/etc/prometheus/alertmanager-tls:ro
-
-  # The services get the resolv.conf of the service `dns`, so Docker would ignore their own DNS keys without a warning.
-  check-dns:
-    <<: *check
-    user: "0:0"
-    cap_add: [DAC_OVERRIDE]
-    network_mode: none
-    entrypoint: [/bin/sh, -c]
-    command:
-      - |
-        cat /project/*compose.override.y*ml 2>/dev/null | awk '
-          { sub(/#.*/, ""); column = match($$0, /[^[:space:]]/) }
-          !column { next }
-          # A block is one of the two services, or an extension with an anchor. Only its first line and its own keys count.
-          column <= block { block = 0 }
-          block && !keys { keys = column }
-          !block && /^( +(node|alertmanager):|x-.*&)/ {
-            block = column; keys = 0
-            anchor = column == 1 && match($$0, /&[[:alnum:]_-]+/) ? substr($$0, RSTART + 1, RLENGTH - 1) : ""
-          }
-          !block || (column != block && column != keys) { next }
-          # Of a map in braces, only the outermost keys count.
-          column == block || /^ *[{]/ { sub(/[{]/, " ") }
-          { while (gsub(/[{][^{}]*[}]/, "")) continue }
-          /[ ,]dns(_search|_opt)?:/ { if (!anchor) exit 1; has_dns[anchor] = 1 }
-          !anchor && (column == block || /<<:/) {
-            for (name in has_dns) if ($$0 ~ "[*]" name "($$|[^[:alnum:]_-])") exit 1
-          }' && exit
-        echo "compose.override.yaml: dns, dns_search and dns_opt have no effect on node or alertmanager. Move them to the service dns." >&2
-        exit 1
-    volumes: [".:/project:ro"]
+      - ./etc/prometheus/alertmanager-tls/public:/etc/prometheus/alertmanager-tls:ro
 
   check-address:
     <<: *check

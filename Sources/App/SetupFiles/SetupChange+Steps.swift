@@ -150,7 +150,7 @@ extension SetupChange {
         where occasion == .update && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {
             notes.append("Edit \(SetupPlan.targetsPath) on \(machine.host). If it is missing there, install fills it from the cluster.")
         }
-        if !plan.usesDocker, !openDirectories.isEmpty, !removed.contains(where: { $0.hasSuffix("/" + ComposeFile.name) }) {
+        if !plan.usesDocker, !containerModes.isEmpty, !removed.contains(where: { $0.hasSuffix("/" + ComposeFile.name) }) {
             notes.append("If these machines run Docker, repeat this update with --docker, which also updates their \(ComposeFile.name).")
         }
         let issued: [String] = generator.authorities.issued

@@ -11,10 +11,8 @@ public struct SetupChange {
     public let record: SetupFile
     /// The modes to restore, by path, for unchanged private files that have lost their mode, as in a copy from an archive.
     public let lostModes: [String: UInt32]
-    /// The directories that must be accessible to all users, because containers with any user have to enter them. Their modes matter
-    /// because `scp -r` overwrites the mode of an existing directory on the machine, though not that of an existing file. Each machine's
-    /// top directory stays private.
-    public let openDirectories: [String]
+    /// The modes to set for the machines that run Docker, in order.
+    public let containerModes: [ContainerMode]
     /// The check to run with `amtool check-config`; nil if the user has written nothing in Alertmanager's own syntax.
     public let amtoolCheck: AmtoolCheck?
     let occasion: Occasion
@@ -94,21 +92,18 @@ public struct SetupChange {
             if occasion == .update, recorded.isEmpty { try SetupChange.refuseUnrecorded(in: directory, generated: files) }
         }
         // An existing target list in a machine's directory is never overwritten. It belongs to the user, and is for the first install.
-        let lists: [SetupFile] = plan.machines.filter(plan.hasTargets)
-            .map { SetupFile($0.name + SetupPlan.targetsPath, SetupPlan.targetsTemplate) }
-        if plan.usesDocker, occasion == .update, !stored.isOnlyChecked, let list = lists.first(where: { !stored.has($0.path) }) {
-            let running: Machine = plan.machines.first { stored.has($0.name) } ?? plan.machines[0]
-            throw SetupChange.missingList(stored.shown(list.path), askingAt: running.host)
-        }
+        // With Docker, the directory has no list, because each copy to the machine would replace the list there.
+        let readers: [Machine] = plan.machines.filter(plan.hasTargets)
+        if plan.usesDocker, !stored.isOnlyChecked { try SetupChange.refuseLists(of: readers, in: directory) }
+        let lists: [SetupFile] =
+            plan.usesDocker ? [] : readers.map { SetupFile($0.name + SetupPlan.targetsPath, SetupPlan.targetsTemplate) }
         let formerLists: [String] = try formerMachines.map { $0 + SetupPlan.targetsPath }.filter { path in
             try !lists.contains { $0.path == path } && SetupPlan.isTargetsTemplate(directory.text(path))
         }
         environment = try EnvironmentFiles(for: plan, in: directory, moved: movedMachines, lookUp: lookUp)
         let gone: [String] = formerMachines.filter { name in !plan.machines.contains { $0.name == name } }
         let formerEnvironments: [String] = plan.usesDocker ? gone.map(EnvironmentFiles.path) : []
-        // A machine may run Docker even if setup.yml lacks `docker`, because the user may have copied the Compose file by hand.
-        let composed: [Machine] = plan.machines.filter { plan.usesDocker || stored.has($0.name + "/" + ComposeFile.name) }
-        openDirectories = composed.flatMap { SetupChange.directories(of: files, below: $0.name + "/etc/") }
+        containerModes = plan.machines.flatMap { ContainerMode.all(for: $0, in: plan, of: files, stored: stored) }
         let authorities: Authorities = generator.authorities
         let isRecorded: Bool = authorities.recorded?.file == authorities.fingerprints.file
         let rewritten: [SetupFile] = try files.filter { try directory.read($0.path) != $0.bytes }
@@ -122,15 +117,11 @@ public struct SetupChange {
         var modes: [String: UInt32] = [:]
         for path in directory.matches("ca/*/*.key") + Array(plan.secrets.contents.keys) { modes[path] = 0o600 }
         for file in files where file.mode & 0o077 == 0 && !rewritten.contains(file) { modes[file.path] = file.mode }
+        for entry in containerModes { modes[entry.path] = nil }
         // Ignore the owner's write bit and the group's bits, because a file may be read-only or shared with a group on purpose.
         lostModes = modes.filter { path, mode in stored.mode(path).map { $0 & 0o507 != mode & 0o507 } ?? false }
         amtoolCheck = try AmtoolCheck(of: files, plan: plan)
         (self.occasion, self.generator) = (occasion, generator)
-    }
-
-    private static func directories(of files: [SetupFile], below prefix: String) -> [String] {
-        let parents: [String] = files.flatMap { file in file.path.indices.filter { file.path[$0] == "/" }.map { String(file.path[..<$0]) } }
-        return Set(parents).filter { $0.hasPrefix(prefix) }.sorted()
     }
 
     /// Whether the machine's cluster address has changed since its config.yml was generated. Returns false if that file cannot be read,

@@ -31,7 +31,7 @@ struct SetupGenerator {
             var own: [SetupFile] = try nodeFiles(machine)
             if plan.runsAlertmanager { own += try alertmanagerFiles(machine) }
             files += own + [installer(machine, of: own)]
-            if plan.usesDocker { files.append(ComposeFile.file(for: machine, in: plan)) }
+            if plan.usesDocker { files += dockerFiles(machine, beside: own) }
         }
         if !plan.runsAlertmanager {
             files.append(SetupFile("alertmanager/routes.yml", try SeparateReceivers.applied(to: plan.routes.toMerge, prefix: "quorum-")))
@@ -49,6 +49,16 @@ struct SetupGenerator {
         attached.formUnion(attachments.files.map(\.path))
         skipped.formUnion(attachments.skipped)
         attachedSecrets.merge(attachments.secrets) { first, _ in first }
+    }
+
+    /// The files that a machine with Docker needs in addition to its `own`.
+    private func dockerFiles(_ machine: Machine, beside own: [SetupFile]) -> [SetupFile] {
+        // The node watches when Alertmanager's certificates expire. It mounts copies of them, so that it cannot read their keys.
+        let tls: String = machine.name + SetupGenerator.tlsDirectory
+        let certificates: [SetupFile] = own.filter { $0.path.hasPrefix(tls + "/") && $0.path.hasSuffix(".pem") && $0.mode == 0o644 }
+            .map { SetupFile(tls + "/public" + $0.path.dropFirst(tls.count), bytes: $0.bytes) }
+        let template: SetupFile = SetupFile(machine.name + "/etc/targets.template", SetupPlan.targetsTemplate)
+        return [ComposeFile.file(for: machine, in: plan)] + certificates + (plan.hasTargets(machine) ? [template] : [])
     }
 
     private func installer(_ machine: Machine, of files: [SetupFile]) -> SetupFile {

@@ -102,7 +102,7 @@ struct InitCommand: ParsableCommand {
         for file in change.written { try write(file) }
         for file in change.removed { try remove(file) }
         // Ignore a failure of `chmod`, because some filesystems do not support permissions.
-        for folder in change.openDirectories { _ = unsafe chmod(path + "/" + folder, 0o755) }
+        for entry in change.containerModes { _ = unsafe chmod(path + "/" + entry.path, entry.mode) }
         try write(change.record)
         let lines: [String] = change.nextSteps.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
         print((lines + restore(change.lostModes) + change.outsideWarnings(in: path)).map(\.printable).joined(separator: "\n"))

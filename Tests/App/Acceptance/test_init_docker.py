@@ -1,6 +1,7 @@
 """What `init --docker` writes. `make test-docker` runs those files."""
 
 import stat
+import subprocess
 
 import pytest
 from programs import ROOT
@@ -45,13 +46,42 @@ def test_an_update_keeps_the_users_variables_and_follows_a_machine_that_moves_or
     assert "can-stop a" in said and "can-stop d" not in said
 
 
-def test_an_update_writes_no_empty_list_in_place_of_a_missing_one(binary, tmp_path):
+def test_a_machines_directory_has_no_list_that_a_copy_could_put_in_place_of_the_machines(binary, tmp_path):
     succeed(tmp_path, binary, "init", *MACHINES, "--docker")
-    targets = tmp_path / "setup/a/etc/quorum-exporter/targets.yml"
-    targets.unlink()
+    setup = tmp_path / "setup"
+    targets = setup / "a/etc/quorum-exporter/targets.yml"
+    assert not targets.exists() and [path.parts[-3] for path in setup.glob("*/etc/targets.template")] == ["a"]
+    targets.write_text("- {targets: [shop.example:443]}\n")
     succeed(tmp_path, binary, "init", "--update", "--check")
     refused = attempt(tmp_path, binary, "init", "--update")
-    assert refused.returncode and "watch export" in refused.stderr and not targets.exists()
+    assert refused.returncode and "would replace the target list on 192.0.2.1" in refused.stderr and "shop" in targets.read_text()
+    targets.write_text((setup / "a/etc/targets.template").read_text())
+    succeed(tmp_path, binary, "init", "--update")
+    assert not targets.exists()
+
+
+def test_private_directories_protect_the_files_that_the_containers_read(binary, tmp_path):
+    def modes(pattern):
+        return {stat.S_IMODE(path.stat().st_mode) for path in setup.glob(pattern)}
+    succeed(tmp_path, "sh", "-c", 'umask 077; exec "$@"', "sh", binary, "init", *MACHINES, "--docker")
+    setup = tmp_path / "setup"
+    for lost in [None, "go=", "go=rX"]:
+        if lost:
+            subprocess.run(["chmod", "-R", lost, setup], check=True)
+            succeed(tmp_path, binary, "init", "--update")
+        assert modes("[abc]") == modes("[abc]/etc") == {0o700} and modes("ca/*/*.key") == {0o600}
+        assert modes("[abc]/etc/**/*.key") == modes("[abc]/etc/**/*.yml") == {0o644}
+    tls = setup / "b/etc/prometheus/alertmanager-tls"
+    assert {path.name: path.read_bytes() for path in tls.glob("public/*")} == {path.name: path.read_bytes() for path in tls.glob("*.pem")}
+
+    key = (tls / "api.key").rename(tmp_path / "api.key")
+    key.chmod(0o600)
+    (tls / "api.key").symlink_to(key)
+    succeed(tmp_path, binary, "init", "--update")
+    assert stat.S_IMODE(key.stat().st_mode) == 0o600
+    edit(setup / "setup.yml", "docker: true", "docker: false")
+    succeed(tmp_path, binary, "init", "--update")
+    assert modes("[abc]/etc/**/*.key") == {0o600}
 
 
 def test_the_steps_ask_for_an_address_that_is_not_found(binary, tmp_path):

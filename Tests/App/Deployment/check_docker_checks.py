@@ -30,8 +30,8 @@ def with_alertmanager(additions):
     return f"echo 'alertmanager: {additions}' >>setup/setup.yml; {INIT} --update"
 
 
-def with_override(services, extensions=""):
-    return f"printf '{extensions}\\nservices:\\n{services}\\n' >setup/a/compose.override.yaml"
+def with_override(services):
+    return f"printf 'services:\\n{services}\\n' >setup/a/compose.override.yaml"
 
 
 def with_webhook(settings):
@@ -53,9 +53,7 @@ def printed_commands(steps):
     ("echo ADDRESS=127.0.1.1 >setup/a/.env", "cannot be reached by the other machines"),
     ("cp setup/b/.env setup/a/", "ADDRESS=10.77.0.12 in .env is not an address of this machine"),
     (with_webhook("{url_file: /run/pager url}"), "cannot read /run/pager url."),
-    (with_override("  node:\n    cpus: 1\n\n    dns: [10.77.0.1]"), "Move them to the service dns"),
-    (with_override("  node:\n    <<: *names", "x-names: &names\n  dns: [10.77.0.1]"), "Move them to the service dns"),
-], ids=["flag", "ca_file", "key", "targets", "no address", "name", "loopback", "another machine", "url_file", "dns key", "dns anchor"])
+], ids=["flag", "ca_file", "key", "targets", "no address", "name", "loopback", "another machine", "url_file"])
 def test_the_check_fails_with_the_cause(host, edit, cause):
     host.sh(f"{THREE}; {edit}")
     assert cause in host.refuse(CHECK)
@@ -66,9 +64,8 @@ def test_the_check_fails_with_the_cause(host, edit, cause):
     "echo 'ADDRESS=[fd77:0::11]' >setup/a/.env",
     "printf 'ADDRESS=10.77.0.1\\nBEHIND_NAT=true\\n' >setup/a/.env",
     "echo https://hooks.example/ >setup/pager.url; " + with_webhook("{url_file: /etc/prometheus/pager.url}"),
-    with_override("  node:\n    cpus: 1 # dns: below\n  dns:\n    dns: [10.77.0.1]"),
-    with_override("  node:\n    extra_hosts:\n      dns: 10.77.0.1\n  dns: *names", "x-names: &names {dns: [10.77.0.1]}"),
-], ids=["feature", "ipv6", "nat", "url_file", "dns key", "dns host and anchor"])
+    with_override("  node:\n    cpus: 1\n  dns:\n    dns: [10.77.0.1]"),
+], ids=["feature", "ipv6", "nat", "url_file", "dns key"])
 def test_the_check_accepts(host, edit):
     assert "All checks have passed" in host.sh(f"{THREE}; {edit}; {CHECK}")
 
@@ -87,13 +84,11 @@ def test_the_printed_steps_start_and_change_a_single_machine(host, lan):
     steps = host.sh(f"{INIT} a.example --docker --notify https://hooks.example/pager")
     host.sh(printed_commands(steps) + re.search(r"Send a test page: (.*)", steps)[1])
     lan.webhook.wait_for("firing", "QuorumTest")
-    host.sh("echo '- {targets: [a.example:22]}' >setup/a/etc/quorum-exporter/targets.yml; " + re.search(r"copy it:\n(.*)", steps)[1])
+    host.sh("echo '- {targets: [a.example:22]}' >>" + re.search(r"Add your targets to (\S+) on a.example", steps)[1])
     host.wait_for_targets({"a.example:22": "up"})
 
-    # As in a fresh checkout, which lacks the list.
-    host.sh("rm setup/a/etc/quorum-exporter/targets.yml; sed -i 's/^settings:/&\\n  web.listen-address: \":8080\"/' setup/setup.yml")
+    host.sh("sed -i 's/^settings:/&\\n  web.listen-address: \":8080\"/' setup/setup.yml")
     update = re.search(r"and run: (.*)", steps)[1]
-    host.sh(re.search(r"ssh .* watch export", host.refuse(update))[0] + " >setup/a/etc/quorum-exporter/targets.yml")
     host.sh(printed_commands(host.sh(update)))
     host.restart_docker()
     host.wait_for_targets({"a.example:22": "up"}, port=8080)

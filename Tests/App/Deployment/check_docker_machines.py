@@ -8,7 +8,7 @@ import urllib.parse
 import pytest
 from conftest import SITE
 from containers import run
-from docker_hosts import DEAD, NODE, PAGE_SECONDS, UPGRADE, DockerHost, blocks, images_of, section, wait_until_whole
+from docker_hosts import DEAD, NODE, PAGE_SECONDS, TARGETS, UPGRADE, DockerHost, blocks, images_of, section, wait_until_whole
 from programs import ROOT, eventually, fetch, samples
 
 STORE = "$(docker volume inspect --format '{{.Mountpoint}}' quorum-exporter_data)/quorum.sqlite"
@@ -59,13 +59,6 @@ def test_the_cluster_starts_and_pages_about_a_dead_url(hosts, lan):
     assert lan.webhook.heartbeat.wait(PAGE_SECONDS)
 
 
-def test_a_copy_of_the_directory_leaves_the_services_working(hosts):
-    hosts["a"].sh("cd clone; scp -r setup/b root@b.example:")
-    hosts["b"].sh(f"""{NODE} check-config; cd b/etc/quorum-exporter
-        curl --silent --show-error --fail --cacert alertmanager-authority.pem --cert alertmanager-client.pem \\
-            --key alertmanager-client.key --request POST https://localhost:9093/-/reload""")
-
-
 def test_a_name_in_the_machines_hosts_file_is_found_after_a_restart(hosts):
     hosts["b"].sh("echo 10.77.0.11 added.example >>/etc/hosts")
     assert "name not found" in hosts["b"].refuse(f"{NODE} probe added.example:22")
@@ -75,10 +68,10 @@ def test_a_name_in_the_machines_hosts_file_is_found_after_a_restart(hosts):
 
 
 def test_each_container_reads_only_its_own_keys(hosts):
-    hosts["b"].sh(f"{NODE} check-config")
-    said = hosts["b"].sh(f"! {NODE} certificates show /etc/prometheus/alertmanager-tls/api.key 2>&1")
-    assert "Permission denied for uid 65532" in said
-    assert hosts["b"].sh("grep -rlE 'PRIVATE KEY|hooks.example' b | xargs -I FILE find FILE -perm /o=rwx") == ""
+    hosts["b"].sh(f"{NODE} check-config; {NODE} certificates show /etc/prometheus/alertmanager-tls/api.pem")
+    seen = "cd /proc/$(docker inspect --format '{{.State.Pid}}' quorum-%s)/root; grep -rlE 'PRIVATE KEY|hooks.example' etc | xargs dirname"
+    assert set(hosts["b"].sh(seen % "node").split()) == {"etc/quorum-exporter"}
+    assert set(hosts["b"].sh(seen % "alertmanager").split()) == {"etc/prometheus", "etc/prometheus/alertmanager-tls"}
 
 
 def test_prometheus_scrapes_all_nodes(hosts, lan):
@@ -118,6 +111,16 @@ def test_a_lost_volume_is_replaced(hosts):
     hosts["a"].follow("A lost volume", "clone")
     assert wait_until_whole(hosts) == cluster
     hosts["c"].wait_for_targets({DEAD: "down"})
+
+
+def test_a_new_first_machine_keeps_the_clusters_list_and_gets_it_as_its_file(hosts):
+    cluster = wait_until_whole(hosts)
+    hosts["a"].sh("(cd a; docker compose down --volumes); rm -r a")
+    hosts["b"].sh(f"{NODE} members remove a")
+    hosts["a"].sh("cd clone; " + blocks("Three machines")[1][1].replace("in a b c", "in a"))
+    hosts["a"].wait_for_targets({DEAD: "down"})
+    hosts["a"].follow("A lost target file", "clone")
+    assert DEAD in hosts["a"].sh(f"cat {TARGETS}") and wait_until_whole(hosts) == cluster
 
 
 def test_a_restore_deletes_no_store_that_it_cannot_save(hosts):

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from conftest import SITE
-from docker_hosts import DEAD, NODE, UPGRADE, DockerHost, blocks, images_of, wait_until_whole
+from docker_hosts import DEAD, NODE, TARGETS, UPGRADE, DockerHost, blocks, images_of, wait_until_whole
 from programs import eventually, fetch
 
 RESOLVED = """rm /etc/resolv.conf; mkdir -p /run/systemd/resolved.conf.d
@@ -22,6 +22,8 @@ RESOLVED = """rm /etc/resolv.conf; mkdir -p /run/systemd/resolved.conf.d
     ln -sf /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf"""
 API = ("curl --silent --show-error --fail --cacert alertmanager-authority.pem --cert alertmanager-client.pem --key alertmanager-client.key "
        "https://localhost:9093/api/v2")
+EDIT = "- {targets: [a.example:22]}"
+STATES = {DEAD: "down", "a.example:22": "up"}
 LEASE = "printf 'nameserver 10.77.0.1\\nsearch example\\n'"
 # How each machine boots, and what its DHCP client does later: it rewrites resolv.conf, replaces it, or tells systemd-resolved.
 BOOTS = {
@@ -61,6 +63,15 @@ def has_all_peers(host):
     assert len({peer["address"] for peer in peers}) == 3
 
 
+def test_the_upgrade_stops_while_the_set_up_has_a_list_that_would_replace_the_machines(hosts):
+    """The former version's page has edited the list in the set-up."""
+    started = [host.start_times() for host in hosts.values()]
+    hosts["a"].sh(f"echo '{EDIT}' >>{TARGETS}")
+    assert f"setup/{TARGETS} would replace the target list" in hosts["a"].refuse("cd clone; " + blocks(UPGRADE)[0][1])
+    assert [host.start_times() for host in hosts.values()] == started
+    hosts["a"].sh(f"mv clone/setup/{TARGETS} former-targets.yml")
+
+
 def test_a_typo_stops_the_upgrade_before_any_service_restarts(hosts):
     started = [host.start_times() for host in hosts.values()]
     hosts["a"].sh("echo 'alertmanager: {route: {repeat_interval: 12 hours}}' >>clone/setup/setup.yml")
@@ -70,8 +81,8 @@ def test_a_typo_stops_the_upgrade_before_any_service_restarts(hosts):
     hosts["a"].sh("sed -i 's/12 hours/12h/' clone/setup/setup.yml")
 
 
-def test_an_upgrade_keeps_a_leader_the_data_and_the_open_alert(hosts, lan, binary):
-    cluster, since = wait_until_whole(hosts), hosts["b"].wait_for_targets({DEAD: "down"})[DEAD]["since"]
+def test_an_upgrade_keeps_a_leader_the_data_the_list_and_the_open_alert(hosts, lan, binary):
+    cluster, since = wait_until_whole(hosts), hosts["b"].wait_for_targets(STATES)[DEAD]["since"]
     began, fewest, is_done = time.monotonic(), [3], threading.Event()
 
     def count_nodes():
@@ -95,9 +106,16 @@ def test_an_upgrade_keeps_a_leader_the_data_and_the_open_alert(hosts, lan, binar
     image = hosts["a"].sh("docker inspect --format '{{.Id}}' quorum-exporter")
     for host in hosts.values():
         assert host.sh(f"{NODE} --version") == version and host.sh("docker inspect --format '{{.Image}}' quorum-node") == image
-        assert host.wait_for_targets({DEAD: "down"})[DEAD]["since"] == since
+        assert host.wait_for_targets(STATES)[DEAD]["since"] == since
         assert host.sh("docker volume ls --quiet --filter name=quorum").split() == ["quorum-exporter_alertmanager", "quorum-exporter_data"]
-    assert pages(lan, began) == []
+    assert pages(lan, began) == [] and EDIT in hosts["a"].sh(f"cat {TARGETS}")
+
+
+def test_rsync_leaves_the_upgraded_machines_working(hosts):
+    hosts["a"].sh("cd clone; for name in a b c; do rsync -r setup/$name root@$name.example:; done")
+    for name, host in hosts.items():
+        host.sh(f"{NODE} check-config; cd {name}/etc/quorum-exporter; {API.removesuffix('/api/v2')}/-/reload --request POST")
+    hosts["c"].wait_for_targets(STATES)
 
 
 def test_machines_that_boot_before_their_router_form_their_cluster_and_page(hosts, lan):

@@ -22,6 +22,7 @@ MANUAL = ROOT / "docs/docker.md"
 PAGE_SECONDS = 180
 # The target that the manual adds to three machines.
 DEAD = "http://a.example:9/"
+TARGETS = "a/etc/quorum-exporter/targets.yml"
 NODE = "docker exec quorum-node quorum-exporter"
 UPGRADE = "Upgrading and changing the set-up"
 STATE = """exec 2>&1; set +e; docker ps --all

@@ -5,10 +5,8 @@ extension SetupChange {
 
     var firstDockerSteps: [String] {
         let first: Machine = plan.machines[0]
-        let list: String = directory.shown(first.name + SetupPlan.targetsPath)
         return deploying + [
-            "Add your targets to \(list), and copy it:\n"
-                + "     scp \(shellWord(list)) \(destination(first))\(first.name)\(SetupPlan.nodeDirectory)/",
+            "Add your targets to ~root/\(first.name)\(SetupPlan.targetsPath) on \(first.host).",
             "Send a test page: ssh root@\(first.host) \(Self.inNodeContainer) alerts test",
         ]
     }
@@ -35,15 +33,19 @@ extension SetupChange {
         return addresses + [lines.joined(separator: "\n")]
     }
 
-    /// The error for a missing target list. An update must not create an empty list instead, because copying that to the machine would
-    /// remove all of the cluster's targets.
-    static func missingList(_ path: String, askingAt host: String) -> SetupError {
-        SetupError(
-            """
-            \(path) is missing, and an empty list would remove the cluster's targets. Save the output of this command as that file:
-              ssh root@\(host) \(inNodeContainer) watch export
-            If there are no targets yet, create an empty file. Nothing was written.
-            """)
+    /// Throws if a machine's directory has a target list, which each copy of that directory would put in place of the machine's list. An
+    /// unedited template is no obstacle, because the update removes it.
+    static func refuseLists(of machines: [Machine], in directory: SetupDirectory) throws(SetupError) {
+        for machine in machines {
+            let path: String = machine.name + SetupPlan.targetsPath
+            guard let text = try directory.text(path), !SetupPlan.isTargetsTemplate(text) else { continue }
+            throw SetupError(
+                """
+                \(directory.shown(path)) would replace the target list on \(machine.host) in each upgrade.
+                Edit the list only on that machine, in ~root/\(path). If this copy has edits that the machine lacks, make them there.
+                Then move this copy out of \(directory.shown(machine.name)), and run the command again. Nothing was written.
+                """)
+        }
     }
 
     private func canStop(_ machine: Machine) -> String {
