@@ -88,7 +88,8 @@ public enum OptionTable {
     static let clusterJoin = ConfigurationOption(
         "cluster.join", "HOST:PORT,…", .list,
         help: "Members of a running cluster that this node asks to join. Ignored once it belongs to a cluster. When this node is "
-            + "also one of the initial members, it asks only if the others have bootstrapped the cluster without it.",
+            + "also one of the initial members, it asks only if the others have bootstrapped the cluster without it. "
+            + "The cluster is then bootstrapped only after all nodes in this list have responded without one.",
         parse: HostAndPort.dialled)
     static let clusterTLSCertificate = ConfigurationOption(
         "cluster.tls-certificate", "FILE",

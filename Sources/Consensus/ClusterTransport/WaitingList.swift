@@ -30,11 +30,26 @@ package struct WaitingList {
         self.listensOnlyOnIPv4 = listensOnlyOnIPv4
     }
 
-    /// The nodes to wait for before the cluster is bootstrapped. These are the initial members that have not responded. Once all have
-    /// responded, it is the member that performs the bootstrap.
+    /// The nodes to wait for before the cluster is bootstrapped: the initial members, and then the further nodes in `--cluster.join`.
     ///
-    /// - Parameter others: the initial members without this node.
+    /// - Parameter others: the nodes in both options, without this node.
     package func founding(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
+        let further: [WaitingDocument] = others.filter { bootstrap.awaitedAddresses.contains($0.address) }.map { other in
+            var waiting: WaitingDocument = document(other) { _ in WaitingList.untried }
+            waiting.advice = waiting.advice ?? joinAdvice
+            return waiting
+        }
+        return initialMembers(bootstrap, others: others.filter { $0.name != nil }) + further
+    }
+
+    private var joinAdvice: String {
+        "\(own.name) has no store, and bootstraps a cluster only after all nodes in --cluster.join have responded without one. "
+            + "If \(own.name) has been a member before, check its --storage.path, and that its disk is mounted. Start the other nodes. "
+            + "If a machine is gone for good, remove it from --cluster.join."
+    }
+
+    /// The initial members that have not responded. Once all have responded, the member that performs the bootstrap.
+    private func initialMembers(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
         let missing = bootstrap.missing
         let absent = others.filter { other in
             missing.contains { $0 == other.name } || peer(at: other.address).map { $0.outboundOpen && !$0.inboundOpen } == true

@@ -342,7 +342,7 @@ def test_a_url_that_may_be_meant_stays(machines: Callable, flag: str, url: str) 
 @WITH_AND_WITHOUT_TLS
 def test_the_only_initial_member_is_reinstalled(machines: Callable, has_tls: bool) -> None:
     flags = ["--cluster.initial-members=a=a:10311", "--cluster.join=a:10311,b:10311,c:10311"]
-    site = machines(has_tls, *flags)
+    site = machines(has_tls, flags[0])
     site.join("bc")
     site.succeed("transfer-leadership", "--to=b")
     site.kill("a")

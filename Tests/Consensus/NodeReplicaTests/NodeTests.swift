@@ -73,25 +73,6 @@ import WireFormat
         #expect(one.hellos.last?.clusterID == nil)
     }
 
-    @Test(arguments: ["off", "empty", "also alone", "member", "refusing member"])
-    func theOnlyInitialMemberAsksTheOthersBeforeItFounds(other: String) throws {
-        let peer = PeerEndpoint(name: nil, address: "b:1")
-        var node = try TestedNode(.founding(initialNames: ["a"], mayJoin: true), firstPeers: [peer])
-        #expect(node.hellos.last?.clusterID == nil)
-        #expect(node.hellos.last?.bootstrapped == true, "other founders must not count on it")
-        node.take(.portsOpened)
-        node.pass(.seconds(2))
-        var hello = Guests.hello("b", incarnation: 2, clusterID: other == "member" ? ClusterID(high: 2, low: 2) : nil)
-        hello.bootstrapped = other != "empty"
-        if other == "refusing member" {
-            node.take(.network(.refusedByPeer(peer, Rejection(reason: .nameTaken, text: ""))))
-        } else if other != "off" {
-            _ = node.meet(hello)
-        }
-        node.pass(.seconds(2))
-        #expect(node.node.waiting == (other.hasSuffix("member") ? .joining(refusal: nil) : nil))
-    }
-
     /// It has greeted them as a node without a cluster. One of them may found a cluster too, and count this node in.
     @Test func aFounderPartsFromWhomItHasNotFoundedTheClusterWith() throws {
         let peers = [PeerEndpoint(name: "b", address: "b:1")]

@@ -8,10 +8,9 @@ struct Admission: Sendable {
     let provesNames: Bool
     /// Set while this node may bootstrap a cluster.
     var bootstrap: Bootstrap?
-    /// The `--cluster.join` addresses that belong to no initial member. They are checked before a bootstrap, because the cluster may
-    /// already exist: it may have added members at these addresses, and then lost all its initial members.
+    /// The `--cluster.join` addresses that belong to no initial member.
     private(set) var laterMembers: [String] = []
-    /// Whether all ports of this node are open, and the wait for a response from `laterMembers` is over.
+    /// Whether all ports of this node are open.
     var isFoundingAllowed = false
     /// Whether this node asks to join if the other nodes have already bootstrapped the cluster without it.
     let mayJoin: Bool
@@ -41,9 +40,9 @@ struct Admission: Sendable {
         switch settings.start {
         case .member: mayJoin = false
         case .founding(let names, let mayJoin):
-            bootstrap = Bootstrap(own: settings.own, initialNames: names)
             self.mayJoin = mayJoin
             if mayJoin { laterMembers = settings.firstPeers.filter { peer in !names.contains { $0 == peer.name } }.map(\.address) }
+            bootstrap = Bootstrap(own: settings.own, initialNames: names, furtherAddresses: laterMembers)
         case .joining:
             joining = Joining(own: settings.own)
             mayJoin = false

@@ -5,23 +5,31 @@ public import WireFormat
 ///
 /// Only the member whose name sorts first bootstraps, and only when **every** initial member has responded and none has ever belonged to a
 /// cluster. Otherwise two wiped nodes out of three would bootstrap a second cluster.
+///
+/// The further nodes in `--cluster.join` must have responded too. The cluster may have grown to those nodes, and then lost the stores of
+/// all its initial members.
 public struct Bootstrap: Equatable, Sendable {
     private let own: Membership.Member
     let initialNames: [String]
     /// The initial members that have responded, as their latest hellos describe them.
     private var answered: [Membership.Member] = []
+    /// The further addresses in `--cluster.join` at which no node has responded yet.
+    public private(set) var awaitedAddresses: [String]
     /// A one-line reason why this node will not bootstrap a cluster, or nil.
     public private(set) var refusal: String?
 
-    /// - Parameter initialNames: all initial members, this one included.
-    public init(own: Membership.Member, initialNames: [String]) {
+    /// - Parameters:
+    ///   - initialNames: all initial members, this one included.
+    ///   - furtherAddresses: the addresses in `--cluster.join` that belong to no initial member.
+    public init(own: Membership.Member, initialNames: [String], furtherAddresses: [String] = []) {
         self.own = own
         self.initialNames = initialNames.sorted()
+        awaitedAddresses = self.initialNames.first == own.name ? furtherAddresses : []
     }
 
     /// The members of the new cluster, once this node may bootstrap it. Otherwise nil.
     public var founders: [Membership.Member]? {
-        guard refusal == nil, initialNames.first == own.name else { return nil }
+        guard refusal == nil, awaitedAddresses.isEmpty, initialNames.first == own.name else { return nil }
         let members = initialNames.compactMap { $0 == own.name ? own : answered(by: $0) }
         return members.count == initialNames.count ? members : nil
     }
@@ -48,6 +56,9 @@ public struct Bootstrap: Equatable, Sendable {
             Membership.Member(
                 id: hello.incarnation, name: hello.memberName, role: .voter, address: hello.listenAddress, webURL: hello.webURL))
     }
+
+    /// Records that the node at `address` has responded without a cluster.
+    public mutating func foundNoCluster(at address: String) { awaitedAddresses.removeAll { $0 == address } }
 
     private func answered(by name: String) -> Membership.Member? { answered.first { $0.name == name } }
 }

@@ -6,7 +6,7 @@ import WireFormat
 extension Node {
     /// The reason why this node waits, before it belongs to a cluster.
     public enum Waiting: Equatable, Sendable {
-        /// Some initial members have not responded yet, or the first of them has not bootstrapped the cluster yet.
+        /// Some nodes have not responded yet, or the first initial member has not bootstrapped the cluster yet.
         case founding(Bootstrap)
         /// No cluster has added this node yet. `refusal` is the reason in the last response, if that was a refusal.
         case joining(refusal: String?)
@@ -20,15 +20,11 @@ extension Node {
     }
 
     mutating func portsOpened() {
-        if admission.laterMembers.isEmpty { allowFounding() } else { timers.set(.laterMembersWaitedFor, at: now + Node.foundersTimeout) }
-    }
-
-    mutating func allowFounding() {
         admission.isFoundingAllowed = true
         foundIfPossible()
     }
 
-    /// Bootstraps the cluster once that is allowed and every initial member has responded, if this node's name sorts first.
+    /// Bootstraps the cluster once this node's ports are open and `Bootstrap` allows it.
     mutating func foundIfPossible() {
         guard admission.isFoundingAllowed, let founders = admission.bootstrap?.founders else { return }
         admission.bootstrap = nil
@@ -42,14 +38,16 @@ extension Node {
     }
 
     /// Checks whether a peer's hello shows that the cluster can now be bootstrapped, or that other nodes have already done so.
-    mutating func learnOfFounding(from hello: Hello) {
+    mutating func learnOfFounding(from greeting: Greeting) {
         guard admission.bootstrap != nil else { return }
+        let hello: Hello = greeting.hello
         let wasRefused = admission.bootstrap?.refusal != nil
         admission.bootstrap?.take(hello)
         // A peer that is about to bootstrap a cluster alone also sets `bootstrapped`. Ignore that if this node is about to do the same, or
         // each of the two would wait to join the other.
         let isFounded: Bool = hello.clusterID != nil || (hello.bootstrapped && !admission.foundsAlone)
         if admission.mayJoin, isFounded { return joinInstead() }
+        if let address = greeting.dialled?.address { admission.bootstrap?.foundNoCluster(at: address) }
         if let refusal = admission.bootstrap?.refusal {
             if !wasRefused { emit(.tell(.error, refusal)) }
         } else {
@@ -57,10 +55,16 @@ extension Node {
         }
     }
 
-    /// Joins instead of bootstrapping if a node in `Admission.laterMembers` refuses this node with `nameTaken`. That refusal shows that a
-    /// cluster already exists, in which this node's name belongs to another store. Such a cluster sends no hello.
+    /// Checks whether the refusal by a node in `Admission.laterMembers` shows that a cluster exists. A node that refuses sends no hello.
     mutating func learnOfFounding(from rejection: Rejection, by peer: PeerEndpoint) {
-        if admission.bootstrap != nil, rejection.reason == .nameTaken, admission.laterMembers.contains(peer.address) { joinInstead() }
+        guard admission.bootstrap != nil, admission.laterMembers.contains(peer.address) else { return }
+        // A cluster exists, in which this node's name belongs to another store.
+        if rejection.reason == .nameTaken { return joinInstead() }
+        // A list that all machines share may name this node by another address than the advertised one. The node then refuses itself.
+        let ownRefusal: Refusal? = neighbours.refusal(of: Greeting(hello: neighbours.hello, host: ""))
+        guard rejection == ownRefusal?.rejection else { return }
+        admission.bootstrap?.foundNoCluster(at: peer.address)
+        foundIfPossible()
     }
 
     private mutating func joinInstead() {

@@ -61,7 +61,7 @@ extension Node {
         hand(.linkOpened(hello.incarnation, boot: hello.boot, direction: greeting.direction))
         if greeting.direction == .outbound { admission.joining?.greeted(by: hello) }
         if news.hasNewPeers { refreshPeers() }
-        learnOfFounding(from: hello)
+        learnOfFounding(from: greeting)
         scheduleMoves()
     }
 

@@ -199,7 +199,6 @@ public struct Node: Sendable {
     private mutating func due(_ event: Timers.Event) {
         switch event {
         case .askToJoin: askToJoin()
-        case .laterMembersWaitedFor: allowFounding()
         case .foundersWaitedFor: joinUnlessFounder()
         case .joinForwarded(let sequence): admission.forgetForwarded(sequence)
         case .proof(let ticket):

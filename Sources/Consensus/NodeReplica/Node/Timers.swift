@@ -14,8 +14,6 @@ struct Timers: Equatable, Sendable {
     enum Event: Equatable, Sendable {
         /// Send the next request to join.
         case askToJoin
-        /// Stop waiting for an existing cluster to respond at the `--cluster.join` addresses, and allow the bootstrap.
-        case laterMembersWaitedFor
         /// This node has waited long enough to learn whether the bootstrap included it.
         case foundersWaitedFor
         case joinForwarded(UInt64)
