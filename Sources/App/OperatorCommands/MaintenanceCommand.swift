@@ -86,13 +86,11 @@ extension MaintenanceCommand {
     public struct Off: ParsableCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Ends the maintenance of a member or a target early, or cancels a planned one.",
-            discussion: """
-                It ends a running maintenance, even one from a recurring window. If none is running, it cancels the maintenance that was \
-                planned with --at.
-                """)
+            discussion: "It ends a running maintenance, even one from a recurring window. A plan that has not begun stays, "
+                + "unless you add --planned.")
 
         @OptionGroup var chosen: Chosen
-        @Flag(name: "planned", help: "Only cancel what has not begun.") var isPlanned: Bool = false
+        @Flag(name: "planned", help: "Cancels the plans that have not begun, and ends no running maintenance.") var isPlanned: Bool = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 

@@ -60,8 +60,12 @@ public enum FeatureLevel {
     /// possible.
     public static let databases: UInt32 = twoVoters
 
+    /// From this level on, a leader cancels a plan that has not begun only for `maintenance off --planned`. No log entry requires this
+    /// level.
+    public static let keptPlans: UInt32 = 12
+
     /// The level of this program. Programs that predate feature levels report 0.
-    public static let own: UInt32 = twoVoters
+    public static let own: UInt32 = keptPlans
 }
 
 extension TargetSetCommand {

@@ -7,6 +7,7 @@ import signal
 import subprocess
 import time
 from contextlib import ExitStack
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from alertmanagers import Alertmanager
@@ -138,6 +139,33 @@ def test_a_follower_understands_the_refusals_of_the_leader(start_led_by_a, forme
     start_empty(cluster, "d", address, join)
     result = cluster.run("members", "add", "d", address, name="b")
     assert "d is a learner" in result.stdout, result.stderr
+
+
+@pytest.mark.parametrize("former", ["a", "b"])
+@pytest.mark.parametrize("subject", ["db", "--label=team=db", "c"])
+def test_off_keeps_the_plan_if_the_leader_or_the_asked_node_is_upgraded(start_led_by_a, former: str, subject: str) -> None:
+    cluster = start_led_by_a(former)
+    (cluster.directory / "list.json").write_text(json.dumps([{"targets": free_addresses(1), "labels": {"member": "db", "team": "db"}}]))
+    cluster.succeed("watch", "apply", "list.json")
+
+    def expect_running(count: int) -> None:
+        def check():
+            assert len(json.loads(cluster.succeed("maintenance", "list", "--json", name="b"))) == count
+        eventually(check, seconds=30, pause=0.2)
+
+    for wait in [timedelta(days=1), timedelta(seconds=2)]:
+        cluster.succeed("maintenance", "on", subject, f"--at={(datetime.now(UTC) + wait).isoformat()}", "--for=1h", "--reason=r")
+    expect_running(1)
+    assert "stays planned" in cluster.run("maintenance", "off", subject, name="b").stdout
+    expect_running(0)
+    if subject == "db":
+        # The plan that has begun stays after the first command, because it may also cover a renamed target.
+        assert "has ended" in cluster.run("maintenance", "off", subject, name="b").stdout
+
+    def is_refused():
+        assert "is not in maintenance" in cluster.run("maintenance", "off", subject, name="b").stderr
+    eventually(is_refused, seconds=10)
+    assert "is cancelled" in cluster.run("maintenance", "off", "--planned", subject, name="b").stdout
 
 
 def test_the_installer_takes_no_silence_for_permission(start_led_by_a):

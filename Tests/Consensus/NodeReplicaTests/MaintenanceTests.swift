@@ -51,16 +51,17 @@ import Testing
             isMember
                 ? .changeMembership(.maintain(leader, maintenance), ticket: 3) : .changeTargetSet(.maintain(["db"], maintenance), ticket: 3)
         )
-        func off(_ ticket: UInt64) -> MaintenanceEnding.Summary? {
-            cluster.tell(leader, .changeTargetSet(.end(subject, onlyPlans: false), ticket: ticket))
+        func off(_ ticket: UInt64, onlyPlans: Bool = false) -> MaintenanceEnding.Summary? {
+            cluster.tell(leader, .changeTargetSet(.end(subject, onlyPlans: onlyPlans), ticket: ticket))
             _ = cluster.run(for: .seconds(2)) { $0.nodes[leader]?.outcomes[ticket] != nil }
             return if case .ended(_, let summary) = cluster.nodes[leader]?.outcomes[ticket] { summary } else { nil }
         }
         #expect(off(4) == .released(count: 1, wasPlanned: false, next: plan.start))
         let view = try #require(cluster.nodes[leader]?.snapshot.view)
         #expect(view.targetSet.schedule.plans == [plan] && view.targetSet.maintained.isEmpty && view.rows[leader]?.maintenance == nil)
-        #expect(off(5) == .cancelled(count: 1, first: plan.start))
-        #expect(off(6) == nil)
+        #expect(off(5) == nil)
+        #expect(off(6, onlyPlans: true) == .cancelled(count: 1, first: plan.start))
+        #expect(off(7, onlyPlans: true) == nil)
     }
 
     @Test func theLeaderIgnoresWindowsThatDoNotCount() throws {

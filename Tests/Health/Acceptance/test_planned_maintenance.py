@@ -216,6 +216,21 @@ def test_off_at_a_follower_that_lags_ends_the_maintenance_and_keeps_the_plan(sha
     assert "is cancelled" in shared.succeed("maintenance", "off", "--planned", "web", name=follower)
 
 
+@pytest.mark.parametrize("subject", ["web", "--label=team=web", "c"])
+def test_a_late_off_keeps_the_plan_and_only_planned_cancels_it(shared, subject):
+    leader = eventually(shared.leader)
+    tomorrow = datetime.now(UTC) + timedelta(days=1)
+    shared.succeed("maintenance", "on", subject, f"--at={tomorrow.isoformat()}", "--for=1h", "--reason=tomorrow")
+    shared.succeed("maintenance", "on", subject, "--for=1s", "--reason=script")
+    wait_for(lambda: json.loads(shared.succeed("maintenance", "list", "--json", name=leader)), [])
+    for name in "abc":
+        late = shared.run("maintenance", "off", subject, name=name)
+        assert len(planned(shared, leader)) == 1, late.stdout
+    assert late.returncode == 1 and re.search("is not in maintenance. To cancel .* 'maintenance off --planned'", late.stderr)
+    assert "is cancelled" in shared.succeed("maintenance", "off", "--planned", subject)
+    wait_for(lambda: planned(shared, leader), [])
+
+
 @pytest.mark.parametrize("label", ["role=db", "exported_role=db", "member=db"])
 def test_commands_take_a_label_as_written_and_as_exported(shared, label):
     assert [target["name"] for target in json.loads(shared.succeed("watch", "list", "--json", "--label", label))["targets"]] == ["db"]

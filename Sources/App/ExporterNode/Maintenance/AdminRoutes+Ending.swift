@@ -7,7 +7,7 @@ import ViewDocuments
 import WireFormat
 
 extension AdminRoutes {
-    /// Asks the leader to end a running maintenance or, if none is running, to cancel the planned ones. The leader decides which applies.
+    /// Asks the leader to end a running maintenance or, with `onlyPlans`, to cancel the plans that have not begun.
     /// This node uses its own view only to resolve names and to word the response.
     func endMaintenance(_ request: WebRequest, onlyPlans: Bool) async throws -> WebResponse {
         let found: Result<Maintained, HTTPError> = maintained(request)
@@ -41,10 +41,10 @@ extension AdminRoutes {
         )
         if let flaw = flaw(in: command) { return .refused("the name or the labels cannot be sent to the leader: \(flaw)") }
         guard let leader = snapshot.status.leader, leader != snapshot.status.id,
-            !snapshot.view.member(leader, hasLevel: FeatureLevel.decisions)
+            !snapshot.view.member(leader, hasLevel: FeatureLevel.keptPlans)
         else { return await driver.request(command, within: budget) }
 
-        // A leader of version 0.2.0 does not know this command, so work out the steps here and send them one by one.
+        // An older leader would cancel the plans if no maintenance is running, so work out the steps here and send them one by one.
         guard snapshot.caughtUp else { return .unavailable(notCaughtUp.document.message) }
         let ending: MaintenanceEnding
         do throws(TargetSetRefusal) {
@@ -82,14 +82,26 @@ extension AdminRoutes {
         }
     }
 
-    /// Returns a hint to append to a refusal. If the first upcoming plan for the first chosen target selects by labels, the hint says how
-    /// to cancel that plan. Otherwise the hint is empty.
+    /// Returns a hint to append to a refusal. It says how to cancel the next plan for the chosen member, or for the first chosen target.
+    /// Without such a plan, the hint is empty.
     private func hint(about chosen: Maintained) -> String {
         let targetSet: TargetSet = driver.snapshot.view.targetSet
-        guard case .targets(let names, _) = chosen, let target = targetSet.targets.first(where: { $0.name == names[0] }),
-            let plan = targetSet.schedule.upcoming.first(where: { $0.covers(target) }), case .labels(let labels) = plan.subject
-        else { return "" }
-        let way: String = plan.isRecurring ? "change --maintenance.file" : "give the same labels to 'maintenance off --planned'"
+        let next: MaintenancePlan?
+        let name: String
+        switch chosen {
+        case .member(let member):
+            name = member.name
+            next = targetSet.schedule.upcoming.first { $0.subject == .member(member.id) }
+        case .targets(let names, let title):
+            guard let target = targetSet.targets.first(where: { $0.name == names[0] }) else { return "" }
+            name = title ?? target.name
+            next = targetSet.schedule.upcoming.first { $0.covers(target) }
+        }
+        guard let next else { return "" }
+        guard case .labels(let labels) = next.subject else {
+            return ". To cancel what is planned for \(name), give that name to 'maintenance off --planned'"
+        }
+        let way: String = next.isRecurring ? "change --maintenance.file" : "give the same labels to 'maintenance off --planned'"
         return ". To cancel what is planned for the \(Documents.title(of: labels)), \(way)"
     }
 }

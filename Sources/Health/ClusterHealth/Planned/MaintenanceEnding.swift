@@ -1,6 +1,6 @@
 public import RaftCore
 
-/// What `maintenance off` does to a view. It ends the running maintenance. If none is running, it cancels the plans that have not begun.
+/// What `maintenance off` does to a view. It ends the running maintenance. Only `--planned` cancels the plans that have not begun.
 ///
 /// The leader makes this decision, because only its view is sure to include every earlier command.
 public struct MaintenanceEnding: Equatable, Sendable {
@@ -34,7 +34,7 @@ public struct MaintenanceEnding: Equatable, Sendable {
         let named: Membership.Member? = members?.members.first { subject == .member($0.id) }
         // Check the time, because a member's maintenance stays in the Raft configuration after it has expired.
         let isHeld: Bool =
-            named?.maintenance.map { $0.holds(at: time) || all.isEmpty }
+            named?.maintenance.map { $0.holds(at: time) || running.isEmpty }
             ?? chosen.contains { targetSet.maintenance(of: targetSet.rows[$0].id, at: time) != nil }
         if isHeld, !onlyPlans {
             targets = chosen.map { targetSet.targets[$0].name }
@@ -50,7 +50,7 @@ public struct MaintenanceEnding: Equatable, Sendable {
         } else if let first = running.first, !onlyPlans {
             cancelled = running
             summary = .withdrawn(start: first.start)
-        } else if let first = waiting.first {
+        } else if let first = waiting.first, onlyPlans {
             cancelled = waiting
             summary = .cancelled(count: UInt32(waiting.count), first: first.start)
         } else {

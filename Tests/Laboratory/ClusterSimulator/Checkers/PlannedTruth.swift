@@ -40,8 +40,7 @@ enum PlannedTruth {
         }
     }
 
-    /// `off` ends what is running and leaves the plans that wait. With `--planned`, or when nothing runs, it cancels those and ends
-    /// nothing.
+    /// `off` ends what is running and leaves the plans that wait. With `--planned`, it cancels those and ends nothing.
     static func ended(
         _ subject: MaintenancePlan.Subject, onlyPlans: Bool, before: ClusterHealthView, after: ClusterHealthView
     ) throws(Violation) {
@@ -61,10 +60,7 @@ enum PlannedTruth {
         let (waited, waiting): ([MaintenancePlan], [MaintenancePlan]) = (
             before.targetSet.schedule.upcoming, after.targetSet.schedule.upcoming
         )
-        let hasBegun: Bool = before.targetSet.schedule.plans.contains {
-            !$0.isRecurring && $0.subject == subject && $0.given != nil && $0.start < $0.end
-        }
-        let ends: Bool = !onlyPlans && (isRunning(in: before) || hasBegun)
+        let ends: Bool = !onlyPlans
         let isRight: Bool =
             ends
             ? waiting == waited && !isRunning(in: after)
