@@ -24,7 +24,10 @@ package enum PrivateFiles {
         for file in files where !replacing && FileManager.default.fileExists(atPath: file.path) {
             throw CommandFailure(description: "\(file.path) exists already; --force replaces it")
         }
-        for file in files { try write(Array(file.text.utf8), to: file.path, mode: file.mode) }
+        for file in files {
+            try makeFolder(of: file.path)
+            try write(Array(file.text.utf8), to: file.path, mode: file.mode)
+        }
     }
 
     /// Replaces the content of a file atomically. The file keeps its owner and mode, and a symbolic link to it stays. A new file is
@@ -45,13 +48,16 @@ package enum PrivateFiles {
 
     /// Writes a file atomically, by writing and syncing `PATH.new` and then renaming it.
     ///
+    /// The directory must exist, because a missing one may be on a share that is not mounted.
+    ///
     /// - Parameter former: a file whose owner and mode the new one gets.
     package static func write(_ bytes: [UInt8], to path: String, mode: mode_t, like former: stat? = nil) throws(CommandFailure) {
         let new = path + ".new"
-        try makeFolder(of: path)
         _ = unsafe unlink(new)
         let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
-        guard descriptor >= 0 else { throw failure(new) }
+        guard descriptor >= 0 else {
+            throw errno == ENOENT ? CommandFailure(description: "\(path): cannot be written: its directory does not exist") : failure(new)
+        }
         let isOwned: Bool =
             former.map { fchown(descriptor, $0.st_uid, $0.st_gid) == 0 && fchmod(descriptor, $0.st_mode & 0o777) == 0 } ?? true
         let isWritten = isOwned && SystemCalls.write(bytes, to: descriptor) && fsync(descriptor) == 0
@@ -74,7 +80,8 @@ package enum PrivateFiles {
         guard fsync(folder) == 0 || errno == EINVAL else { throw failure(path) }
     }
 
-    private static func makeFolder(of path: String) throws(CommandFailure) {
+    /// Creates the missing directories above `path`, for their owner only.
+    package static func makeFolder(of path: String) throws(CommandFailure) {
         guard let slash = path.lastIndex(of: "/"), slash > path.startIndex else { return }
         let folder = String(path[..<slash])
         guard !FileManager.default.fileExists(atPath: folder) else { return }

@@ -136,7 +136,11 @@ struct InitCommand: ParsableCommand {
         return try SetupChange(creating: description, in: directory, version: BuildInfo.release, now: now, lookUp: Exporter.addresses)
     }
 
-    private func write(_ file: SetupFile) throws { try PrivateFiles.write(file.bytes, to: path + "/" + file.path, mode: file.mode) }
+    private func write(_ file: SetupFile) throws {
+        let destination: String = path + "/" + file.path
+        try PrivateFiles.makeFolder(of: destination)
+        try PrivateFiles.write(file.bytes, to: destination, mode: file.mode)
+    }
 
     /// Restores the permissions of private files, and returns the lines to print. A failure is only a warning, because some filesystems do
     /// not support permissions.

@@ -164,6 +164,20 @@ def test_former_members_are_refused_and_their_quorum_raises_an_alert(start_clust
     assert voters(cluster) == ["a"]
 
 
+@pytest.mark.parametrize("command", [["backup"], ["backup", "--stored"], ["watch", "export", "--output"]])
+def test_a_copy_into_a_missing_directory_fails(start_cluster, tmp_path, command):
+    cluster = start_cluster(names="a")
+    (tmp_path / "list.json").write_text(json.dumps([{"targets": free_addresses(1)}]))
+    cluster.succeed("watch", "apply", "list.json")
+    (tmp_path / "share").mkdir()
+    result = cluster.run(*command, "share/quorum/copy")
+    assert result.returncode == 1 and "share/quorum/copy: cannot be written: its directory does not exist" in result.stderr
+    assert not list((tmp_path / "share").iterdir())
+    (tmp_path / "share/quorum").mkdir()
+    assert cluster.run(*command, "share/quorum/copy").returncode == 0
+    assert (tmp_path / "share/quorum/copy").stat().st_size > 0
+
+
 @pytest.fixture(scope="module")
 def saved(stack, tmp_path_factory, binary):
     """A directory with the store of a killed node in `a`, and its `backup`."""
