@@ -49,7 +49,8 @@ struct NodeSettings: Equatable, Sendable {
 
     private mutating func add(_ section: YAMLValue, prefix: String, path: String) throws(SetupError) {
         guard section.isMap || section.isEmpty else {
-            throw SetupError("\(path):\(section.line): holds a value; allowed: options with values, such as watch.interval: 10s")
+            throw SetupError(
+                "\(path):\(section.line): holds a value; allowed: options with values, such as watch.interval: 10s" + section.hint)
         }
         let known: [String] = OptionTable.all.filter { $0.shape != .notInFile }.map(\.key)
         for entry in section.entries {
@@ -61,7 +62,8 @@ struct NodeSettings: Equatable, Sendable {
             } else if known.contains(where: { $0.hasPrefix(key + ".") }) {
                 try add(entry.value, prefix: key + ".", path: path)
             } else {
-                throw SetupError("\(path):\(entry.value.line): \(key.quoted) is not an option" + NearestName.suggestion(key, among: known))
+                let suggestion: String = NearestName.suggestion(key, among: known)
+                throw SetupError("\(path):\(entry.value.line): \(key.quoted) is not an option\(suggestion)\(entry.value.hint)")
             }
         }
     }

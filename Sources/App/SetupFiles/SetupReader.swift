@@ -6,7 +6,7 @@ struct SetupReader {
     let path: String
     var secrets: SecretFiles = SecretFiles()
 
-    func error(_ value: YAMLValue, _ text: String) -> SetupError { SetupError("\(path):\(max(1, value.line)): \(text)") }
+    func error(_ value: YAMLValue, _ text: String) -> SetupError { SetupError("\(path):\(max(1, value.line)): \(text)\(value.hint)") }
 
     func check(_ value: YAMLValue, hasOnly keys: [String]) throws(SetupError) {
         guard value.isMap || value.isEmpty else { throw error(value, "holds a value; allowed: the keys \(keys.joined(separator: ", "))") }

@@ -5,6 +5,8 @@ struct YAMLValue: Equatable, Sendable {
     var content: Content
     /// The value's line number, or 0 if the value does not come from a file.
     var line: Int = 0
+    /// What an error about the value appends: `TextPlace.hint` in parentheses, or nothing.
+    var hint: String = ""
 
     enum Content: Sendable {
         case nothing
@@ -33,7 +35,7 @@ struct YAMLValue: Equatable, Sendable {
         do throws(ListProblem) {
             let document: YAMLReader.Document = try YAMLReader.read(try ListFile.decoded(bytes), maximumBytes: maximumBytes)
             if let second = document.second { throw ListProblem(place: second, text: "a second document begins here; allowed: one") }
-            return value(of: document.root, line: document.root.place.line)
+            return value(of: document.root, at: document.root.place)
         } catch {
             throw SetupError("\(path):\((error.place ?? .start).line): \(error.text)")
         }
@@ -102,14 +104,14 @@ struct YAMLValue: Equatable, Sendable {
         return isPlain ? text : yamlText(text)
     }
 
-    private static func value(of node: DocumentNode, line: UInt32) -> YAMLValue {
+    private static func value(of node: DocumentNode, at place: TextPlace) -> YAMLValue {
         let content: Content =
             switch node.content {
             case .nothing: .nothing
             case .text(let text): .text(text)
-            case .list(let items): .list(items.map { value(of: $0, line: $0.place.line) })
-            case .map(let entries): .map(entries.map { Entry(key: $0.key, value: value(of: $0.value, line: $0.place.line)) })
+            case .list(let items): .list(items.map { value(of: $0, at: $0.place) })
+            case .map(let entries): .map(entries.map { Entry(key: $0.key, value: value(of: $0.value, at: $0.place)) })
             }
-        return YAMLValue(content: content, line: Int(line))
+        return YAMLValue(content: content, line: Int(place.line), hint: place.hint.map { " (\($0))" } ?? "")
     }
 }

@@ -1,3 +1,4 @@
+import DocumentFiles
 import Redaction
 public import Remarks
 
@@ -29,24 +30,28 @@ enum SettingPlace: Equatable, Sendable, CustomStringConvertible {
     case flag(String)
     /// The environment variable.
     case variable(String)
-    /// A position in a file. Line and column start at 1, and the column counts Unicode scalars. The key is in its dotted form.
-    case file(path: String, line: Int, column: Int, key: String)
+    /// A position in a file. The key is in its dotted form.
+    case file(path: String, position: TextPlace, key: String)
     /// No source gives the option, so its default applies.
     case defaultValue(flag: String)
 
     func remark(_ text: String, as level: Remark.Level = .finding) -> Remark {
-        guard case .file(let path, let line, let column, let key) = self else { return Remark(level, at: Remark.Place(description), text) }
-        return Remark(level, at: Remark.Place(path, line: UInt32(clamping: line), column: UInt32(clamping: column)), "\(key): \(text)")
+        guard case .file(let path, let position, let key) = self else { return Remark(level, at: Remark.Place(description), text) }
+        return Remark(level, at: Remark.Place(path, at: position), "\(key): \(text)")
     }
 
     var description: String {
         switch self {
         case .flag(let flag): return flag
         case .variable(let variable): return variable
-        case .file(let path, let line, let column, let key): return "\(path):\(line):\(column): \(key)"
+        case .file(let path, let position, let key): return "\(Remark.Place(path, at: position)): \(key)"
         case .defaultValue(let flag): return "\(flag) (not given)"
         }
     }
+}
+
+extension Remark.Place {
+    init(_ path: String, at position: TextPlace) { self.init(path, line: position.line, column: position.column, hint: position.hint) }
 }
 
 /// A value and where it was found.

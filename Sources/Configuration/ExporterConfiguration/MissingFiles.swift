@@ -24,7 +24,7 @@ enum MissingFiles {
     }
 
     private static func remark(about setting: Located<String>) -> Remark? {
-        guard case .file(let configuration, _, _, _) = setting.place, !exists(setting.value) else { return nil }
+        guard case .file(let configuration, _, _) = setting.place, !exists(setting.value) else { return nil }
         let (prefix, path): (String, String) = parts(of: setting.value)
         guard !path.hasPrefix("/"), !exists(path), exists(configuration), let working = absolute("."),
             let directory = absolute(configuration.lastIndex(of: "/").map { String(configuration[...$0]) } ?? ".")

@@ -37,7 +37,7 @@ struct YAMLSource {
             }
         } catch {
             let place = error.place ?? .start
-            mistakes.append(Remark(.finding, at: Remark.Place(path, line: place.line, column: place.column), error.text))
+            mistakes.append(Remark(.finding, at: Remark.Place(path, at: place), error.text))
         }
     }
 
@@ -56,10 +56,7 @@ struct YAMLSource {
         case .nothing, .text(""): break
         case .list(let elements) where elements.isEmpty: break
         case .text(let text) where text.contains(":"):
-            mistakes.append(
-                Remark(
-                    .finding, at: Remark.Place(path, line: node.place.line, column: node.place.column), "a space is missing after the colon"
-                ))
+            mistakes.append(Remark(.finding, at: Remark.Place(path, at: node.place), "a space is missing after the colon"))
         case .text, .list:
             let key = prefix.isEmpty ? "the file" : prefix
             mistakes.append(place(node.place, key).remark("holds a value; allowed: keys with values, such as cluster.name: default"))
@@ -133,7 +130,7 @@ struct YAMLSource {
     }
 
     private func place(_ position: TextPlace, _ key: String) -> SettingPlace {
-        .file(path: path, line: Int(position.line), column: Int(position.column), key: MistakeText.plain(key))
+        .file(path: path, position: position, key: MistakeText.plain(key))
     }
 
     private static func form(of option: OptionDescription) -> String {

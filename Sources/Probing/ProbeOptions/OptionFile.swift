@@ -71,7 +71,8 @@ public final class OptionFile {
 
     func error(_ place: TextPlace?, _ reason: String) -> OptionError {
         OptionError(
-            location: Remark.Place(Redaction.invalidValue(path), line: place?.line ?? 0, column: place?.column ?? 0), reason: reason)
+            location: Remark.Place(Redaction.invalidValue(path), line: place?.line ?? 0, column: place?.column ?? 0, hint: place?.hint),
+            reason: reason)
     }
 
     public func warn(_ warning: OptionError, as level: Remark.Level = .advice) {

@@ -21,7 +21,9 @@ struct FileNotes {
         warnings.add(level, at(place), text())
     }
 
-    func at(_ place: TextPlace?) -> Remark.Place { Remark.Place(path, line: place?.line ?? 0, column: place?.column ?? 0) }
+    func at(_ place: TextPlace?) -> Remark.Place {
+        Remark.Place(path, line: place?.line ?? 0, column: place?.column ?? 0, hint: place?.hint)
+    }
 }
 
 /// A bounded list of remarks for the operator. It keeps the first `maximumLines` of each level, and only counts the rest. The limit is per

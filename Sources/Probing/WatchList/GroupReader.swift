@@ -60,7 +60,9 @@ struct GroupReader {
         switch labels.content {
         case .nothing: return []
         case .list(let elements) where elements.isEmpty: return []
-        case .map(let entries): return entries
+        case .map(let entries):
+            for entry in entries where entry.hasStraySpace { notes.warn(entry.place, "the label \(entry.key.quoted) has a stray space") }
+            return entries
         case .text, .list:
             notes.refuse(labels.place, "labels are no names with values; allowed: for example rack: r7")
             return []

@@ -50,6 +50,11 @@ public struct DocumentEntry: Sendable {
 public struct TextPlace: Equatable, Sendable {
     public let line: UInt32
     public let column: UInt32
+    /// In a YAML file, an invisible space in this line. For a key, it may also be in the line of the key's text.
+    var invisibleSpace: InvisibleSpace?
+
+    /// What a message about this position should add, because its reader cannot see that in the file.
+    public var hint: String? { invisibleSpace?.description }
 
     public static let start = TextPlace(line: 1, column: 1)
 }

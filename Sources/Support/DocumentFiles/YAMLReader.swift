@@ -8,6 +8,7 @@ import FoundationEssentials
     /// The parser is on the heap, because it keeps pointers into itself.
     private let parser: UnsafeMutablePointer<yaml_parser_t>
     private let input: UnsafeBufferPointer<UInt8>
+    private let invisibleSpaces: [UInt32: InvisibleSpace]
     private var budget: DocumentBudget
     private var anchors: [String: Anchor] = [:]
 
@@ -27,34 +28,36 @@ import FoundationEssentials
     ///   - bytes: valid UTF-8. Input without any value gives `.nothing`.
     ///   - maximumBytes: the maximum total size of all keys and texts, with each alias counted as what it repeats.
     public static func read(_ bytes: [UInt8], maximumBytes: Int = ListFile.maximumBytes) throws(ListProblem) -> Document {
+        let spaces: [UInt32: InvisibleSpace] = InvisibleSpace.byLine(in: bytes)
         do throws(ListProblem) {
             return try unsafe bytes.withUnsafeBufferPointer { buffer throws(ListProblem) in
-                var reader = unsafe YAMLReader(buffer, maximumBytes: maximumBytes)
+                var reader = unsafe YAMLReader(buffer, invisibleSpaces: spaces, maximumBytes: maximumBytes)
                 return try reader.readDocument()
             }
         } catch {
-            guard let place = error.place, let cause = likelyCause(in: bytes, line: Int(place.line)) else { throw error }
-            throw ListProblem(place: place, text: cause)
+            guard let place = error.place, let cause = likelyCause(in: bytes, line: place.line, spaces: spaces) else { throw error }
+            throw ListProblem(place: TextPlace(line: place.line, column: place.column), text: cause)
         }
     }
 
-    /// Explains a syntax error by a Markdown fence, by a tab in the line's indentation, or by a no-break space in that line or the one
+    /// Explains a syntax error by a Markdown fence, by a tab in the line's indentation, or by an invisible space in that line or the one
     /// above.
-    private static func likelyCause(in bytes: [UInt8], line number: Int) -> String? {
-        var (above, line, rest) = (bytes[..<0], bytes[..<0], bytes[...])
+    private static func likelyCause(in bytes: [UInt8], line number: UInt32, spaces: [UInt32: InvisibleSpace]) -> String? {
+        var line: ArraySlice<UInt8> = []
+        var rest: ArraySlice<UInt8> = bytes[...]
         for _ in 0..<number {
-            (above, line) = (line, rest.prefix { $0 != 0x0A })
+            line = rest.prefix { $0 != 0x0A }
             rest = rest.dropFirst(line.count + 1)
         }
         if line.drop(while: { $0 == 0x20 }).starts(with: ListProblem.fence) { return ListProblem.fenceText }
         if line.prefix(while: { $0 == 0x20 || $0 == 0x09 }).contains(0x09) { return "the line is indented with a tab; allowed: spaces" }
-        let found = [above, line].firstIndex { text in zip(text, text.dropFirst()).contains { $0 == 0xC2 && $1 == 0xA0 } }
-        return found.map { "line \(number - 1 + $0) has a no-break space, perhaps from a web page; allowed: ordinary spaces" }
+        return (spaces[number - 1] ?? spaces[number]).map { "\($0); allowed: ordinary spaces" }
     }
 
     /// Sets up libyaml to parse `buffer`, which must outlive this reader.
-    private init(_ buffer: UnsafeBufferPointer<UInt8>, maximumBytes: Int) {
+    private init(_ buffer: UnsafeBufferPointer<UInt8>, invisibleSpaces: [UInt32: InvisibleSpace], maximumBytes: Int) {
         unsafe input = buffer
+        self.invisibleSpaces = invisibleSpaces
         budget = DocumentBudget(maximumBytes: maximumBytes)
         unsafe parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
         unsafe parser.initialize(to: yaml_parser_t())
@@ -141,7 +144,10 @@ import FoundationEssentials
                 let hint = name == "targets" || name == "labels" ? ". Is a dash missing before the next group?" : ""
                 throw ListProblem(place: key.place, text: "\(name.quoted) is given twice; allowed: once" + hint)
             }
-            entries.append(DocumentEntry(key: name, place: key.place, value: value))
+            var place: TextPlace = key.place
+            // With an invisible space after its colon, a map's only entry becomes a text. The error about that text may point to the key.
+            if place.invisibleSpace == nil, value.text != nil { place.invisibleSpace = value.place.invisibleSpace }
+            entries.append(DocumentEntry(key: name, place: place, value: value))
         }
         // The map's own entries override those merged in with `<<`.
         return merged.isEmpty ? entries : merged.reversed().filter { names.insert($0.key).inserted }.reversed() + entries
@@ -181,7 +187,8 @@ extension YAMLReader {
         var event = unsafe yaml_event_t()
         guard unsafe yaml_parser_parse(parser, &event) == 1 else { throw problem() }
         defer { unsafe yaml_event_delete(&event) }
-        let place = unsafe Self.place(event.start_mark)
+        var place: TextPlace = unsafe Self.place(event.start_mark)
+        place.invisibleSpace = invisibleSpaces[place.line]
         switch unsafe event.type {
         case YAML_STREAM_START_EVENT: return .streamStart(place)
         case YAML_DOCUMENT_START_EVENT: return .documentStart(place)

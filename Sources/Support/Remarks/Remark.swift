@@ -22,9 +22,14 @@ public struct Remark: Equatable, Sendable, CustomStringConvertible {
         /// The line number, starting at 1. It is 0 for a remark about the whole source.
         private let line: UInt32
         private let column: UInt32
+        /// A possible cause that is hard to see at this position. It follows the remark's message.
+        fileprivate let hint: String?
 
-        public init(_ source: String, line: UInt32 = 0, column: UInt32 = 0) {
-            (self.source, self.line, self.column) = (source, line, column)
+        public init(_ source: String, line: UInt32 = 0, column: UInt32 = 0, hint: String? = nil) {
+            self.source = source
+            self.line = line
+            self.column = column
+            self.hint = hint
         }
 
         /// The position as `file:line:column`; nil without a line.
@@ -34,5 +39,8 @@ public struct Remark: Equatable, Sendable, CustomStringConvertible {
 
     public init(_ level: Level, at place: Place? = nil, _ text: String) { (self.level, self.place, self.text) = (level, place, text) }
 
-    public var description: String { place.map { "\($0): \(text)" } ?? text }
+    public var description: String {
+        guard let place else { return text }
+        return "\(place): \(text)" + (place.hint.map { " (\($0))" } ?? "")
+    }
 }
