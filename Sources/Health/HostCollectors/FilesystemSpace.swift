@@ -12,11 +12,13 @@ struct FilesystemSpace {
     ///
     /// - Throws: `ProbeError` naming the directory or the mount table.
     static func measure(folder: String, procRoot: String) throws(ProbeError) -> FilesystemSpace {
-        let path = try realPath(folder)
+        let resolved: [CChar] = try realPath(folder)
+        let pathBytes: [UInt8] = resolved.dropLast().map { UInt8(truncatingIfNeeded: $0) }
+        let path: String = String(decoding: pathBytes, as: UTF8.self)
         var space = statvfs()
-        if unsafe statvfs(path, &space) != 0 { throw .callFailed(call: "statvfs", path: path, reason: systemMessage(errno)) }
+        if unsafe statvfs(resolved, &space) != 0 { throw .callFailed(call: "statvfs", path: path, reason: systemMessage(errno)) }
         let table: MountTable = try MountTable(procRoot: procRoot)
-        let mountpoint: String = try table.mountpoint(holding: path)
+        let mountpoint: String = try table.mountpoint(holding: pathBytes)
         let filesystem: HealthSample.Filesystem = HealthSample.Filesystem(
             mountpoint: mountpoint,
             sizeBytes: try bytes(UInt64(space.f_blocks), of: UInt64(space.f_frsize), path),
@@ -32,13 +34,13 @@ struct FilesystemSpace {
         return bytes
     }
 
-    /// Resolves symbolic links, `.` and `..` in a path.
-    private static func realPath(_ folder: String) throws(ProbeError) -> String {
+    /// Resolves symbolic links, `.` and `..` in a path. The result is a C string, because a link may lead to a name that is not UTF-8.
+    private static func realPath(_ folder: String) throws(ProbeError) -> [CChar] {
         guard let resolved = unsafe realpath(folder, nil) else {
             throw .callFailed(call: "realpath", path: folder, reason: systemMessage(errno))
         }
         defer { unsafe free(resolved) }
-        return unsafe String(cString: resolved)
+        return unsafe Array(UnsafeBufferPointer(start: resolved, count: strlen(resolved) + 1))
     }
 }
 
@@ -79,13 +81,14 @@ struct MountTable {
     /// path in whole components.
     ///
     /// - Throws: `ProbeError.malformed` if no mount point contains the path.
-    func mountpoint(holding path: String) throws(ProbeError) -> String {
-        let wanted = Array(path.utf8)
+    func mountpoint(holding path: [UInt8]) throws(ProbeError) -> String {
         var best: [UInt8]?
-        for mountpoint in mountpoints where MountTable.holds(mountpoint, wanted) && mountpoint.count >= (best?.count ?? 0) {
+        for mountpoint in mountpoints where MountTable.holds(mountpoint, path) && mountpoint.count >= (best?.count ?? 0) {
             best = mountpoint
         }
-        guard let best else { throw .malformed(file.path, expected: "a mount point above \(path)", found: file.bytes) }
+        guard let best else {
+            throw .malformed(file.path, expected: "a mount point above \(String(decoding: path, as: UTF8.self))", found: file.bytes)
+        }
         return String(decoding: best, as: UTF8.self)
     }
 
