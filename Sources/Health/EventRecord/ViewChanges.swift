@@ -94,6 +94,7 @@ struct ViewChanges {
         var left: [String: Int] = Dictionary(before.indices.lazy.map { (before[$0].name, $0) }) { first, _ in first }
         let twins: [Int: Int] = Dictionary(new.twins(since: old).map { ($0.new, $0.old) }) { first, _ in first }
         var (changes, heirs): ([String: [String]], [(new: Int, old: Int)]) = ([:], [])
+        var edits: [String: [TargetEdit]] = [:]
         let author: String? = new.targetSet.list.map { $0.isByHand ? "watch apply" : "the files of \($0.source)" }
         func summary(_ verb: String, _ target: Target) -> String {
             "\(verb) by \(target.source.isEmpty ? author ?? "a list" : "Prometheus")"
@@ -105,9 +106,15 @@ struct ViewChanges {
             }
             if namesake == nil, let twin = twins[position] {
                 heirs.append((position, twin))
-            } else if namesake.map({ before[$0] }) != target {
-                changes[summary(namesake == nil ? "added" : "changed", target), default: []].append(target.name)
+            } else if let namesake {
+                guard before[namesake] != target else { continue }
+                edits[summary("changed", target), default: []].append(TargetEdit(from: before[namesake], to: target))
+            } else {
+                changes[summary("added", target), default: []].append(target.name)
             }
+        }
+        for (summary, group) in edits {
+            for (change, names) in TargetEdit.namesByChange(group) { changes["\(summary): \(change)"] = names }
         }
         for heir in heirs {
             let (target, former): (Target, String) = (after[heir.new], before[heir.old].name)

@@ -246,6 +246,29 @@ def test_verdicts_are_logged_without_a_record(cleanup, tmp_path, start_cluster):
     eventually(check, 30)
 
 
+def test_an_edit_names_what_has_changed(start_cluster, tmp_path):
+    cluster = start_cluster(names="a")
+    addresses = free_addresses(52)
+
+    def apply(pg1, others):
+        groups = [{"targets": [address], "labels": {"member": f"t{number}", **others(number)}}
+                  for number, address in enumerate(addresses[:50])]
+        groups += [{"targets": [f"http://{addresses[50]}/"], "labels": {"member": "pg1", **pg1}},
+                   {"targets": [addresses[51]], "labels": {"member": "same"}}]
+        (tmp_path / "list.json").write_text(json.dumps(groups))
+        cluster.succeed("watch", "apply", "list.json")
+
+    apply({"team": "db"}, lambda _: {"rack": "r1"})
+    apply({"team": "web"}, lambda _: {"rack": "r2"})
+    shows(cluster, "events", 'pg1 is changed by watch apply: team from "db" to "web"')
+    shows(cluster, "events", '45 more are changed by watch apply: rack from "r1" to "r2"')
+    apply({"team": "web", "__watch_interval__": "1m", "quorum_body": "hush", "link": "http://wiki/?token=hush"}, lambda _: {"rack": "r2"})
+    shows(cluster, "events --target pg1", r'changed by watch apply: interval, link from none to "\S+", quorum_body')
+    apply({"team": "web"}, lambda number: {"rack": f"own{number}"})
+    assert "hush" not in shows(cluster, "events", "45 more are changed by watch apply: rack\n")
+    assert "changed" not in shows(cluster, "events --target same", "same is added")
+
+
 def test_a_redirect_a_check_and_an_edit_are_named(cleanup, tmp_path, binary):
     (login,) = free_addresses(1)
     wiki, api = Service(cleanup, response("302 Found", b"", f"Location: http://{login}/")), Service(cleanup, ERROR)

@@ -60,7 +60,7 @@ struct ViewStoryTests {
         verdict(nil, at: 100)
         let outage = try #require(views.last?.uptime?.targets.outages(of: UInt64(id.rawValue)).first)
         let expected: [String] = [
-            "10 db down: connection refused", "20 db changed by a list", "30 db renamed by a list, to sql",
+            "10 db down: connection refused", "20 db changed by a list: address", "30 db renamed by a list, to sql",
             "30 sql added by a list, with the history of db", "92  monitoring resumed, after 1 min without a working leader",
             "100 sql up, after \(outage.downMilliseconds / 1_000) s (plus 1 min without a working leader)",
         ]
