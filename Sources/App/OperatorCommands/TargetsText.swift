@@ -108,9 +108,10 @@ struct TargetsText {
             let reason: String = target.reason.map(Words.reason)?.replacing(" ", with: "-") ?? "-"
             let warnings: [String] = hasWarnings ? [target.warnings?.joined(separator: ",") ?? "-"] : []
             let first: [String] = [target.title ?? target.name, state, target.since?.description ?? "-", target.address, reason]
-            return (first + warnings + [target.labels.text]).map(\.printable)
+            let probe: String = (target.module ?? target.probe).replacing(" ", with: "-")
+            return (first + warnings + [probe, target.labels.text]).map(\.printable)
         }
-        let head: [String] = ["TARGET", "STATE", "SINCE", "ADDRESS", "REASON"] + (hasWarnings ? ["WARNINGS"] : []) + ["LABELS"]
+        let head: [String] = ["TARGET", "STATE", "SINCE", "ADDRESS", "REASON"] + (hasWarnings ? ["WARNINGS"] : []) + ["PROBE", "LABELS"]
         let lines = TextColumns.lines([head] + rows)
         let isWhole = found.total <= rows.count
         let explained: [TargetDocument] = found.targets.filter { $0.isUp == nil && $0.detail != nil }

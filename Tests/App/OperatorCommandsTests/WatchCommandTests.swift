@@ -89,9 +89,9 @@ import Testing
             total: 7, targets: [target("web1", reason: "status 503"), target("db\u{1B}", "up", reason: nil, isFlapping: true)])
         #expect(
             text.list(found) == [
-                #"TARGET    STATE     SINCE                     ADDRESS      REASON      LABELS"#,
-                #"web1      down      1970-01-01T00:00:05.000Z  web1:80      status-503  rack=r1"#,
-                #"db\u001b  flapping  1970-01-01T00:00:05.000Z  db\u001b:80  -           rack=r1"#, "",
+                #"TARGET    STATE     SINCE                     ADDRESS      REASON      PROBE  LABELS"#,
+                #"web1      down      1970-01-01T00:00:05.000Z  web1:80      status-503  tcp    rack=r1"#,
+                #"db\u001b  flapping  1970-01-01T00:00:05.000Z  db\u001b:80  -           tcp    rack=r1"#, "",
                 "2 of 7 targets; --limit shows more",
             ])
         #expect(
@@ -203,7 +203,7 @@ import Testing
         #expect(old[0].contains("last known states") && old[3].hasPrefix("\u{1B}[31mr7 ") && old[4].hasPrefix("r7 "), "\(old)")
         var unjudged = target("web1", "unknown", reason: nil)
         unjudged.since = nil
-        #expect(text.list(TargetsDocument(total: 1, targets: [unjudged])).last == "web1    unknown  -      web1:80  -       rack=r1")
+        #expect(text.list(TargetsDocument(total: 1, targets: [unjudged])).last == "web1    unknown  -      web1:80  -       tcp    rack=r1")
     }
 
     @Test(arguments: [(2, [], ["?dry-run=true", ""]), (2, ["--dry-run"], ["?dry-run=true"]), (0, [], ["?dry-run=true", ""])])
