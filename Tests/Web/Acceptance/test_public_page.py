@@ -101,7 +101,7 @@ def site(stack, tmp_path_factory, binary):
     wait_for(url, {"Shop": "up", "Search": "down", "Mail": "maintenance", MARKUP: "up", "Sign-in": "up"})
     added = cluster.succeed("notice", "add", "Orders were\ndelayed: /?token=hush", "--for", "1s", name="hushnode")
     assert "is masked" in added and "no such page" not in added and "go back to version 0.2.0" in added
-    assert "public" in cluster.succeed("notice", "add", NOTICE, "--target", "hush1", "--for", "2h", name="hushnode")
+    assert "top of the public page" in cluster.succeed("notice", "add", NOTICE, "--target", "hush1", "--for", "2h", name="hushnode")
     wait_for_notices(url, [(NOTICE, True), ("Orders were delayed: /?token=xxxxx", False)])
 
     def is_degraded():

@@ -41,7 +41,7 @@ extension AdminRoutes {
         let asked: String = request.queryValue("text") ?? ""
         let masked: String = Redaction.text(asked) == asked ? "" : ". Warning: what looks like a credential is masked, so it reads: \(text)"
         let unseen: String = servesPublicPage ? "" : ". Warning: this node has no such page, without --web.public-listen-address"
-        return try answer(outcome, done: "the text is public now, at the top of the status page \(length)\(wayBack)\(unseen)\(masked)")
+        return try answer(outcome, done: "the text is public now, at the top of the public page \(length)\(wayBack)\(unseen)\(masked)")
     }
 
     private func endNotice(_ request: WebRequest) async throws -> WebResponse {
