@@ -12,6 +12,8 @@ struct CachedName {
     var usedAt: Int64 = 0
     /// The name with the search domain under which it was last found.
     private(set) var qualifiedName: String?
+    /// The name with the search domain whose reply has decided the latest lookup that succeeded or failed.
+    var queriedName: String?
     /// Whether the latest addresses had the TTL and the subnet of a container in Docker.
     var isContainer: Bool = false
     var containerChecks: [AddressChoice.Family: ContainerCheck.Outcome] = [:]
@@ -47,12 +49,20 @@ struct CachedName {
         var error: String?
         var askedAt = CachedName.never
         var expiresAt = CachedName.never
+        /// When the TTL of `addresses` ends. Unlike `expiresAt`, no failure changes it.
+        var validUntil: Int64 = CachedName.never
         /// When the last address disappeared, unless one has returned.
         var vanishedAt: Int64 = CachedName.never
         /// Whether any query has got a response without an error.
         var hasResponse: Bool = false
         var routable: UInt8 = 0
         var missesInARow: UInt8 = 0
+        /// Whether `FailingNames` has blamed the name for `error`. Only a response without an error ends this, so that the target's outage
+        /// does not end because the resolver fails too.
+        var isBroken: Bool = false
+
+        /// These records as a probe sees them.
+        var usable: Records { isBroken ? Records(error: error, askedAt: askedAt, isBroken: true) : self }
     }
 
     private static let never: Int64 = -1
@@ -77,6 +87,9 @@ struct CachedName {
     var addresses: [NetworkAddress] { v4.addresses + v6.addresses }
 
     var isInFlight: Bool { isAwaited(v4) || isAwaited(v6) }
+
+    /// Whether a family is broken, and the other one has no address to use instead.
+    var isBroken: Bool { (v4.isBroken || v6.isBroken) && v4.usable.routable == 0 && v6.usable.routable == 0 }
 
     /// Records that a probe needs the addresses. After a failed probe, records that disappeared recently are looked up again without
     /// waiting for their backoff, if the budget allows a search.
@@ -176,7 +189,10 @@ struct CachedName {
     mutating func recheck(searches: Bool, at now: Int64) {
         guard !wasJustSearched(at: now) else { return }
         isRechecked = true
-        if searches { expire() } else if now - askedAt >= MonotonicClock.second { expireVanishedRecords() }
+        if searches { return expire() }
+        guard now - askedAt >= MonotonicClock.second else { return }
+        expireVanishedRecords()
+        for family in AddressChoice.Family.allCases where self[family].isBroken { self[family].expiresAt = CachedName.never }
     }
 
     /// Expires the addresses and requests a lookup. If the last lookup is less than a second old, the next probe requests it instead.
@@ -189,6 +205,7 @@ struct CachedName {
     mutating func wasFound(as name: String, at now: Int64) {
         if let qualifiedName, qualifiedName != name { (former, hasNewRecord, searchedAt) = ((qualifiedName, now), true, askedAt) }
         qualifiedName = name
+        queriedName = name
         note(nil, askedAt: now)
     }
 
@@ -208,7 +225,10 @@ struct CachedName {
         // Otherwise the probe would have no result, and the target would not page.
         let staysMissing: Bool = isRechecked && families.isEmpty && records.hasResponse && records.error == nil
         (records.askedAt, records.error) = (askedAt, staysMissing ? nil : reply.error)
-        if reply.error == nil { records.hasResponse = true }
+        if reply.error == nil {
+            records.hasResponse = true
+            records.isBroken = false
+        }
         let hadAddresses: Bool = !records.addresses.isEmpty
         let seconds: Int64
         if case .found(let found, let ttl) = reply {
@@ -219,6 +239,7 @@ struct CachedName {
             (records.missesInARow, records.vanishedAt) = (0, CachedName.never)
             if !hadAddresses { hasNewRecord = true }
             seconds = Int64(max(1, min(ttl, CachedName.longestTTLSeconds)))
+            records.validUntil = now + seconds * MonotonicClock.second
         } else {
             // Drop the addresses of a deleted record, because they may belong to another machine now.
             if reply.error == nil, hadAddresses { (records.addresses, records.routable, records.vanishedAt) = ([], 0, now) }
@@ -231,13 +252,27 @@ struct CachedName {
         if hadAddresses, families.isEmpty { searchedAt = askedAt }
     }
 
+    /// Returns the failure of a family's latest query, if `FailingNames` has yet to judge it.
+    func failure(in family: AddressChoice.Family) -> FailingNames.Report? {
+        let records: Records = self[family]
+        guard let error = records.error, let queriedName, !records.isBroken else { return nil }
+        // Some name servers always fail for a family in which a name has no records. That does no harm while the other family works.
+        guard !records.addresses.isEmpty || v4.routable == 0 && v6.routable == 0 else { return nil }
+        let reply: Reply = .failed(error)
+        // A host that is off does not respond by mDNS, and no name server is at fault for that.
+        if reply.isSilence, LocalNameQueries.hasMulticastForm(queriedName) { return nil }
+        return FailingNames.Report(name: queriedName, reply: reply, validUntil: records.addresses.isEmpty ? nil : records.validUntil)
+    }
+
+    mutating func markBroken(_ family: AddressChoice.Family) { self[family].isBroken = true }
+
     /// Returns the addresses that a probe should use now, or why there are none.
     /// - Parameter grace: how long after the start of a lookup probes wait for it, instead of using the cached result.
     /// - Returns: nil if the probe has to wait.
     func resolution(_ choice: AddressChoice, grace: Int64, at now: Int64) -> Resolution? {
         // The addresses of one family are in order already, so most probes need no new array.
-        if choice == .any, !isInFlight, v4.routable > 0, v6.addresses.isEmpty { return .addresses(v4.addresses) }
-        var wanted = choice.families.map { self[$0] }
+        if choice == .any, !isInFlight, v4.routable > 0, !v4.isBroken, v6.addresses.isEmpty { return .addresses(v4.addresses) }
+        var wanted = choice.families.map { self[$0].usable }
         if wanted[0].error != nil, wanted.last?.error == nil { wanted.reverse() }
         let routable = wanted.flatMap { $0.addresses.prefix(Int($0.routable)) }
         if now < askedAt + grace {
@@ -248,14 +283,18 @@ struct CachedName {
         }
         if routable.isEmpty {
             if wanted.contains(where: { $0.askedAt == CachedName.never }) { return nil }
+            if let error = wanted.first(where: \.isBroken)?.error { return .broken(error) }
             if let error = wanted.compactMap(\.error).first { return .unavailable(error) }
         }
         let addresses = routable + wanted.flatMap { $0.addresses.dropFirst(Int($0.routable)) }
         return addresses.isEmpty ? .notFound : .addresses(addresses)
     }
 
+    /// A broken family keeps its backoff, so that the failed probes of its targets add no queries.
     private mutating func expireAddresses() {
-        for family in families { self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife) }
+        for family in families where !self[family].isBroken {
+            self[family].expiresAt = min(self[family].expiresAt, askedAt + CachedName.shortestLife)
+        }
     }
 
     /// Ends the backoff of records that disappeared recently, so that the next probe asks for them. Names that are looked up through the C

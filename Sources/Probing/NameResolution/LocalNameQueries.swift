@@ -40,15 +40,17 @@ final class LocalNameQueries: NameQueries {
 
     static func isLocal(_ name: String) -> Bool { [".local", ".local."].contains(where: name.lowercased().hasSuffix) }
 
+    /// Only a name of the form `host.local` is taken for mDNS. Longer names, such as Kubernetes', belong to a name server, so their timeout
+    /// may mean that this one server is dead.
+    static func hasMulticastForm(_ name: String) -> Bool { isLocal(name) && name.split(separator: ".").count == 2 }
+
     /// Sends one query, and corrects the reply if it comes from a wildcard or is the timeout of an mDNS host that is off.
     ///
     /// - Parameter name: the host, alone or with a search domain.
     func query(_ name: String, _ family: AddressChoice.Family, known: NameServers.Known, completion: @escaping (Reply) -> Void) {
         servers.query(name, family, known: known) { [self] reply in
             guard name == host else { return discardWildcard(in: reply, to: Question(name: name, family: family), completion) }
-            // Only a name of the form `host.local` is taken for mDNS. Longer names, such as Kubernetes', belong to a name server, so their
-            // timeout may mean that this one server is dead.
-            let mayBeMulticast: Bool = configuration.asksResolved && host.split(separator: ".").count == 2
+            let mayBeMulticast: Bool = configuration.asksResolved && LocalNameQueries.hasMulticastForm(host)
             guard mayBeMulticast, reply.isSilence else { return completion(reply) }
             // The timeout shows that mDNS is in use, because systemd-resolved would otherwise refuse at once.
             usesMulticast = true

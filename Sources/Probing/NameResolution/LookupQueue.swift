@@ -44,6 +44,8 @@ final class LookupQueue {
         upstream = UpstreamCheck(servers)
         containers = ContainerCheck(on: loop)
         followFiles()
+        // The node's own servers keep their last addresses, because a page must still reach an Alertmanager whose zone is broken.
+        if resolver.settings.systemScope != .allNames { checkResolverRegularly() }
     }
 
     func add(_ host: String, askedAt: Int64) {
@@ -93,6 +95,17 @@ final class LookupQueue {
         followFiles()
     }
 
+    private func checkResolverRegularly() {
+        servers.schedule(after: ResolverCheck.period) { [self] in
+            let check: ResolverCheck = resolver.cache.withLock { $0.failures.check(at: loop.now) }
+            check.run(on: servers) { [self] completed in
+                let now: Int64 = loop.now
+                for host in resolver.cache.withLock({ $0.apply(completed, at: now) }) { add(host, askedAt: now) }
+            }
+            checkResolverRegularly()
+        }
+    }
+
     private func useHostsFile(for host: String, askedAt: Int64) -> Bool {
         guard let addresses = files.hosts.addresses(of: host) else { return false }
         resolver.cache.withLock { $0.settledWithoutDNS(host, askedAt: askedAt, systemResult: nil) }
@@ -125,7 +138,8 @@ final class LookupQueue {
         NameLookup(
             of: host, cached: cached(host), shortcut: shortcut, configuration: configuration, queries: queries,
             ended: { self.ended(host, askedAt: askedAt, docker?.corrected($0) ?? $0, foundAs: $1) },
-            late: { self.record($0, of: host, askedAt: askedAt) }
+            late: { self.record($0, of: host, askedAt: askedAt) },
+            failed: { [resolver] name in resolver.cache.withLock { $0.names[host]?.queriedName = name } }
         ).start()
     }
 

@@ -3,6 +3,7 @@ import EventLoops
 /// What the probe threads share with the resolver's thread. Times are nanoseconds.
 struct NameCache {
     var names: [String: CachedName] = [:]
+    private(set) var failures: FailingNames = FailingNames()
     private var counted = ResolverHealth()
     private var failing: Set<String> = []
     /// The name that resolved last. Looking it up again tells a broken zone from a broken resolver.
@@ -38,6 +39,20 @@ struct NameCache {
     mutating func record(_ replies: NameLookup.Replies, of host: String, routable: Set<NetworkAddress>, askedAt: Int64, at now: Int64) {
         for (family, reply) in replies { names[host]?.record(reply, for: family, routable: routable, askedAt: askedAt, at: now) }
         names[host]?.refundSuccessfulSearch(to: &searches)
+        for family in replies.keys {
+            let key = FailingNames.Key(host: host, family: family)
+            guard let report = names[host]?.failure(in: family) else {
+                failures.remove(key)
+                continue
+            }
+            if failures.add(report, for: key, at: now) { names[host]?.markBroken(family) }
+        }
+    }
+
+    /// Applies a completed check of the resolver.
+    /// - Returns: the hosts that the caller must look up, so that a name that is rarely probed is judged before its next probe.
+    mutating func apply(_ check: ResolverCheck, at now: Int64) -> [String] {
+        failures.apply(check, at: now).filter { names[$0]?.askIfDue(.any, at: now) == true }
     }
 
     mutating func expireAll() {
@@ -61,6 +76,9 @@ struct NameCache {
         }
         counted.failedLookups += 1
         failing.insert(host)
+        // The failures of a broken name say nothing about the resolver.
+        if let name = control, names[name]?.isBroken == true { control = nil }
+        if names[host]?.isBroken == true { return nil }
         if let control, control != host, let isDue = names[control]?.refresh(at: now) { return isDue ? control : nil }
         counted.isFailing = true
         return nil
@@ -76,8 +94,9 @@ struct NameCache {
 
     func health(at now: Int64) -> ResolverHealth {
         var health = counted
-        health.failingNames = failing.count { names[$0].map { now - $0.usedAt < NameCache.recentUse } ?? false }
-        if health.failingNames == 0 { health.isFailing = false }
+        let hasRecentFailure: Bool = failing.contains { names[$0].map { now - $0.usedAt < NameCache.recentUse && !$0.isBroken } ?? false }
+        health.staleHosts = failures.staleHosts(at: now)
+        health.isFailing = counted.isFailing && hasRecentFailure || !health.staleHosts.isEmpty
         return health
     }
 
@@ -89,6 +108,7 @@ struct NameCache {
         let cutoff = names.values.map(\.usedAt).sorted()[names.count / 4]
         names = names.filter { $0.value.usedAt > cutoff || $0.value.isInFlight }
         failing.formIntersection(names.keys)
+        failures.keep { [names] in names[$0] != nil }
         return names.count < NameCache.maximumNames
     }
 }

@@ -28,6 +28,7 @@ final class NameLookup {
     private let queries: any NameQueries
     private let ended: (Replies, _ foundAs: String?) -> Void
     private let late: (Replies) -> Void
+    private let failed: (_ name: String) -> Void
     /// The number of names queried so far. Each query remembers it, so that a late reply is not attributed to the next name.
     private var round: Int = 0
     private var replies: Replies = [:]
@@ -46,9 +47,10 @@ final class NameLookup {
     /// - Parameters:
     ///   - ended: runs once, as soon as one family has addresses or the search is over.
     ///   - late: gets the other family's reply if `ended` did not, and the known record's replies while the search before a page is slow.
+    ///   - failed: gets the name whose error is the lookup's result unless a later search domain has an address. It runs before `ended`.
     init(
         of host: String, cached: CachedName, shortcut: Shortcut?, configuration: ResolverConfiguration, queries: any NameQueries,
-        ended: @escaping (Replies, String?) -> Void, late: @escaping (Replies) -> Void
+        ended: @escaping (Replies, String?) -> Void, late: @escaping (Replies) -> Void, failed: @escaping (String) -> Void
     ) {
         let candidates: [String] = configuration.candidates(for: host)
         steps = []
@@ -63,6 +65,7 @@ final class NameLookup {
         self.queries = queries
         self.ended = ended
         self.late = late
+        self.failed = failed
     }
 
     /// Begins the lookup. Neither `ended` nor `late` runs before this returns.
@@ -124,11 +127,17 @@ final class NameLookup {
             return queries.schedule(after: NameLookup.graceAfterNoName) { self.received(.noName, for: .v6, of: name, in: round) }
         }
         if v4 != .noName, let failure = [v4, v6].first(where: { $0.error != nil }) {
-            if wasFound, name == expected { return end(replies, foundAs: nil) }
+            if wasFound, name == expected {
+                failed(name)
+                return end(replies, foundAs: nil)
+            }
             // systemd-resolved refuses a name without a dot instead of asking DNS. Ignore that error, so that the replies for the search
             // domains tried earlier decide the result.
             let isLeftToSearch: Bool = asksResolved && round > 1 && !name.contains(".")
-            if !isLeftToSearch { firstFailure = firstFailure ?? failure }
+            if !isLeftToSearch, firstFailure == nil {
+                firstFailure = failure
+                failed(name)
+            }
         } else if name == expected {
             isExpectedAbsent = true
             if isMissingBeforePage { reportAbsenceIfSlow() }

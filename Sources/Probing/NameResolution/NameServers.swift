@@ -73,7 +73,11 @@ struct NameServers: NameQueries {
         }
         servers[index].query(query.name, query.family) { reply in
             query.attempts[index].reply = reply
-            if query.attempts.count(where: { $0.reply?.error != nil }) == servers.count { return finish(query, reply) }
+            if query.attempts.count(where: { $0.reply?.error != nil }) == servers.count {
+                // A later server that refuses every query must not hide an earlier one's SERVFAIL, which can show a broken zone.
+                let hidesFailure: Bool = !reply.mayBeZoneFailure && query.attempts.contains { $0.reply == .serverFailure }
+                return finish(query, hidesFailure ? .serverFailure : reply)
+            }
             ask(index + 1, query)
             decide(query)
         }

@@ -4,6 +4,8 @@ public enum Resolution: Equatable, Sendable {
     case addresses([NetworkAddress])
     /// The name does not exist, or has no address of the chosen family. That is a failure of the target.
     case notFound
+    /// The name's queries keep failing, for this reason, although the resolver works. That is a failure of the target.
+    case broken(String)
     /// The resolver failed, for this reason, and no earlier address is known. The probe has no result.
     case unavailable(String)
 }
@@ -41,6 +43,8 @@ enum Reply: Equatable {
     static let silenceOverTCP: Reply = .failed("the DNS resolver truncates a response, and does not respond over TCP")
 
     var isSilence: Bool { self == .silence || self == .silenceOverTCP }
+    /// Whether a broken zone can cause this reply. Other errors, such as REFUSED, come from the resolver itself.
+    var mayBeZoneFailure: Bool { self == .serverFailure || self == .silence }
     var isFound: Bool { if case .found = self { true } else { false } }
     var error: String? { if case .failed(let error) = self { error } else { nil } }
 }

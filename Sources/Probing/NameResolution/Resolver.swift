@@ -127,10 +127,10 @@ public enum SystemScope: Sendable {
 
 /// The state of the name servers, as this node sees it.
 public struct ResolverHealth: Equatable, Sendable {
-    /// Whether lookups fail, including that of the name that resolved last. NXDOMAIN is not a failure.
+    /// Whether lookups fail, including that of the name that resolved last, or there are `staleHosts`. NXDOMAIN is not a failure.
     public var isFailing = false
-    /// Names that were probed in the last five minutes and whose last lookup failed.
-    public var failingNames = 0
+    /// The hosts that have been probed at their last addresses for minutes, in alphabetical order.
+    public var staleHosts: [String] = []
     /// Completed lookups, without those that the hosts file satisfied.
     public var lookups: UInt64 = 0
     public var failedLookups: UInt64 = 0

@@ -71,6 +71,9 @@ extension ProbeRun {
         case .notFound:
             let wanted = if case .only(let family) = choice { family == .v6 ? "IPv6 address" : "IPv4 address" } else { "address" }
             fail(TargetProblem(.nameNotFound), "\(host) has no \(wanted)")
+        case .broken(let reason):
+            let detail: String = "\(host) has failed to resolve for minutes, although other names did: \(reason)"
+            fail(TargetProblem(.nameNotFound, reason: "DNS lookup failed"), detail)
         case .unavailable(let reason): giveUp(.resolver(reason))
         }
     }

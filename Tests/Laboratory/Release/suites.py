@@ -80,7 +80,8 @@ SUITES: dict[str, Suite] = {
     # It starts many nodes at once, and one site needs 4 s of a timeout of 5 s. So on two cores, no busy suite may join it.
     "test-fallbacks": Suite(
         1.4, (LOGGING_SERVERS,
-              *python("check_mdns check_fallbacks check_names check_server_logs check_replaced_server test_connection_table"))),
+              *python("check_mdns check_fallbacks check_names check_broken_zones check_server_logs check_replaced_server"),
+              *python("test_connection_table"))),
     "test-databases": Suite(
         0.8, (DATABASE_SERVERS, LOGGING_SERVERS, *python("check_database_logs check_database_outages")), examples=("docs/databases.md",)),
     "test-receiver-faults-newest": Suite(

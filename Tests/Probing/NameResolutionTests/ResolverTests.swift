@@ -84,6 +84,13 @@ import Testing
         try await test.expect("other.test", from: .notFound, to: found("127.0.0.2"))
     }
 
+    @Test func aSecondServerThatRefusesDoesNotHideAServerFailure() async throws {
+        let second = try ScriptedNameServer(["*": .refused])
+        defer { second.stop() }
+        let test = try Fixture(["*": .serverFailure], options: "nameserver \(second.address)")
+        try await test.expect("broken.test", serverFailure)
+    }
+
     @Test func aSlowFirstServerKeepsItsInnerNames() async throws {
         let second = try ScriptedNameServer(["empty.test": .records([])])
         defer { second.stop() }

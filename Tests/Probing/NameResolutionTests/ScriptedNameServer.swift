@@ -14,7 +14,7 @@ final class ScriptedNameServer: Sendable {
 
     enum Response {
         case records([String], cnameTTL: UInt8? = nil, afterMilliseconds: Int64 = 0)
-        case serverFailure, noName, silence
+        case serverFailure, noName, refused, silence
     }
 
     init(_ zone: [String: Response]) throws {
@@ -50,6 +50,7 @@ final class ScriptedNameServer: Sendable {
         case .silence: return
         case .serverFailure: message[3] |= 2
         case .noName: message[3] |= 3
+        case .refused: message[3] |= 5
         case .records(let addresses, let cnameTTL, let milliseconds):
             delay = milliseconds * MonotonicClock.millisecond
             var owner: UInt8 = 12

@@ -1,6 +1,6 @@
 @testable import NameResolution
 
-/// Production's cache and lookups on a clock of the test, with one target for each name and a name server whose TTL is 0.
+/// Production's cache and lookups on a clock of the test, with one target for each name and a name server whose TTL is 0 by default.
 ///
 /// The search domains are `a.test` and `lan`. A target is probed every 5 s, and 2.5 s after its first failure. As `Prober`
 /// does, it demands a search after failing for 25 s, and again before a longer hold ends. The next probe demands a lookup too.
@@ -9,6 +9,13 @@ final class SimulatedNames: NameQueries {
     var zone: [String: [String]] = [:]
     /// The error for every query.
     var fault: Reply?
+    /// Replaces the replies for which it does not return nil. Silence takes 7 s.
+    var override: (String, AddressChoice.Family) -> Reply? = { _, _ in nil }
+    var ttlSeconds: UInt32 = 0
+    var intervalSeconds: Int64 = 5
+    private(set) var controlQueries: [String] = []
+    /// The hosts of which a probe has ever failed.
+    private(set) var everFailed: Set<String> = []
     /// Queries below this search domain time out after 7 s.
     var hangingDomain: String?
     var hasRoutes = true
@@ -44,11 +51,13 @@ final class SimulatedNames: NameQueries {
 
     func query(_ name: String, _ family: AddressChoice.Family, known: NameServers.Known, completion: @escaping (Reply) -> Void) {
         queries += 1
-        if let hangingDomain, name.hasSuffix(hangingDomain) {
+        if name.hasPrefix("quorum-") { controlQueries.append(name) }
+        let replaced: Reply? = override(name, family)
+        if replaced == .silence || hangingDomain.map(name.hasSuffix) == true {
             return schedule(after: 7 * Self.second) { completion(.failed(NameServers.noResponse)) }
         }
         let addresses = zone[name]?.compactMap(NetworkAddress.init(numeric:)).filter { $0.isIPv6 == (family == .v6) }
-        let reply: Reply = fault ?? addresses.map { $0.isEmpty ? .noData : .found($0, ttlSeconds: 0) } ?? .noName
+        let reply: Reply = replaced ?? fault ?? addresses.map { $0.isEmpty ? .noData : .found($0, ttlSeconds: ttlSeconds) } ?? .noName
         pending.append { completion(reply) }
     }
 
@@ -59,16 +68,25 @@ final class SimulatedNames: NameQueries {
     /// The result of each host's latest probe.
     func results(of hosts: [String]) -> [Bool?] { targets.filter { hosts.contains($0.host) }.map(\.succeeds) }
 
+    var staleHosts: [String] { cache.health(at: now).staleHosts }
+
     /// - Returns: how many queries the name server has got meanwhile.
     @discardableResult func pass(seconds: Int64) -> Int {
         let before = queries
         for _ in 0..<seconds * Self.second / Self.step {
             now += Self.step
             pending += timers.removeValue(forKey: now / Self.step) ?? []
+            if now % ResolverCheck.period == 0 { checkResolver() }
             while !pending.isEmpty { pending.removeFirst()() }
             for index in targets.indices { advance(&targets[index]) }
         }
         return queries - before
+    }
+
+    private func checkResolver() {
+        cache.failures.check(at: now).run(on: self) { [self] check in
+            for host in cache.apply(check, at: now) { lookUp(host) }
+        }
     }
 
     private func advance(_ target: inout Target) {
@@ -77,7 +95,7 @@ final class SimulatedNames: NameQueries {
             if cache.names[target.host]?.doubt(at: now) == true { lookUp(target.host) }
         }
         guard target.regular <= now || target.confirmation == now else { return }
-        if target.regular <= now { target.regular += 5 * Self.second }
+        if target.regular <= now { target.regular += intervalSeconds * Self.second }
         if target.succeeds == false, let due = target.rechecks.last(where: { (0...5 * Self.second).contains(now - $0) }) {
             cache.names[target.host]?.recheck(searches: due == now, at: now)
         }
@@ -85,10 +103,11 @@ final class SimulatedNames: NameQueries {
         let succeeded = target.succeeds
         switch cache.names[target.host]?.resolution(.any, grace: 0, at: now) {
         case .addresses(let found): target.succeeds = hasRoutes && found.contains { Self.working.contains($0.description) }
-        case .notFound: target.succeeds = false
+        case .notFound, .broken: target.succeeds = false
         case .unavailable, nil: target.succeeds = nil
         }
         guard target.succeeds == false else { return }
+        everFailed.insert(target.host)
         target.failsAt = now + failureTakes * Self.millisecond
         guard succeeded == true else { return }
         target.confirmation = now + 5 * Self.second / 2
@@ -109,7 +128,7 @@ final class SimulatedNames: NameQueries {
         }
         NameLookup(
             of: host, cached: cache.names[host] ?? CachedName(), shortcut: shortcut, configuration: configuration, queries: self,
-            ended: ended, late: record
+            ended: ended, late: record, failed: { self.cache.names[host]?.queriedName = $0 }
         ).start()
         while !pending.isEmpty { pending.removeFirst()() }
     }

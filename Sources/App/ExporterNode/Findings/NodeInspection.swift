@@ -34,7 +34,7 @@ struct NodeInspection: Sendable {
         if snapshot.caughtUp { found += sources.flatMap(findings) + strangeProbers(snapshot.view) }
         for moved in stale { found.append(Finding(.addressStale, of: moved.name, names: [moved.address])) }
         if !facts.reloader.state.successful { found.append(Finding(.reloadFailed, of: member)) }
-        if facts.watcher.resolverHealth?.isFailing == true { found.append(Finding(.resolverFailing, names: [member])) }
+        found.append(facts.watcher.resolverHealth.flatMap(failingResolver))
         if facts.watcher.hasLostIPv6 == true { found.append(Finding(.ipv6Lost, names: [member])) }
         if facts.watcher.facts?.isFit == false, !snapshot.view.targetSet.rows.isEmpty { found.append(Finding(.proberNotReady, of: member)) }
         facts.findings.report(found, from: "inspection")
@@ -67,6 +67,12 @@ struct NodeInspection: Sendable {
         if isWithinADay(facts.divergedAt) { found.append(Finding(.replicaDiverged, of: member)) }
         if isWithinADay(driver.historyReplacedAt.withLock { $0 }) { found.append(Finding(.historyReplaced, of: member)) }
         return found
+    }
+
+    private func failingResolver(_ health: ResolverHealth) -> Finding? {
+        guard health.isFailing else { return nil }
+        let cause: String? = health.staleHosts.first.map { "DNS lookups keep failing, such as that of \($0)" }
+        return Finding(.resolverFailing, names: [member], cause: cause)
     }
 
     private func isWithinADay(_ time: WallTime?) -> Bool {

@@ -1,0 +1,221 @@
+"""Real nodes behind a router's dnsmasq, which forwards to a provider's dnsmasq, which asks the zone's server. Each part breaks in turn.
+
+It needs root. BrokenZoneTests has the rules in virtual time.
+"""
+
+import json
+import os
+import socket
+import socketserver
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future, ProcessPoolExecutor
+from contextlib import ExitStack
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+from alertmanagers import Alertmanager, Webhook
+from network import Network
+from programs import Cluster, eventually, serve, start
+from scripted_dns import AAAA, SERVFAIL, A, Query, record, start_name_server
+
+SITE, ROUTER, PROVIDER, ZONE, NOBODY, DOCKER = "127.0.0.2", "127.0.0.1", "127.0.0.3", "127.0.0.4", "127.0.0.9", "127.0.0.11"
+REFUSED = 5
+TTL_SECONDS = 5
+
+
+def healthy(query: Query) -> list[bytes]:
+    return [query.response(record(A, socket.inet_aton(SITE), TTL_SECONDS)) if query.kind == A else query.response()]
+
+
+def failing(code: int | None, kinds: tuple[int, ...] = (A, AAAA)) -> Callable[["Scene"], None]:
+    """The zone's server responds with this code, or not at all."""
+    def respond(query: Query) -> list[bytes]:
+        if query.kind not in kinds:
+            return healthy(query)
+        return [] if code is None else [query.response(code=code)]
+    return lambda scene: setattr(scene, "zone", respond)
+
+
+def limit_the_rate(scene: "Scene") -> None:
+    rule = f"add rule ip limits input ip daddr {ROUTER} udp dport 53 limit rate over 60/minute drop"
+    subprocess.run(["nft", f"add table ip limits; add chain ip limits input {{ type filter hook input priority 0; }}; {rule}"], check=True)
+    scene.faults.callback(subprocess.run, ["nft", "delete table ip limits"], check=True)
+
+
+@dataclass
+class Case:
+    play: Callable[["Scene"], None]
+    fault: Callable[["Scene"], None]
+    count: int = 1
+    nodes: str = "a"
+    suffix: str = ".shop.example"
+    resolver: str = f"nameserver {ROUTER}\n"
+    router_flags: tuple[str, ...] = ()
+    # The most queries of a node in the first minute, and in each later one. docs/addresses.md promises these for fifty names.
+    limits: tuple[int, int] = (1000, 850)
+
+
+class Scene:
+    """The Alertmanager's name is in the zone too, so each notification shows that a node keeps that address."""
+
+    def __init__(self, stack: ExitStack, directory: Path, binary: Path, case: Case) -> None:
+        self.stack, self.directory, self.case, self.zone = stack, directory, case, healthy
+        network = Network(stack, directory)
+        (directory / "resolv.conf").write_text(case.resolver)
+        start_name_server(stack, lambda query: self.zone(query), ZONE, may_block=False)
+        self.servers: dict[str, subprocess.Popen] = {}
+        self.start_server("provider")
+        self.start_server("router")
+        serve(stack, socketserver.TCPServer((SITE, 80), lambda *_: None))
+        self.webhook = Webhook(stack)
+        self.alertmanager = Alertmanager(
+            stack, directory / "alertmanager", self.webhook, address=f"{SITE}:9093", receivers=("pager", "heartbeat", "tickets"))
+        self.hosts = [f"host{number}" for number in range(case.count)]
+        # With so many healthy targets, the others page one by one, and not as "most targets are down".
+        addresses = {host: host + case.suffix for host in self.hosts} | {f"well{number}": SITE for number in range(case.count)}
+        addresses["nas"] = "nas.lan"
+        self.names = list(addresses)
+        groups = [{"targets": [f"{address}:80"], "labels": {"member": name}} for name, address in addresses.items()]
+        (directory / "targets.json").write_text(json.dumps(groups))
+        self.cluster = Cluster(stack, directory, binary, "--watch.file=tcp=targets.json", "--alert.warnings",
+                               "--alert.alertmanager=http://pager.shop.example:9093", names=case.nodes, launcher=lambda _: network.launcher)
+        self.faults = stack.enter_context(ExitStack())
+        self.cluster.wait_for(dict.fromkeys(self.names, "up"))
+        self.webhook.wait_for("firing", "QuorumLeaderAlive")
+        case.fault(self)
+        self.began = time.monotonic()
+
+    def start_server(self, name: str) -> None:
+        address, *flags = {
+            "provider": [PROVIDER, "--local=/#/", f"--server=/shop.example/{ZONE}"],
+            "router": [ROUTER, f"--listen-address={DOCKER}", f"--server={PROVIDER}", "--local=/lan/", f"--host-record=nas.lan,{SITE}",
+                       "--log-queries", *self.case.router_flags],
+        }[name]
+        self.servers[name] = start(self.stack, self.directory, name, "dnsmasq", "--no-daemon", f"--conf-file={os.devnull}", "--no-resolv",
+                                   "--no-hosts", "--bind-interfaces", f"--listen-address={address}", *flags)
+        eventually(lambda: socket.create_connection((address, 53)).close(), 30, pause=0.1)
+
+    def stop_server(self, name: str) -> None:
+        self.servers[name].kill()
+        self.servers[name].wait()
+        self.faults.callback(self.start_server, name)
+
+    def repair(self) -> None:
+        self.zone = healthy
+        self.faults.close()
+
+    def queries(self, about: str = "") -> int:
+        return sum("query[" in line and about in line for line in (self.directory / "router.log").read_text().splitlines())
+
+    def report(self, figures: str) -> None:
+        print(f"{self.directory.name}: {figures}; random names: {self.queries(' quorum-')}", flush=True)
+
+    def stay_up(self, seconds: float) -> None:
+        until = time.monotonic() + seconds
+        while time.monotonic() < until:
+            assert {target["state"] for target in self.cluster.targets().values()} == {"up"}
+            time.sleep(3)
+        assert not self.webhook.about("QuorumServerDown")
+
+    def wait_until_down(self) -> None:
+        targets = self.cluster.wait_for({name: "down" if name in self.hosts else "up" for name in self.names})
+        assert {targets[host]["reason"] for host in self.hosts} == {"DNS lookup failed"}
+
+
+def goes_down(scene: Scene) -> None:
+    counts = [scene.queries()]
+    for seconds in (60, 58):
+        scene.stay_up(seconds)
+        counts.append(scene.queries())
+    for minute in (3, 4, 5):
+        time.sleep(max(0, scene.began + 60 * minute - time.monotonic()))
+        counts.append(scene.queries())
+    scene.wait_until_down()
+    paged = max(scene.webhook.wait_for("firing", "QuorumServerDown", host) for host in scene.hosts) - scene.began
+    each_minute = [(after - before) // len(scene.case.nodes) for before, after in zip(counts, counts[1:], strict=False)]
+    scene.report(f"paged after {paged:.0f} s; queries of a node in each minute: {each_minute}")
+    # Of many names, the last pages with Alertmanager's next notification, and dnsmasq may have refused some of its queries.
+    assert paged < (240 if len(scene.hosts) == 1 else 360)
+    assert each_minute[0] <= scene.case.limits[0] and max(each_minute[1:]) <= scene.case.limits[1]
+    assert scene.cluster.metrics()["quorum_resolver_failing"] == 0
+    scene.repair()
+    scene.cluster.wait_for(dict.fromkeys(scene.names, "up"))
+    scene.webhook.wait_for("resolved", "QuorumServerDown", "host0")
+    assert not scene.webhook.about("QuorumResolverFailing")
+
+
+def goes_down_after_a_restart(scene: Scene) -> None:
+    scene.cluster.kill("a")
+    scene.cluster.start("a")
+    time.sleep(100)
+    scene.wait_until_down()
+
+
+def survives_a_gap(scene: Scene) -> None:
+    scene.stay_up(110)
+    scene.repair()
+    scene.stay_up(120)
+
+
+def stays_up_without_a_warning(scene: Scene) -> None:
+    scene.stay_up(270)
+    assert scene.cluster.metrics()["quorum_resolver_failing"] == 0
+    assert scene.queries(" quorum-") == 0
+
+
+def stays_up_with_a_warning(scene: Scene) -> None:
+    while not scene.webhook.about("QuorumResolverFailing"):
+        assert time.monotonic() - scene.began < 720
+        scene.stay_up(5)
+    scene.report(f"warned after {time.monotonic() - scene.began:.0f} s; queries: {scene.queries()}")
+    scene.repair()
+    scene.stay_up(70)
+
+    def is_resolved() -> None:
+        """A resolved warning waits minutes for its notification, so this asks Alertmanager."""
+        assert not scene.alertmanager.alerts("QuorumResolverFailing")
+    eventually(is_resolved)
+
+
+SEARCH = {"suffix": "", "resolver": f"nameserver {ROUTER}\nsearch lan shop.example\n"}
+KUBERNETES = f"nameserver {ROUTER}\nsearch shop.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n"
+CASES = {
+    "the zone fails for three nodes": Case(goes_down, failing(SERVFAIL), nodes="abc"),
+    "the zone of fifty short names fails": Case(goes_down, failing(SERVFAIL), count=50, **SEARCH),
+    # A query that gets no response is repeated, so the first minute has the limit of a dead name server in name_table.py.
+    "the server of fifty short names is dead": Case(goes_down, failing(None), count=50, limits=(1600, 850), **SEARCH),
+    "the zone and the first of two resolvers fail": Case(
+        goes_down, failing(SERVFAIL), resolver=f"nameserver {NOBODY}\nnameserver {ROUTER}\n"),
+    "the zone fails behind Docker's address": Case(goes_down, failing(SERVFAIL), resolver=f"nameserver {DOCKER}\noptions ndots:0\n"),
+    "a node with a pod's search domains starts meanwhile": Case(goes_down_after_a_restart, failing(SERVFAIL), resolver=KUBERNETES),
+    "the zone fails for less than two minutes": Case(survives_a_gap, failing(SERVFAIL)),
+    "only AAAA fails": Case(stays_up_without_a_warning, failing(SERVFAIL, kinds=(AAAA,))),
+    "the zone is refused": Case(stays_up_with_a_warning, failing(REFUSED)),
+    "the router is dead": Case(stays_up_with_a_warning, lambda scene: scene.stop_server("router")),
+    # As a resolver does that has the domain's NSEC records in its cache.
+    "the provider is dead, and the router denies random names": Case(
+        stays_up_with_a_warning, lambda scene: scene.stop_server("provider"),
+        router_flags=("--local=/example/", f"--server=/shop.example/{PROVIDER}")),
+    "the router drops queries beyond a rate": Case(stays_up_with_a_warning, limit_the_rate, count=50),
+}
+
+
+def play(name: str, directory: Path, binary: Path) -> None:
+    with ExitStack() as stack:
+        CASES[name].play(Scene(stack, directory, binary, CASES[name]))
+
+
+@pytest.fixture(scope="module")
+def outcomes(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory, binary: Path) -> Iterator[dict[str, Future]]:
+    """Starts all selected cases at once, because they mostly wait. Each has a process and a network namespace of its own."""
+    chosen = [item.callspec.params["name"] for item in request.session.items if item.parent is request.node]
+    with ProcessPoolExecutor(len(chosen)) as pool:
+        yield {name: pool.submit(play, name, tmp_path_factory.mktemp("zones"), binary) for name in chosen}
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_a_case(name: str, outcomes: dict[str, Future]) -> None:
+    outcomes[name].result()
