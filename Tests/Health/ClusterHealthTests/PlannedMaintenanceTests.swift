@@ -193,6 +193,14 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         #expect(leader.reasons == [:])
     }
 
+    @Test(arguments: [false, true]) mutating func aWaitingPlanFollowsARenameButNoSecondName(keepsName: Bool) throws {
+        try leader.take(.plan(plan(.target("a"), 100..<200)))
+        let names: [String] = keepsName ? ["a", "new"] : ["new"]
+        try leader.take(.apply(TargetList(names.map { TargetSetFixture.target($0, address: "a:80") }), at: "a"))
+        leader.reach(100)
+        #expect(leader.reasons == [names[0]: "planned"])
+    }
+
     @Test(arguments: [.target("c"), rack("r2")])
     mutating func aPlanTakesOverATargetThatMovedOrWasRenamedInAnOperatorsMaintenance(subject: MaintenancePlan.Subject) throws {
         try leader.take(.plan(plan(subject, 0..<200)))

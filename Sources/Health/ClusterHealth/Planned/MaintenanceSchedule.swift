@@ -69,12 +69,12 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return adding(NameKey.all(of: targets.map(\.name)).map { Exemption(name: $0, start: start) })
     }
 
-    /// The schedule after targets were renamed. Every plan that has chosen a former name also gets the new name. If the former name has an
-    /// exemption, the new name gets one too.
+    /// The schedule after targets were renamed. A waiting plan for a name that is gone gets the new name instead. Every running plan that
+    /// has chosen a former name also gets the new name. If the former name has an exemption, the new name gets one too.
     ///
     /// - Parameter listed: all target names after the change. If a plan would get too many names, it drops those that are not in `listed`.
     func following(_ renames: [(former: String, new: String)], listed: @autoclosure () -> [String]) -> MaintenanceSchedule {
-        guard plans.contains(where: { $0.given != nil }) else { return self }
+        guard !plans.isEmpty else { return self }
         let keys: [(former: UInt64, new: UInt64)] = renames.filter { $0.former != $0.new }.map { (NameKey.of($0), NameKey.of($1)) }
         var next: MaintenanceSchedule = adding(
             keys.compactMap { former, new in
@@ -82,6 +82,11 @@ public struct MaintenanceSchedule: Equatable, Sendable {
             })
         var present: [UInt64]?
         for (position, plan) in plans.enumerated() {
+            if plan.given == nil, case .target(let name) = plan.subject, let rename = renames.first(where: { $0.former == name }),
+                !listed().contains(name)
+            {
+                next.plans[position].subject = .target(rename.new)
+            }
             let added: [UInt64] = keys.filter { plan.chosen.position(of: $0.former) != nil }.map(\.new)
             guard !added.isEmpty else { continue }
             next.plans[position].chosen = NameKey.distinct(plan.chosen + added)
