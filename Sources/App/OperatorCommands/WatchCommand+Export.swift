@@ -44,7 +44,7 @@ extension WatchCommand {
                 throw NoTargetList(description: "\(backup == nil ? "this node" : "this backup") knows no target list")
             }
             let targets: [Target] = state.view.targetSet.listedTargets
-            let export: ListExport = ListExport(targets, modules: settings?.listModules ?? .allInFile)
+            let export: ListExport = ListExport(targets, modules: settings?.listModules ?? ListModules(evidentFrom: targets))
             if let name = export.inexact.first {
                 WatchCommand.warn("a file cannot describe \(export.inexact.count) of the targets exactly, such as \(name)")
             }

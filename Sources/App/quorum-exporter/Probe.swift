@@ -130,7 +130,7 @@ struct Probe: AsyncParsableCommand {
         var made: Target
         do throws(AddressError) {
             let isBuiltIn: Bool = module == nil || (modules.isBuiltIn(name) && (hostname == nil || !modules.hasFile))
-            if let builtIn = BuiltInModule(prefixed: name) ?? (isBuiltIn ? BuiltInModule(named: name) : nil), builtIn.isExact {
+            if let builtIn = BuiltInModule(prefixed: name) ?? (isBuiltIn ? BuiltInModule(named: name) : nil) {
                 made = try builtIn.target(target)
                 made.hostname = hostname ?? ""
             } else {

@@ -117,7 +117,7 @@ struct TargetCollector {
         named.hostname = hostname
         let name = named.name(qualifiedBy: module)
         let allowsBuiltIn = settings.modules == nil && hostname.isEmpty && !settings.knownModules.contains(module)
-        if allowsBuiltIn, let builtIn = BuiltInModule(named: module), builtIn.isExact {
+        if allowsBuiltIn, let builtIn = BuiltInModule(named: module) {
             target = try Self.checked { () throws(AddressError) in try builtIn.target(address) }
         } else if settings.modules?.contains(module) == true || settings.knownAddresses[name] != nil {
             // Keep an already imported target even if its module is missing here. Otherwise one node's outdated module file would remove

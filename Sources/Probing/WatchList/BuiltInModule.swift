@@ -5,12 +5,7 @@ public import ClusterHealth
 public struct BuiltInModule: Sendable {
     /// The module's name in blackbox_exporter's example configuration.
     public let name: String
-    /// False if only the prefix of the given name was recognised, as in `http_custom`.
-    public private(set) var isExact = true
     let probe: Target.Probe
-    /// Whether a `module` label with this name is also published in the metrics. That is so for names which older versions did not know as
-    /// probes, and therefore published as ordinary labels.
-    private(set) var keepsLabel = false
     private var isSecure = false
     /// The port for an address without one. Only the TCP modules that do more than connect have it, so it also marks them.
     private var defaultPort: UInt16?
@@ -31,33 +26,22 @@ public struct BuiltInModule: Sendable {
 
     public init?(named written: String) {
         switch written {
-        case _ where Self.defaultPorts[written] != nil:
-            self.init(written, .tcp)
-            (keepsLabel, defaultPort) = (true, Self.defaultPorts[written])
-        case "ping":
-            self = .icmp
-            keepsLabel = true
+        case "tcp", "tcp_connect": self = .tcp
+        case "http", "http_2xx", "https", "https_2xx":
+            self = .http
+            isSecure = written.hasPrefix("https")
+        case "icmp", "ping": self = .icmp
         default:
-            let prefix = written.prefix { $0 != "_" }
-            switch prefix {
-            case "tcp": self = .tcp
-            case "http", "https": self = .http
-            case "icmp": self = .icmp
-            default: return nil
-            }
-            isSecure = prefix == "https"
-            isExact = Self.exactNames.contains(written)
+            guard let port = Self.defaultPorts[written] else { return nil }
+            self.init(written, .tcp)
+            defaultPort = port
         }
     }
 
     /// Parses `builtin:NAME`, which means the built-in module even if the module file has one of that name.
     public init?(prefixed written: String) {
-        guard written.hasPrefix(Target.builtInPrefix),
-            let known = BuiltInModule(named: String(written.dropFirst(Target.builtInPrefix.count))),
-            known.isExact
-        else { return nil }
-        self = known
-        keepsLabel = false
+        guard written.hasPrefix(Target.builtInPrefix) else { return nil }
+        self.init(named: String(written.dropFirst(Target.builtInPrefix.count)))
     }
 
     /// Creates a target of this module from an address in a target list. The address as written becomes the target's name.

@@ -55,19 +55,25 @@ struct GroupProbe {
     }
 
     private mutating func readModule(_ texts: inout [String: LabelText], _ context: ListContext, _ notes: inout FileNotes) {
-        // With `__param_target` or `__param_hostname`, take the module from the module file, if there is one. A built-in probe would ignore
-        // these labels, and so probe blackbox_exporter's address or the wrong site. Only `builtin:NAME` still selects a built-in probe.
+        // With `__param_target` or `__param_hostname`, take the module from the module file, if there is one. A built-in probe cannot use
+        // these labels.
         let needsFile: Bool = context.modules.hasFile && (texts["__param_target"] != nil || texts["__param_hostname"] != nil)
         let modules: ListModules = needsFile ? .allInFile : context.modules
-        let unknown = "is no known probe; allowed: \(BuiltInModule.names), or a module of --probe.config-file"
-        if let label = texts["__param_module"] {
-            if !select(label, modules, &notes) { notes.refuse(label.place, "__param_module \(label.text.quoted) \(unknown)") }
-            return
+        let label: LabelText? = texts["module"]
+        if let parameter = texts["__param_module"] {
+            if !select(parameter.text, modules) { notes.refuse(parameter.place, Self.unknown("__param_module", parameter.text)) }
+            guard let builtIn, let label, let other = BuiltInModule(named: label.text) ?? BuiltInModule(prefixed: label.text),
+                other.name != builtIn.name
+            else { return }
+            let both: String = "module \(label.text.quoted) and __param_module \(parameter.text.quoted)"
+            return notes.refuse(label.place, "\(both) name different probes; allowed: one of these labels")
         }
-        if let label = texts["module"] {
-            // Whether the label is published does not depend on the module file, so that adding a file changes no series.
-            if (BuiltInModule(named: label.text) ?? BuiltInModule(prefixed: label.text))?.keepsLabel == false { texts["module"] = nil }
-            if select(label, modules, &notes) { return }
+        if let label {
+            let isPublished: Bool = Self.isPublished(label.text)
+            if !isPublished { texts["module"] = nil }
+            if select(label.text, modules) { return }
+            // If the file has a default module, the label can be an ordinary one.
+            guard isPublished, context.defaultModule != nil else { return notes.refuse(label.place, Self.unknown("module", label.text)) }
             let text: String =
                 "module \(label.text.quoted) is no known probe, so it is an ordinary label; probes are: \(BuiltInModule.names)"
             let isMistyped: Bool =
@@ -75,23 +81,33 @@ struct GroupProbe {
                 && BuiltInModule.exactNames.contains { NearestName.edits(from: label.text.lowercased(), to: $0) <= $0.count / 4 }
             if isMistyped { notes.ignore(label.place, text) } else { notes.warn(label.place, text) }
         }
-        if let name = context.defaultModule, !select(LabelText(text: name, place: .start), modules, &notes) {
-            notes.refuse(.start, "the file's default module \(name.quoted) \(unknown)")
+        if let name = context.defaultModule, !select(name, modules) {
+            notes.refuse(.start, Self.unknown("the file's default module", name))
         }
     }
 
-    /// Selects the module that the label names. Returns false if the name must be a built-in module, but no such module exists.
-    private mutating func select(_ label: LabelText, _ modules: ListModules, _ notes: inout FileNotes) -> Bool {
-        if let known = BuiltInModule(prefixed: label.text) {
-            (builtIn, module) = (known, known.name)
+    /// Whether the label `module` with this value appears in the metrics. That does not depend on the module file, so that adding a file
+    /// changes no series.
+    private static func isPublished(_ module: String) -> Bool {
+        BuiltInModule(prefixed: module) == nil && !["tcp", "http", "https", "icmp"].contains(module.prefix { $0 != "_" })
+    }
+
+    private static func unknown(_ subject: String, _ name: String) -> String {
+        "\(subject) \(name.quoted) is no known probe; allowed: \(BuiltInModule.names), or a module of --probe.config-file"
+    }
+
+    /// Selects the module of this name. Returns false if the name must be a built-in module, but no such module exists.
+    private mutating func select(_ name: String, _ modules: ListModules) -> Bool {
+        if let known = BuiltInModule(prefixed: name) {
+            builtIn = known
+            module = known.name
             return true
         }
-        if modules.isBuiltIn(label.text) {
-            guard let known = BuiltInModule(named: label.text) else { return false }
-            if !known.isExact { notes.warn(label.place, "the module \(label.text.quoted) is probed like \(known.name)") }
+        if modules.isBuiltIn(name) {
+            guard let known = BuiltInModule(named: name) else { return false }
             builtIn = known
         }
-        module = label.text
+        module = name
         return true
     }
 
@@ -121,7 +137,7 @@ struct GroupProbe {
         }
         for name in ["__param_target", "__param_hostname"] {
             guard let label = texts[name] else { continue }
-            notes.ignore(label.place, "\(name) needs a module of --probe.config-file, so the addresses under targets are probed without it")
+            notes.refuse(label.place, "\(name) needs a module of --probe.config-file, because a built-in probe would ignore the label")
         }
     }
 

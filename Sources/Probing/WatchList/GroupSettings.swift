@@ -40,7 +40,7 @@ struct GroupSettings {
             case .text where check != nil && entry.value.tag == .other:
                 notes.refuse(entry.value.place, "the label \(entry.key) begins with !, which YAML drops; allowed: the value in quotes")
             case .nothing where check != nil:
-                notes.ignore(
+                notes.refuse(
                     entry.place, "the label \(entry.key) is empty, so it checks nothing; quote null, and a text that begins with #")
             case .text(let text) where !text.isEmpty:
                 // Only warn about credentials. Masking would change released label values, and make an unchanged file count as a new list
@@ -76,9 +76,8 @@ struct GroupSettings {
                 ? "a target can have only one parent" : "if the label \(entry.key.quoted) goes on behind the comma, write \(whole.quoted)"
             let advice: String = isMistypedLabel ? "a label needs a colon and a space" : cure
             let finding: String = "the key \(first.key.quoted) has no value; \(advice)"
-            // For a JSON condition, report the comma as an error. The truncated condition causes an error of its own, and the user would
-            // not see a mere warning beside that error.
-            if Target.Check(rawValue: entry.key) == .json { notes.refuse(first.place, finding) } else { notes.ignore(first.place, finding) }
+            // A check that ends at the comma would test less than the user has written.
+            if Target.Check(rawValue: entry.key) == nil { notes.ignore(first.place, finding) } else { notes.refuse(first.place, finding) }
         }
     }
 
@@ -100,8 +99,11 @@ struct GroupSettings {
                 notes.warn(value.place, "the label \(written.quoted) is called \(name) in the metrics")
             }
             let label: Target.Label = Target.Label(name: name, value: value.text)
-            if let error = SettingLabel.error(in: label) { notes.refuse(value.place, error) }
-            if let complaint = SettingLabel.complaint(about: label) { notes.ignore(value.place, complaint) }
+            if let error = SettingLabel.error(in: label) {
+                notes.refuse(value.place, error)
+            } else if let complaint = SettingLabel.complaint(about: label) {
+                notes.ignore(value.place, complaint)
+            }
             if let advice = SettingLabel.advice(about: label) { notes.warn(value.place, advice) }
             labels.append(label)
         }

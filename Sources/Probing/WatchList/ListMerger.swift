@@ -74,15 +74,15 @@ struct ListMerger {
         if mayQualify, listed.isAnotherProbe(of: former) {
             further.append(listed)
         } else if former.target != listed.target {
-            let text: String =
-
-                "\(name.quoted) is also at \(former.place) with other labels or another probe. The first one counts"
-                + (former.target.checkLabels == listed.target.checkLabels ? "" : "; for both checks, name one with the label member")
+            let place: String = "\(name.quoted) is also at \(former.place)"
+            guard listed.target.checkLabels.allSatisfy(former.target.labels.contains) else {
+                return mistakes.add(.finding, listed.place, "\(place) without this check; for both, name one with the label member")
+            }
             // A duplicate that differs only in ordinary labels gets mere advice, because lists often have one machine in several groups.
             var relabelled: Target = listed.target
             relabelled.labels = former.target.labels
-            let losesACheck: Bool = !listed.target.checkLabels.allSatisfy(former.target.labels.contains)
-            warnings.add(relabelled != former.target || losesACheck ? .finding : .advice, listed.place, text)
+            let text: String = "\(place) with other labels or another probe. The first one counts"
+            warnings.add(relabelled == former.target ? .advice : .finding, listed.place, text)
         }
     }
 

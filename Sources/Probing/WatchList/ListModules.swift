@@ -1,3 +1,5 @@
+public import ClusterHealth
+
 /// Decides whether a module's name in a target file means a module of the module file or a built-in one.
 public struct ListModules: Hashable, Sendable {
     public let hasFile: Bool
@@ -16,6 +18,15 @@ public struct ListModules: Hashable, Sendable {
     ///   weaker built-in probe would hide a failure.
     public init(definedInFile: [String]?) {
         self.init(hasFile: definedInFile != nil, remaining: definedInFile.map(BuiltInModule.exactNames.subtracting) ?? [])
+    }
+
+    /// Works out from a list what is known about the modules, for an export without a running node. A built-in module counts as available
+    /// only if a target's published label `module` has selected it.
+    public init(evidentFrom targets: [Target]) {
+        let selected: [String] = targets.filter(\.hasBuiltInModule).compactMap { target in
+            target.label("module").flatMap { BuiltInModule(named: $0)?.name == target.probedModule ? $0 : nil }
+        }
+        self.init(hasFile: true, remaining: Set(selected).subtracting(targets.map(\.module)))
     }
 
     private init(hasFile: Bool, remaining: Set<String>) { (self.hasFile, self.remaining) = (hasFile, remaining) }

@@ -10,18 +10,16 @@ public enum SettingLabel {
         (WarningSetting.allCases.map(\.rawValue) + ["quorum_group", "quorum_key", "quorum_title", publication, Target.probersLabel]
         + [Dependencies.label, OwnHolds.label] + Target.Check.allCases.map(\.rawValue)).sorted()
 
-    /// The error for a check label, such as `quorum_status`, with a bad value; nil otherwise. A warning would not be enough, because a
+    /// The error for a setting that does not exist, or for a check with a bad value; nil otherwise. A warning would not be enough, because a
     /// target without its check would look healthy.
-    public static func error(in label: Target.Label) -> String? { label.check == nil ? nil : TargetChecks([label]).errors.first }
+    public static func error(in label: Target.Label) -> String? {
+        label.check == nil ? unknownSetting(label) : TargetChecks([label]).errors.first
+    }
 
     /// The warning about a label that looks like a setting and has no effect; nil for any other label.
     public static func complaint(about label: Target.Label) -> String? {
-        guard names.contains(label.name) else {
-            let hint: String? = meant(by: label).map { "did you mean \($0)?" }
-            guard label.isSetting || hint != nil else { return nil }
-            return "the label \(label.name.quoted) is no known setting; " + (hint ?? "known are \(names.joined(separator: ", "))")
-        }
-        return allowedInstead(of: label).map { "the label \(label.name) is ignored, because it is \(label.value.quoted); allowed: \($0)" }
+        unknownSetting(label)
+            ?? allowedInstead(of: label).map { "the label \(label.name) is ignored, because it is \(label.value.quoted); allowed: \($0)" }
     }
 
     /// The warning about a check that works, but perhaps not as its writer expects; nil for any other label.
@@ -42,6 +40,13 @@ public enum SettingLabel {
     private static func looksLikeRegularExpression(_ text: String) -> Bool {
         let signs: [String] = ["(?", ".*", ".+", #"\d"#, #"\s"#, #"\w"#, #"\b"#, #"\."#, "[0-9", "[a-z", "[A-Z"]
         return text.hasPrefix("^") || (text.contains("|") && !text.contains(" |")) || signs.contains { text.contains($0) }
+    }
+
+    private static func unknownSetting(_ label: Target.Label) -> String? {
+        guard !names.contains(label.name) else { return nil }
+        let hint: String? = meant(by: label).map { "did you mean \($0)?" }
+        guard label.isSetting || hint != nil else { return nil }
+        return "the label \(label.name.quoted) is no known setting; " + (hint ?? "known are \(names.joined(separator: ", "))")
     }
 
     private static func allowedInstead(of label: Target.Label) -> String? {

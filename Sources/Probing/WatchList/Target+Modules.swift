@@ -32,6 +32,8 @@ extension Target {
     /// The name that distinguishes this target from other probes of the same address, such as `db1#icmp`.
     public func name(qualifiedBy module: String) -> String { "\(name)#\(module)" + (hostname.isEmpty ? "" : "#\(hostname)") }
 
+    var hasBuiltInModule: Bool { module.isEmpty || module.hasPrefix(Target.builtInPrefix) }
+
     /// The name of the target's module as users write it, such as `tcp_connect`.
     public var probedModule: String {
         guard module.isEmpty else {

@@ -13,10 +13,11 @@ struct TargetSpelling {
     private typealias Address = (text: String, labels: [Target.Label])
 
     init(of target: Target, modules: ListModules) {
-        let isBuiltIn: Bool = target.module.isEmpty || target.module.hasPrefix(Target.builtInPrefix)
+        let isBuiltIn: Bool = target.hasBuiltInModule
         let context: ListContext = ListContext(modules: isBuiltIn ? modules : .allInFile, defaultModule: nil)
         let module: String = (isBuiltIn && !modules.isBuiltIn(target.probedModule) ? Target.builtInPrefix : "") + target.probedModule
-        let (common, selectors): ([Target.Label], [[Target.Label]]) = (Self.labels(of: target), Self.selectors(module, target, context))
+        let common: [Target.Label] = Self.labels(of: target)
+        let selectors: [[Target.Label]] = Self.selectors(module, beside: common, context)
         let all: [TargetSpelling] = Self.addresses(of: target).flatMap { address in
             selectors.map { TargetSpelling(text: address.text, labels: $0 + address.labels + common) }
         }
@@ -32,12 +33,12 @@ struct TargetSpelling {
     private init(text: String, labels: [Target.Label]) { (self.text, self.labels) = (text, labels) }
 
     /// The sets of labels that could select the module. A `module` label that the target publishes may already select it.
-    private static func selectors(_ module: String, _ target: Target, _ context: ListContext) -> [[Target.Label]] {
+    private static func selectors(_ module: String, beside labels: [Target.Label], _ context: ListContext) -> [[Target.Label]] {
         let parameter: [Target.Label] = [Target.Label(name: "__param_module", value: module)]
-        guard let own = target.labels.first(where: { $0.name == "module" }) else {
+        guard let own = labels.first(where: { $0.name == "module" }) else {
             return [[Target.Label(name: "module", value: module)], parameter]
         }
-        return context.modules.hasFile || BuiltInModule(named: own.value)?.isExact == true ? [[], parameter] : [parameter]
+        return context.modules.hasFile || BuiltInModule(named: own.value) != nil ? [[], parameter] : [parameter]
     }
 
     private static func addresses(of target: Target) -> [Address] {
@@ -60,8 +61,13 @@ struct TargetSpelling {
 
     private static func labels(of target: Target) -> [Target.Label] {
         // Write a published label `__x` as `-_x`, because the parser drops names that begin with `__`, but turns a dash into an underscore.
-        // Omit a check with a bad value, because the target ignores that check, and a file with it would be refused.
-        var labels: [Target.Label] = target.labels.filter { SettingLabel.error(in: $0) == nil }.map {
+        // Omit a label that the target ignores, and for which a file would be refused.
+        func namesAnotherProbe(_ label: Target.Label) -> Bool {
+            guard label.name == "module", target.hasBuiltInModule else { return false }
+            return (BuiltInModule(named: label.value) ?? BuiltInModule(prefixed: label.value)).map { $0.name != target.probedModule }
+                ?? false
+        }
+        var labels: [Target.Label] = target.labels.filter { SettingLabel.error(in: $0) == nil && !namesAnotherProbe($0) }.map {
             Target.Label(name: $0.name.hasPrefix("__") ? "-" + $0.name.dropFirst() : $0.name, value: $0.value)
         }
         if !target.hostname.isEmpty { labels.append(Target.Label(name: "__param_hostname", value: target.hostname)) }

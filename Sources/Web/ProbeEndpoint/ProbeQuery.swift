@@ -56,10 +56,9 @@ package struct ProbeQuery: Sendable {
         }
     }
 
-    /// The target to probe for this request. A built-in module is used only if the node has no module file. The request must also have the
-    /// module's exact name, because a guessed module could check less than the user intends.
+    /// The target to probe for this request. A built-in module is used only if the node has no module file.
     package func target(among modules: ModuleSet) throws(AddressError) -> Target {
-        guard modules.digest == nil, let builtIn = BuiltInModule(named: module), builtIn.isExact else { return fileTarget }
+        guard modules.digest == nil, let builtIn = BuiltInModule(named: module) else { return fileTarget }
         var target = try builtIn.target(address)
         target.hostname = hostname
         return target

@@ -97,7 +97,7 @@ def live_through(cluster, webhook, name, kind, words, repair):
     ("- {targets: [UP], labels: {module: nmed, member: api}}", "QuorumFinding", "targets_unknown", "1 target stays unknown: a module"),
     ("- {targets: [UP], labels: {member: api}}\n- {targets: ['127.0.0.1:1'], labels: {member: api}}",
      "QuorumFinding", "entry_ignored", "targets.yml:3:14"),
-    ("- {targets: [UP], labels: {quorum_jsn: body.ok}}", "QuorumFinding", "entry_ignored", "targets.yml:2:"),
+    ("- {targets: [UP], labels: {quorum_jsn: body.ok}}", "QuorumWatchListRefused", "list_refused", "targets.yml:2:"),
 ])
 def test_an_error_in_a_followers_target_file(stack, cluster, webhook, healthy, entry, name, kind, words):
     file = cluster.directory / "targets.yml"

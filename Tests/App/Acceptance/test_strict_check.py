@@ -31,11 +31,9 @@ def check(binary, tmp_path):
 
 @pytest.mark.parametrize(("targets", "flags", "kind", "position"), [
     (group("member: api") + group("member: api", "http://other.example/"), [], "entry_ignored", "targets.yml:3:13"),
-    (group("quorum_jsn: body.ok"), [], "entry_ignored", "targets.yml:2:12"),
     (group("quorum_alert_for: 10"), [], "entry_ignored", "targets.yml:2:12"),
     (group("quorum_alert_for: 25h"), [], "entry_ignored", "targets.yml:2:12"),
-    (group("module: htp_2xx"), [], "entry_ignored", "targets.yml:2:12"),
-    (group("quorum_status: 200", "db.example:5432"), [], "label_ignored", None),
+    (group("quorum_depends_on: nobody"), [], "label_ignored", None),
     (group("module: privat"), ["--probe.config-file=modules.yml"], "targets_unknown", None),
     (group("module: quic"), ["--probe.config-file=modules.yml"], "targets_unknown", None),
     (group("team: db"), ["--maintenance.file=windows.yml"], "window_ignored", None),
@@ -49,7 +47,6 @@ def test_what_has_no_effect_fails_only_with_the_flag(check, targets, flags, kind
 
 @pytest.mark.parametrize(("targets", "words"), [
     (group("team: db"), "has no module"),
-    (group("module: billing"), "ordinary label"),
     (group("module: tcp_connect", "db.example"), "has no port, so the probe is a connection to port 80"),
     (group("quorum_status: 200-399, quorum_body_not: error"), "quorum_follow_redirects"),
     ("- targets: ['http://shop.example/']\n  labels:\n    quorum_body_not: >\n      error\n", "ends with a line feed"),

@@ -68,8 +68,8 @@ import WireFormat
             .listRefused: ["watch.file": "- target: [x]"], .moduleFileRefused: ["probe.config-file": "modules: ["],
             .maintenanceFileRefused: ["maintenance.file": "windows: ["], .windowIgnored: ["maintenance.file": Self.windows(team: "web")],
             .targetsUnknown: ["watch.file": "- {targets: ['db:1'], labels: {module: nmed, team: db}}"],
-            .entryIgnored: ["watch.file": "- {targets: ['db:1'], labels: {module: tcp_connect, team: db, quorum_jsn: x}}"],
-            .labelIgnored: ["watch.file": "- {targets: ['db:1'], labels: {module: tcp_connect, team: db, quorum_status: 200}}"],
+            .entryIgnored: ["watch.file": "- {targets: ['db:1'], labels: {module: tcp_connect, team: db, quorum_public: x}}"],
+            .labelIgnored: ["watch.file": "- {targets: ['db:1'], labels: {module: tcp_connect, team: db, quorum_depends_on: x}}"],
         ]
         let needingACluster: [FindingKind] = [.listHeld, .proberUnknown]
         for kind in FindingKind.allCases where !needingACluster.contains(kind) {

@@ -63,7 +63,7 @@ import Testing
     @Test(arguments: [nil, [], ["icmp"], ["http_2xx", "tcp"], ["icmp", "http_2xx", "tcp"]] as [[String]?], [false, true])
     func anotherReadingOfAnUnchangedFileIsKnownAsOne(former: [String]?, isRestarted: Bool) throws {
         let folder = try ListFolder()
-        let text: String = ["icmp", "http_2xx", "tcp", "http_x"].map { "- {targets: [\($0)], labels: {module: \($0)}}\n" }.joined()
+        let text: String = ["icmp", "http_2xx", "tcp"].map { "- {targets: [\($0)], labels: {module: \($0)}}\n" }.joined()
         try folder.write(text, to: "a.yml")
         var files: WatchedFiles = WatchedFiles(patterns: [folder.path("a.yml")])
         func read(_ names: [String]?) throws -> LoadedTargets {
@@ -86,13 +86,18 @@ import Testing
         }
     }
 
-    @Test(arguments: [
-        ("quorum_json: !has(body.error)", true), ("quorum_json: ! has(body.error)", true), ("quorum_body: #menu", false),
-        ("quorum_body_not: null", false),
-    ])
-    func aCheckThatYAMLSwallowsIsNamed(label: String, isError: Bool) throws {
+    @Test(arguments: ["quorum_json: !has(body.error)", "quorum_json: ! has(body.error)", "quorum_body: #menu", "quorum_body_not: null"])
+    func aCheckThatYAMLSwallowsIsAnError(label: String) throws {
         let reading: Reading = try read("- targets: ['http://a']\n  labels:\n    module: http\n    \(label)\n")
-        #expect((isError ? reading.mistakes : reading.warnings).map { $0.hasPrefix("a.yml:4:") && $0.contains("quote") } == [true])
+        #expect(reading.mistakes.map { $0.hasPrefix("a.yml:4:") && $0.contains("quote") } == [true])
+    }
+
+    @Test func aCheckThatWouldBeLostIsAnError() throws {
+        #expect(try group("quorum_body: Welcome, Ann").mistakes.count == 1)
+        let plain: String = "- targets: ['http://a']\n"
+        let checked: String = "- {targets: ['http://a'], labels: {quorum_body: ok}}\n"
+        #expect(try read(plain + checked).mistakes.map { $0.contains("without this check") } == [true])
+        #expect(try read(checked + plain).labels == ["quorum_body=ok"])
     }
 
     @Test func anExportNamesOnlyAShadowedModuleAsBuiltIn() throws {

@@ -53,7 +53,9 @@ import WatchList
     @Test(arguments: [false, true]) func seededListsKeepTheirDigest(hasModuleFile: Bool) throws {
         var (draws, count): (Draws, Int) = (Draws(random: RandomSource(seed: hasModuleFile ? 1 : 2)), 0)
         for _ in 0..<150 {
-            let file: String = "[\(try (0..<6).map { _ in try draws.group() }.joined(separator: ",\n"))]"
+            let groups: [String] = try (0..<6).map { _ in try draws.group() }
+            let usable: [String] = try groups.filter { try read("[\($0)]", as: "a.json", hasModuleFile: hasModuleFile).mistakes.isEmpty }
+            let file: String = "[\(usable.joined(separator: ",\n"))]"
             let list: TargetList = TargetList(try read(file, as: "a.json", hasModuleFile: hasModuleFile).targets)
             count += list.targets.count
             // A backup does not say whether there is a module file.
@@ -72,6 +74,20 @@ import WatchList
     @Test func builtInProbesSurviveAModuleFileThatHasTheirNames() throws {
         let targets: [Target] = try read("- targets: [db1, 'https://web/']\n- {targets: [gw], labels: {module: ssh_banner}}").targets
         #expect(try read(ListExport(targets, modules: .allInFile).yaml, hasModuleFile: true).targets == targets)
+    }
+
+    @Test func anExportWithoutANodeNamesEachProbeOnce() throws {
+        let targets: [Target] = try read("- {targets: [db], labels: {module: postgres_ping}}\n- {targets: [gw], labels: {module: ping}}")
+            .targets
+        let text: String = ListExport(targets, modules: ListModules(evidentFrom: targets)).yaml
+        #expect(try !text.contains("__param_module") && read(text).targets == targets)
+        #expect(try read(text.replacing("postgres_ping", with: "redis_ping")).addresses == ["db:6379", "gw"])
+    }
+
+    @Test func anExportLeavesOutALabelThatNamesAnotherProbe() throws {
+        let target: Target = Target(name: "a", address: "a", probe: .icmp, labels: [Target.Label(name: "module", value: "redis_ping")])
+        let export: ListExport = ListExport([target], modules: .builtIn)
+        #expect(try read(export.yaml).targets == [Target(name: "a", address: "a", probe: .icmp)] && export.inexact == ["a"])
     }
 
     @Test func anOrdinaryListLooksAsItsAuthorWouldWriteIt() throws {

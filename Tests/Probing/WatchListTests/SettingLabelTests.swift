@@ -10,8 +10,14 @@ import Testing
         ("quorum_slow_abvoe: 10s", "did you mean quorum_slow_above?"), ("quorum_slow: 10s", "did you mean quorum_slow_above?"),
         ("quorum_prober: a", "did you mean quorum_probers?"), ("qourum_title: A", "did you mean quorum_title?"),
         ("QUORUM_PUBLIC: true", "did you mean quorum_public?"), ("quorum_colour: red", "known are quorum_alert_for, "),
-        ("quorum_: a", "known are "), ("quorum_public: maybe", "allowed: true, false"), ("quorum_slow_above: 10", "such as 1.5s"),
+        ("quorum_: a", "known are "), ("quorum_jsn: body.ok", "did you mean quorum_json?"),
     ])
+    func aSettingThatDoesNotExistIsAnError(label: String, words: String) throws {
+        let errors: [String] = try group(label).mistakes
+        #expect(errors.map { $0.hasPrefix("a.yml:1:") && $0.contains(words) } == [true], "\(errors)")
+    }
+
+    @Test(arguments: [("quorum_public: maybe", "allowed: true, false"), ("quorum_slow_above: 10", "such as 1.5s")])
     func aSettingWithoutEffectGetsAWarning(label: String, words: String) throws {
         let warnings: [String] = try group(label).warnings
         #expect(warnings.map { $0.hasPrefix("a.yml:1:") && $0.contains(words) } == [true], "\(warnings)")

@@ -64,21 +64,30 @@ import Testing
         #expect(try read("- targets: ['[::1]']\n  labels: {module: icmp}").addresses == ["::1"])
     }
 
-    @Test func aModuleOfKnownKindIsProbedLikeTheKnownOne() throws {
-        let reading = try read("- targets: [a]\n  labels: {module: http_post_2xx}\n- targets: [b]\n  labels: {module: http_post_2xx}")
-        #expect(reading.addresses == ["http://a/", "http://b/"])
-        #expect(reading.warnings == ["a.yml:2:12: the module \"http_post_2xx\" is probed like http_2xx"])
-    }
-
-    @Test func anUnknownModuleIsAMistakeOrAnOrdinaryLabel() throws {
+    @Test(
+        arguments: ["module", "__param_module"], ["postgres", "dns", "mariadb_ping", "tcp_tls", "http_post_2xx", "icmp_ttl5", "billing"])
+    func anUnknownModuleIsAnErrorWithoutAModuleFile(label: String, name: String) throws {
+        let file: String = "- targets: [a]\n  labels: {\(label): \(name)}"
         #expect(
-            try read("- targets: [a]\n  labels: {__param_module: dns_udp}").mistakes == [
-                "a.yml:2:12: __param_module \"dns_udp\" is no known probe; allowed: tcp_connect, http_2xx, icmp, ssh_banner, "
+            try read(file).mistakes == [
+                "a.yml:2:12: \(label) \"\(name)\" is no known probe; allowed: tcp_connect, http_2xx, icmp, ssh_banner, "
                     + "tls_connect, postgres_ping, mysql_ping, redis_ping, or a module of --probe.config-file"
             ])
-        let ordinary = try read("- targets: [a]\n  labels: {module: kernel}")
-        #expect(ordinary.labels == ["module=kernel"])
-        #expect(ordinary.warnings.count == 1)
+        #expect(try read(file, hasModuleFile: true).targets.map(\.module) == [name])
+    }
+
+    @Test func moduleIsAnOrdinaryLabelIfSomethingElseNamesTheProbe() throws {
+        #expect(try read("- targets: [a]\n  labels: {module: billing, __param_module: icmp}").labels == ["module=billing"])
+        let folder = try ListFolder()
+        let files: WatchFiles = WatchFiles(patterns: ["icmp=" + folder.path("a.yml")])
+        try folder.write("- targets: [a]\n  labels: {module: billing}", to: "a.yml")
+        #expect(
+            try files.read().list.targets == [
+                Target(name: "a", address: "a", probe: .icmp, labels: [.init(name: "module", value: "billing")])
+            ])
+        // This value would not be published, so it can only be meant as a probe.
+        try folder.write("- targets: [a]\n  labels: {module: http_post_2xx}", to: "a.yml")
+        #expect(throws: WatchMistakes.self) { try files.read() }
     }
 
     @Test(arguments: [
