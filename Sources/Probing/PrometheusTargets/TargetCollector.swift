@@ -1,7 +1,6 @@
 import Addresses
 import ClusterHealth
 import DocumentFiles
-import RaftCore
 import Redaction
 import WatchList
 
@@ -135,15 +134,7 @@ struct TargetCollector {
         do { return try make() } catch { throw Omission(cause: "the address \(error.found)") }
     }
 
-    /// Masks an address's secret, and appends a checksum. Its 16 bits tell apart addresses that differ only in the
-    /// secret, and are too few to reveal it.
-    private static func masked(_ address: String, bits: UInt64 = 16) -> String {
-        let masked = Redaction.text(address)
-        guard masked != address else { return address }
-        var checksum = WordChecksum(purpose: 0x6d61_736b)
-        checksum.add(Array(address.utf8))
-        return masked + "#" + String(checksum.value >> (64 - bits), radix: 16)
-    }
+    private static func masked(_ address: String, bits: Int = 16) -> String { MaskedName(address: address)?.text(bits: bits) ?? address }
 
     /// The targets with unique names. If two masked addresses have the same checksum, one gets a longer checksum. A target that is imported
     /// already keeps its name.
@@ -152,7 +143,7 @@ struct TargetCollector {
         let masked = targets.compactMap { key, target in
             key.secretAddress.map { written in
                 let rest = target.name.dropFirst(Self.masked(written).count)
-                return (target: target, names: stride(from: 16, through: 64, by: 4).lazy.map { Self.masked(written, bits: $0) + rest })
+                return (target: target, names: MaskedName.widths.lazy.map { Self.masked(written, bits: $0) + rest })
             }
         }
         let known = Set(settings.knownAddresses.values)

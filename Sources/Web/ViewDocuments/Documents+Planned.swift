@@ -1,5 +1,6 @@
 package import ClusterHealth
 import RaftCore
+import Redaction
 import StatusDocuments
 
 extension Documents {
@@ -23,16 +24,19 @@ extension Documents {
             item.title = view.membership?.member(id)?.name ?? id.description
             item.member = item.title
         case .target(let name):
-            (item.title, item.target) = (titleCache.titles(of: view.targetSet).title(of: name), name)
+            let masked: String = MaskedName(name)?.text() ?? name
+            let published: String = view.targetSet.targets.first(where: plan.covers)?.name ?? masked
+            item.title = titleCache.titles(of: view.targetSet).title(of: published)
+            item.target = published
         case .labels(let labels):
             item.title = Self.title(of: labels)
-            item.labels = LabelsDocument(labels.map { ($0.name, $0.value) })
+            item.labels = LabelsDocument(labels.map { ($0.name, MaskedName($0.value)?.text() ?? $0.value) })
         }
         return item
     }
 
     /// Describes the targets that the labels select, such as `targets with env=prod, team=db`.
     package static func title(of labels: [Target.Label]) -> String {
-        labels.isEmpty ? "all targets" : "targets with " + labels.map { "\($0.name)=\($0.value)" }.joined(separator: ", ")
+        labels.isEmpty ? "all targets" : "targets with " + labels.map { "\($0.name)=\(Redaction.text($0.value))" }.joined(separator: ", ")
     }
 }

@@ -45,7 +45,7 @@ package struct TargetTitles: Sendable {
     /// Finds the targets that a user's text refers to. Tries exact names first, then titles, and then names and addresses without their
     /// scheme or a suffix such as `#icmp`.
     package func positions(meantBy text: String) -> [Int] {
-        if let exact = targets.firstIndex(where: { $0.name == text }) { return [exact] }
+        if let exact = position(named: text) { return [exact] }
         // Also try the names with their secrets masked, because the links in alerts use that form.
         let masked: [Int] = text.contains("=") ? targets.indices.filter { Redaction.text(targets[$0].name) == text } : []
         guard masked.isEmpty else { return masked }
@@ -67,8 +67,8 @@ package struct TargetTitles: Sendable {
     /// A user may copy the old name from the alert into `maintenance on`, and give it to `maintenance off` after the alert is resolved. The
     /// old name therefore works for as long as the history keeps the alert's `ClosedPage`.
     package func positions(meantBy text: String, in view: ClusterHealthView) -> [Int] {
+        if let exact = position(named: text) { return [exact] }
         let meant: [Int] = positions(meantBy: text)
-        if meant.contains(where: { targets[$0].name == text }) { return meant }
         let masked: String = Redaction.text(text)
         func fits(_ outage: Outage.Details) -> Bool { outage.page.map { Redaction.text($0.subject.name) == masked } ?? false }
         let renamed: [Int] = OpenOutages(undecided: view).targets.filter {
@@ -101,6 +101,11 @@ package struct TargetTitles: Sendable {
         }
         let shown: [String] = near.sorted { $0 < $1 }.prefix(3).map { "\"\($0.title)\"" }
         return shown.isEmpty ? "'quorum-exporter watch list' shows the targets" : "did you mean \(shown.joined(separator: " or "))?"
+    }
+
+    /// The target of this name, or the one that the name gives when it is masked.
+    private func position(named name: String) -> Int? {
+        targets.firstIndex { $0.name == name } ?? MaskedName(name).flatMap { mask in targets.firstIndex { mask.matches($0.name) } }
     }
 
     /// Measures how much two texts differ: the length of the longer one without their common prefix and suffix.
@@ -146,11 +151,11 @@ extension Target {
             let suffix: String = String(rest[mark...].dropFirst())
             if suffix == module || (builtInModule != nil && BuiltInModule(named: suffix) != nil) { rest = rest[..<mark] }
         }
-        if isImportedWithSecret, let mark = rest.lastIndex(of: "#"), rest[mark...].dropFirst().allSatisfy(\.isHexDigit) {
+        if hasMaskedName, let mark = rest.lastIndex(of: "#"), rest[mark...].dropFirst().allSatisfy(\.isHexDigit) {
             rest = rest[..<mark]
         }
         return Redaction.text(rest.isEmpty ? name : String(rest))
     }
 
-    private var isImportedWithSecret: Bool { !source.isEmpty && Redaction.text(address) != address }
+    private var hasMaskedName: Bool { Redaction.text(address) != address && name.contains("xxxxx") }
 }

@@ -30,7 +30,7 @@ public struct MaintenancePlan: Equatable, Sendable {
         public func covers(_ target: Target) -> Bool {
             switch self {
             case .member: false
-            case .target(let name): target.name == name
+            case .target(let name): target.name == name || MaskedName(name)?.matches(target.name) == true
             case .labels(let labels): TargetSelector(labels).matches(target)
             }
         }

@@ -92,8 +92,8 @@ public struct MaintenancePlanner: Equatable, Sendable {
             next.chosen = []
         } else if !plan.isRecurring, plan.given == nil {
             // If the plan names one target, choose that name even if no such target is in the list when the plan starts.
-            let names: [String] =
-                if case .target(let name) = plan.subject { [name] } else { view.targetSet.targets.filter(plan.covers).map(\.name) }
+            var names: [String] = view.targetSet.targets.filter(plan.covers).map(\.name)
+            if case .target(let name) = plan.subject { names.append(name) }
             next.chosen = NameKey.all(of: names)
         }
         return next

@@ -2,15 +2,24 @@
 ///
 ///     TargetSelector([Target.Label(name: "role", value: "db")]).matches(target)
 ///
-/// A label's name may be given as the user wrote it, or as it appears in the metrics. The label `member` matches the target's name.
+/// A label's name may be given as the user wrote it, or as it appears in the metrics. The label `member` matches the target's name. A value
+/// with a secret also matches its `MaskedName`.
 public struct TargetSelector: Sendable {
     private let labels: [Target.Label]
+    /// The masked form of each label's value, if that has a secret.
+    private let masks: [MaskedName?]
 
     /// - Parameter labels: the required labels. An empty array selects all targets.
-    public init(_ labels: [Target.Label]) { self.labels = labels }
+    public init(_ labels: [Target.Label]) {
+        self.labels = labels
+        masks = labels.map { MaskedName($0.value) }
+    }
 
     public func matches(_ target: Target) -> Bool {
-        labels.allSatisfy { target.label($0.name) == $0.value || ($0.name == "member" && target.name == $0.value) }
+        zip(labels, masks).allSatisfy { label, mask in
+            func isMeant(_ value: String) -> Bool { value == label.value || mask?.matches(value) == true }
+            return target.label(label.name).map(isMeant) == true || (label.name == "member" && isMeant(target.name))
+        }
     }
 
     /// Whether both selectors require the same labels, comparing the labels by their exported names.

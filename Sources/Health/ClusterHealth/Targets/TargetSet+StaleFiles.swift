@@ -23,8 +23,10 @@ extension TargetSet {
         return formerReadings.contains { !$0.differs(from: accepted) }
     }
 
-    /// How many targets of the active list are missing from `other`.
-    public func countMissing(in other: TargetList) -> Int { listedTargets.count { !other.contains($0.name) } }
+    /// How many targets of the active list are missing from `other`. A target whose name `other` only masks is not missing.
+    public func countMissing(in other: TargetList) -> Int {
+        listedTargets.count { !other.contains($0.name) && MaskedName($0.name).map { other.contains($0.text()) } != true }
+    }
 }
 
 extension ClusterHealthView {

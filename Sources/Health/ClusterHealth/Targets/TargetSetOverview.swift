@@ -1,3 +1,5 @@
+import Redaction
+
 /// The states of all targets at one moment, with counting and filtering.
 ///
 ///     let overview = TargetSetOverview(view.targetSet, at: time)
@@ -100,14 +102,15 @@ public struct TargetFilter: Equatable, Sendable {
     public init(states: [TargetState] = [], text: String = "", labels: [Target.Label] = []) {
         self.states = states
         self.labels = labels
-        words = text.split(separator: " ").map { $0.utf8.map(lowercase) }
+        words = Redaction.text(text).split(separator: " ").map { $0.utf8.map(lowercase) }
     }
 
     func matches(_ target: Target, _ state: TargetState, _ warnings: TargetWarnings) -> Bool {
         guard (takesWarnings ? !warnings.isEmpty : states.isEmpty) || states.contains(state) else { return false }
         guard TargetSelector(labels).matches(target) else { return false }
+        // Search the masked address. Otherwise any client could find out a token in it, letter by letter.
         return words.allSatisfy { word in
-            target.name.contains(lowercase: word) || target.address.contains(lowercase: word)
+            target.name.contains(lowercase: word) || Redaction.text(target.address).contains(lowercase: word)
                 || target.labels.contains { $0.value.contains(lowercase: word) }
         }
     }
