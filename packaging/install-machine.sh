@@ -160,12 +160,15 @@ check_edits() {
 	refuse "$advice"
 }
 
+# Whether the output of `watch export` lists a target.
+has_targets() { settings | grep -qvxF -e '- targets: []'; }
+
 # Beside a store, a missing list or the template would count as an edit that removes all targets. Sets `fetched`.
 fetch_list() {
 	fetched=
 	if ! has_list || [ ! -e $store/quorum.sqlite ] || ! is_template; then return 0; fi
 	if runuser -u quorum-exporter -- quorum-exporter watch export --if-any --storage.path $store >"$staged/list" 2>"$staged/said"; then
-		if [ -n "$(settings "$staged/list" | head -n 1)" ]; then mv "$staged/list" "$staged$targets" && fetched=yes; fi
+		if has_targets <"$staged/list"; then mv "$staged/list" "$staged$targets" && fetched=yes; fi
 	elif [ -z "$had_list" ]; then
 		refuse "$targets is missing, and the active list cannot be read:" "$(cat "$staged/said")"
 	fi
@@ -553,7 +556,7 @@ fill_list() {
 	if ! is_back; then
 		echo "Add your targets to $targets. If the cluster has some already, fetch those first, once $member has joined:"
 		echo "  quorum-exporter watch export --output $targets"
-	elif [ -z "$(ask watch export 2>/dev/null | settings | head -n 1)" ]; then
+	elif ! ask watch export 2>/dev/null | has_targets; then
 		echo "Add your targets to $targets."
 	elif ask watch export --output $targets >/dev/null; then
 		echo "$targets now has the cluster's targets."

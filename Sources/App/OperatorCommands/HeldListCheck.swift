@@ -20,12 +20,16 @@ package enum HeldListCheck {
                 let own = state.memberID
             else { return nil }
             let files: WatchFiles = WatchFiles(patterns: configuration.watch.files, modules: modules)
-            let (reading, targetSet): (LoadedTargets, TargetSet) = (try files.read(), state.view.targetSet)
-            var known: KnownContents = KnownContents(storagePath: configuration.storagePath)
-            guard targetSet.isStale(reading.list.digest, of: own),
-                !targetSet.supersedes(reading.list.digest, formerReadings: known.record(reading, accepted: targetSet.files[own]), of: own)
-            else { return nil }
-            let held: HeldListDocument = HeldListDocument(files: files.paths(), wouldRemove: targetSet.countMissing(in: reading.list))
+            let reading: LoadedTargets = try files.read()
+            let targetSet: TargetSet = state.view.targetSet
+            if let list = reading.list(of: own, in: targetSet)?.digest {
+                var known: KnownContents = KnownContents(storagePath: configuration.storagePath)
+                guard targetSet.isStale(list, of: own),
+                    !targetSet.supersedes(list, formerReadings: known.record(reading, as: list, accepted: targetSet.files[own]), of: own)
+                else { return nil }
+            }
+            let held: HeldListDocument = HeldListDocument(
+                files: files.paths(), wouldRemove: targetSet.countMissing(in: reading.list), isReadOnly: files.hasReadOnlyFile())
             return Finding(.listHeld, cause: "the target list is held. " + held.explanation)
         } catch is RecoveryError {
             // The store of a node that has not joined yet has no data.

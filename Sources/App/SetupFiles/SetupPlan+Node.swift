@@ -1,3 +1,5 @@
+import WatchList
+
 extension SetupPlan {
     static let nodeDirectory: String = "/etc/quorum-exporter"
     static let listName: String = "targets.yml"
@@ -61,7 +63,7 @@ extension SetupPlan {
     /// The initial target file. It has only comments, so that nothing is probed unasked. The installer and `isTargetsTemplate`
     /// recognise the file by its bytes, so they must also know each former text.
     static let targetsTemplate: String = """
-        # The targets to probe, in the format of Prometheus's file_sd_configs. A change reaches the whole cluster, without a restart.
+        \(WatchFiles.templateStart) reaches the whole cluster, without a restart.
         #
         # - targets: ["https://www.example.com/"]
         #   labels: {module: http_2xx}

@@ -65,6 +65,12 @@ package struct TargetAudit {
         return Finding(.labelIgnored, lines: lines(causes), count: causes.count, names: causes.map(\.name).sorted())
     }
 
+    /// Returns a finding about the targets whose names or labels have a secret. Only a list from before version 2.0 has such targets.
+    package static func publishedSecrets(among listed: [Target]) -> Finding? {
+        let names: [String] = listed.filter(\.publishesASecret).map(\.name).sorted()
+        return names.isEmpty ? nil : Finding(.secretPublished, count: names.count, names: names)
+    }
+
     /// The findings about the targets that could not be probed if the list were active.
     package var forecast: [Finding?] {
         let (own, local): ([String], [String]) = (

@@ -50,6 +50,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case targetsUnknown = "targets_unknown"
     case entryIgnored = "entry_ignored"
     case labelIgnored = "label_ignored"
+    case secretPublished = "secret_published"
     case importIncomplete = "import_incomplete"
     case windowIgnored = "window_ignored"
     case listDiffers = "list_differs"
@@ -249,10 +250,11 @@ extension Finding {
                 of: "maintenance windows", flag: "--maintenance.file", alert: "QuorumMaintenanceFilesDiffer",
                 explainedBy: .maintenanceFileRefused)
         case .listHeld:
+            // The member reports a name if the file is read-only.
             FindingRow(
                 scope: .member, title: "The target list of \(subject) is held.",
-                inquiry: "It is no edit of the active list. On \(subject): \(HeldListDocument.waysOut())", alert: "QuorumWatchListHeld",
-                postedFrom: FeatureLevel.outageIdentity, isAboutFiles: true)
+                inquiry: "It is no edit of the active list. On \(subject): \(HeldListDocument.waysOut(isReadOnly: !names.isEmpty))",
+                alert: "QuorumWatchListHeld", postedFrom: FeatureLevel.outageIdentity, isAboutFiles: true)
         case .listDiffers:
             FindingRow(
                 scope: .member, title: "The target list of \(subject) differs from the active one.",
@@ -281,6 +283,11 @@ extension Finding {
             FindingRow(
                 scope: .cluster, title: "A label of \(someTargets) has no effect.", inquiry: "'quorum-exporter status' names the label.",
                 isAboutFiles: true)
+        case .secretPublished:
+            FindingRow(
+                scope: .cluster, title: "The metrics show a secret in the name or a label of \(someTargets).",
+                advice: "The next change of the target list masks it. Give the target the label member, and replace the secret in a "
+                    + "second edit, so that the target keeps its history.")
         case .proberUnknown:
             FindingRow(
                 scope: .cluster,

@@ -1,7 +1,6 @@
 import Addresses
 import ClusterHealth
 import DocumentFiles
-import Redaction
 
 /// Makes targets of a file's groups.
 struct GroupReader {
@@ -109,8 +108,8 @@ struct GroupReader {
                 place, "\(text.quoted) \(error.found); allowed: \(error.allowed)" + (Self.hasFields(text) ? ". \(Self.relabelling)" : ""))
             return
         }
-        if Redaction.text(target.name) != target.name {
-            notes.warn(place, "\(text.quoted) would show a secret in the metrics; name it with the label member")
+        if MaskedName(target.name) != nil {
+            notes.warn(place, "\(text.quoted) has a secret, and gets a new name when the secret changes; name it with the label member")
         }
         if settings.probe.usesModuleFile, let error = WrittenTarget.error(in: text) {
             notes.warn(place, "\(text.quoted) \(error.found), and its module gets it as written. \(Self.relabelling)")

@@ -1,7 +1,6 @@
 import Addresses
 import ClusterHealth
 import DocumentFiles
-import Redaction
 
 /// A target group's labels, split into the published labels, the target's name and the probe's settings.
 struct GroupSettings {
@@ -42,13 +41,7 @@ struct GroupSettings {
             case .nothing where check != nil:
                 notes.refuse(
                     entry.place, "the label \(entry.key) is empty, so it checks nothing; quote null, and a text that begins with #")
-            case .text(let text) where !text.isEmpty:
-                // Only warn about credentials. Masking would change released label values, and make an unchanged file count as a new list
-                // after an upgrade.
-                if !entry.key.hasPrefix("__"), text.utf8.count <= PublishedLabels.maximumValueBytes, Redaction.text(text) != text {
-                    notes.warn(entry.place, "the label \(entry.key.quoted) seems to have credentials, and labels are published as written")
-                }
-                texts[entry.key] = LabelText(text: text, place: entry.place)
+            case .text(let text) where !text.isEmpty: texts[entry.key] = LabelText(text: text, place: entry.place)
             case .text, .nothing: texts[entry.key] = nil
             case .list, .map:
                 let joined: String = entry.value.elements.compactMap(\.text).joined(separator: ",")

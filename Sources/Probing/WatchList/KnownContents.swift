@@ -42,10 +42,13 @@ public struct KnownContents: Equatable, Sendable {
     /// Records which list the files' current content has produced. If nothing is recorded yet, this may read the files again, which blocks
     /// on the disk.
     ///
-    /// - Parameter accepted: the digest of the list that the cluster last accepted from these files.
+    /// - Parameters:
+    ///   - reading: the files' current content.
+    ///   - list: the digest of the list that the node reports for `reading`.
+    ///   - accepted: the digest of the list that the cluster last accepted from these files.
     /// - Returns: the other lists that the same content has given.
-    public mutating func record(_ reading: LoadedTargets, accepted: ListDigest?) -> [ListDigest] {
-        let (content, list): (Data, ListDigest) = (Data(reading.content), reading.list.digest)
+    public mutating func record(_ reading: LoadedTargets, as list: ListDigest, accepted: ListDigest?) -> [ListDigest] {
+        let content: Data = Data(reading.content)
         if readings.isEmpty, let accepted, accepted.differs(from: list), let former = reading.likeliestFormerList() {
             add(former, of: content)
         }

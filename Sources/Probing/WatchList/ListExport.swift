@@ -29,10 +29,11 @@ public struct ListExport: Sendable {
         }
     }
 
-    /// The file as YAML. A user can append a group to the text, even if it has no group yet.
+    /// The file as YAML. A user can append a group to the text, so an empty list is written as a group without targets.
     public var yaml: String {
-        groups.reduce(into: "# Written by `quorum-exporter watch export`, in the format of Prometheus's file_sd_configs.\n") {
-            text, group in
+        let header: String = "# Written by `quorum-exporter watch export`, in the format of Prometheus's file_sd_configs.\n"
+        guard !groups.isEmpty else { return header + "- targets: []\n" }
+        return groups.reduce(into: header) { text, group in
             let targets: [String] = group.targets.map(Self.quoted)
             text += "- targets:" + (targets.count == 1 ? " [\(targets[0])]" : targets.map { "\n    - " + $0 }.joined())
             text += "\n  labels: {\(group.labels.map { "\(Self.word($0.name)): \(Self.word($0.value))" }.joined(separator: ", "))}\n"

@@ -14,6 +14,7 @@ struct ListMerger {
     private var further: [ListedTarget] = []
     private var moduleNames: Set<String> = []
     private var content: ContentDigest = ContentDigest()
+    private var hasTemplate: Bool = false
     private var bytesLeft = ListFile.maximumBytes
     private var entriesLeft = GroupReader.maximumEntries
 
@@ -26,26 +27,33 @@ struct ListMerger {
     mutating func isMissing(_ pattern: String, denial: String?, isOnlyHope: Bool) {
         let shown: Remark.Place = Remark.Place(Redaction.invalidValue(pattern))
         if isOnlyHope || !pattern.contains(where: "*?[".contains) {
-            let absence: String = "no file has this name; allowed: a file with groups of targets, or with [] for an empty list"
+            let absence: String =
+                "no file has this name. If the cluster has targets, write them to it with 'quorum-exporter watch export --output FILE'. "
+                + "Otherwise write groups of targets, or [] for an empty list"
             mistakes.add(.finding, shown, denial ?? absence)
         } else {
             warnings.add(.advice, shown, denial ?? "no file has this name")
         }
     }
 
-    mutating func read(_ path: String, _ context: ListContext) {
+    mutating func read(_ path: String, _ context: ListContext, unusableChecks: (Target) -> [String]) {
         guard entriesLeft >= 0 else { return }
         var notes = FileNotes(path: path)
         do throws(ListProblem) {
             let bytes = try ListFile.read(path, maximumBytes: bytesLeft)
             bytesLeft -= bytes.count
-            let root: DocumentNode = try Self.root(bytes, path, &notes)
+            let root: DocumentNode = try self.root(bytes, path, &notes)
             content.add(file: root, defaultModule: context.defaultModule)
             let reader = GroupReader(root, context, entriesLeft: entriesLeft, notes: notes)
             entriesLeft = reader.entriesLeft
             for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
             moduleNames.formUnion(reader.targets.lazy.map(\.module))
             mistakes.add(reader.notes.mistakes)
+            for listed in reader.targets where listed.target.hasChecks && reader.notes.mistakes.isEmpty {
+                for text in unusableChecks(listed.target) {
+                    mistakes.add(.finding, listed.place, "\(text); remove it, or change the module")
+                }
+            }
             warnings.add(reader.notes.warnings)
             for guess in reader.guesses { guesses.add(.advice, guess.first.place, guess.text) }
         } catch {
@@ -53,16 +61,22 @@ struct ListMerger {
         }
     }
 
-    private static func root(_ bytes: [UInt8], _ path: String, _ notes: inout FileNotes) throws(ListProblem) -> DocumentNode {
-        let isJSON = path.lowercased().hasSuffix(".json")
-        // An empty file may be about to be written, so it is an error and does not remove its targets.
-        guard isJSON ? bytes.contains(where: { $0 > 0x20 }) : !bytes.isEmpty else {
-            throw ListProblem(place: .start, text: "the file holds nothing; allowed: \(GroupReader.form), or [] for an empty list")
+    private mutating func root(_ bytes: [UInt8], _ path: String, _ notes: inout FileNotes) throws(ListProblem) -> DocumentNode {
+        // A file without a list may be about to be written, or its generator may have failed. So it does not remove its targets.
+        let empty = ListProblem(place: .start, text: "the file holds nothing; allowed: \(GroupReader.form), or [] for an empty list")
+        guard bytes.contains(where: { $0 > 0x20 }) else { throw empty }
+        let root: DocumentNode
+        if path.lowercased().hasSuffix(".json") {
+            root = try JSONReader.read(bytes)
+        } else {
+            let document = try YAMLReader.read(bytes)
+            if let second = document.second { notes.ignore(second, "a second document begins here, and only the first one counts") }
+            root = document.root
         }
-        if isJSON { return try JSONReader.read(bytes) }
-        let document = try YAMLReader.read(bytes)
-        if let second = document.second { notes.ignore(second, "a second document begins here, and only the first one counts") }
-        return document.root
+        guard case .nothing = root.content else { return root }
+        guard bytes.contains(WatchFiles.templateStart.utf8) else { throw empty }
+        hasTemplate = true
+        return root
     }
 
     private mutating func add(_ listed: ListedTarget, mayQualify: Bool) {
@@ -91,7 +105,9 @@ struct ListMerger {
             listed.target.name = listed.target.name(qualifiedBy: listed.module)
             add(listed, mayQualify: false)
         }
-        let size = known.values.reduce(0) { $0 + $1.target.size }
+        let written: TargetList = TargetList(known.values.map(\.target))
+        let masked: TargetList? = written.maskingSecrets()
+        let size: Int = (masked ?? written).size
         if known.count > TargetList.maximumTargets {
             mistakes.add(.finding, Remark.Place("the lists"), "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
         } else if size > TargetList.maximumBytes {
@@ -102,8 +118,8 @@ struct ListMerger {
         guard mistakes.isEmpty else { throw WatchMistakes(remarks: mistakes.remarks) }
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
         return LoadedTargets(
-            list: TargetList(known.values.map(\.target)), remarks: warnings.remarks, findingCount: warnings.count(.finding),
-            guesses: guesses.remarks, locations: locations,
+            list: masked ?? written, remarks: warnings.remarks, findingCount: warnings.count(.finding), guesses: guesses.remarks,
+            locations: locations, unmasked: masked == nil ? nil : written, isTemplate: hasTemplate && known.isEmpty,
             moduleNames: moduleNames, content: content.value, files: files)
     }
 }

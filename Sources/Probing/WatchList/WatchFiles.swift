@@ -1,5 +1,7 @@
 public import ClusterHealth
 import DocumentFiles
+import FoundationEssentials
+import Glibc
 public import Remarks
 
 /// The files that list the targets, in the format of Prometheus's `file_sd_configs`.
@@ -14,12 +16,16 @@ public struct WatchFiles: Equatable, Sendable {
     public let patterns: [String]
     public let modules: ListModules
 
+    /// How the file that `init` writes begins. That file has only comments, which is an error in any other file.
+    public static let templateStart: String = "# The targets to probe, in the format of Prometheus's file_sd_configs. A change"
+
     public init(patterns: [String], modules: ListModules = .builtIn) { (self.patterns, self.modules) = (patterns, modules) }
 
     /// Reads all files.
     ///
+    /// - Parameter unusableChecks: a sentence for each check of a target that the target's module cannot apply. Each is an error.
     /// - Throws: if any file has an error, or if there is no list at all. The former list should then stay active.
-    public func read() throws(WatchMistakes) -> LoadedTargets {
+    public func read(unusableChecks: (Target) -> [String] = { _ in [] }) throws(WatchMistakes) -> LoadedTargets {
         var merger = ListMerger()
         let selections = patterns.map(FileSelection.init)
         for (pattern, selection) in zip(patterns, selections) where selection.paths.isEmpty {
@@ -28,7 +34,7 @@ public struct WatchFiles: Equatable, Sendable {
         var seen: Set<[String?]> = []
         for selection in selections {
             for path in selection.paths where seen.insert([path, selection.module]).inserted {
-                merger.read(path, ListContext(modules: modules, defaultModule: selection.module))
+                merger.read(path, ListContext(modules: modules, defaultModule: selection.module), unusableChecks: unusableChecks)
             }
         }
         return try merger.result(of: self)
@@ -36,35 +42,16 @@ public struct WatchFiles: Equatable, Sendable {
 
     /// The matching files, in the order of the patterns.
     public func paths() -> [String] { patterns.flatMap { FileSelection($0).paths } }
-}
 
-/// The result of reading the target files without errors: the list, and the warnings about it.
-public struct LoadedTargets: Equatable, Sendable {
-    public let list: TargetList
-    /// The warnings about the list, limited to the first `NoteLines.maximumLines` of each `Remark.Level`.
-    public let remarks: [Remark]
-    /// The number of findings, including those that `remarks` leaves out.
-    public let findingCount: Int
-    /// How the targets without a module or a port are probed.
-    public let guesses: [Remark]
-    /// The targets' positions in the files, by name. Only names without a colon are included, because only they can clash with a member's
-    /// name.
-    public let locations: [String: Remark.Place]
-    /// The names of the targets' modules, as the files write them.
-    let moduleNames: Set<String>
-    /// The digest of the files' content (`ContentDigest.value`).
-    let content: [UInt8]
-    let files: WatchFiles
-
-    public var warnings: [String] { remarks.map(\.description) }
-
-    /// Guesses which list the same files produced before an upgrade, by reading them again with other modules. If the list now uses a
-    /// built-in module, all modules are taken from the module file, as in version 0.3. Otherwise the guess is that there was no module
-    /// file. Returns nil if the files have changed meanwhile, or are invalid with those modules.
-    func likeliestFormerList() -> ListDigest? {
-        let modules: ListModules = moduleNames.contains(where: files.modules.isBuiltIn) ? .allInFile : .builtIn
-        guard case .success(let former) = Result(catching: WatchFiles(patterns: files.patterns, modules: modules).read) else { return nil }
-        return former.content == content ? former.list.digest : nil
+    /// Whether a file is not meant to be changed in place, as that of a ConfigMap.
+    public func hasReadOnlyFile() -> Bool {
+        // systemd sets this variable. Its sandbox mounts /etc read-only for the node, but not for the administrator.
+        let isSandboxed: Bool = ProcessInfo.processInfo.environment["INVOCATION_ID"] != nil
+        return paths().contains { path in
+            var status: stat = stat()
+            if unsafe stat(path, &status) == 0, status.st_mode & 0o222 == 0 { return true }
+            return unsafe access(path, W_OK) != 0 && errno == EROFS && !isSandboxed
+        }
     }
 }
 

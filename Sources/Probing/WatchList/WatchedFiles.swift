@@ -1,3 +1,4 @@
+public import ClusterHealth
 import DocumentFiles
 
 /// Notices when the target files change, and reads them once they have stopped changing.
@@ -11,19 +12,25 @@ public struct WatchedFiles: Sendable {
     private let patterns: [String]
     private var last: [FileStamp] = []
     /// The state of the files and the modules at the last reading; nil before the first reading.
-    private var read: (stamps: [FileStamp], modules: ListModules)?
+    private var read: (stamps: [FileStamp], modules: ListModules, moduleDigest: UInt64?)?
 
     public init(patterns: [String]) { self.patterns = patterns }
 
     /// Reads the files if they or `modules` have changed. Returns nil if nothing has changed, or if the files are still changing.
     ///
     /// The first call always reads. Every call blocks on the disk.
-    public mutating func poll(modules: ListModules = .builtIn) -> Result<LoadedTargets, WatchMistakes>? {
+    ///
+    /// - Parameters:
+    ///   - moduleDigest: the digest of the module file. The files are read again when it changes, because `unusableChecks` depends on it.
+    ///   - unusableChecks: as for `WatchFiles.read`.
+    public mutating func poll(
+        modules: ListModules = .builtIn, moduleDigest: UInt64? = nil, unusableChecks: (Target) -> [String] = { _ in [] }
+    ) -> Result<LoadedTargets, WatchMistakes>? {
         let files: WatchFiles = WatchFiles(patterns: patterns, modules: modules)
         let now: [FileStamp] = files.paths().map(FileStamp.init(path:))
         defer { last = now }
-        if let read, read == (now, modules) || now != last { return nil }
-        read = (now, modules)
-        return Result { () throws(WatchMistakes) in try files.read() }
+        if let read, read == (now, modules, moduleDigest) || now != last { return nil }
+        read = (now, modules, moduleDigest)
+        return Result { () throws(WatchMistakes) in try files.read(unusableChecks: unusableChecks) }
     }
 }

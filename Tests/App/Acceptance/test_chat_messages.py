@@ -180,7 +180,7 @@ def test_the_link_to_a_target_works_without_its_token(cleanup, tmp_path, start_c
     chat.expect("Shop at .* is down: .*", r"[\s\S]*")
     message = next(text for _, text in chat.messages if text.startswith("Shop"))
     asked = re.search(r"Details: \S+\?target=(\S+)", message)[1]
-    assert "s3cret" not in message and json.loads(node.get(f"/api/v1/target?name={asked}"))["target"]["name"] == name
+    assert "s3cret" not in message and json.loads(node.get(f"/api/v1/target?name={asked}"))["target"]["title"] == "Shop"
 
 
 @pytest.mark.parametrize("part", ["quorum.link", "quorum.text"])

@@ -10,7 +10,7 @@ from programs import Cluster, eventually
 
 
 def test_a_finding_hides_a_token_and_can_stop_names_the_lost_verdicts(cleanup: ExitStack, start_cluster: Callable, tmp_path: Path) -> None:
-    labels = {"member": "https://shop.example/api/health?token=abcdef123456", "quorum_status": "200", "quorum_probers": "b"}
+    labels = {"member": "https://shop.example/api/health?token=abcdef123456", "quorum_depends_on": "x", "quorum_probers": "b"}
     (tmp_path / "list.json").write_text(json.dumps([{"targets": [Target(cleanup).address], "labels": labels}]))
     cluster: Cluster = start_cluster("--watch.file=list.json", "--watch.interval=1s", "--health.interval=1s")
 

@@ -110,9 +110,16 @@ def test_much_advice_hides_no_entry_without_effect(check: Callable) -> None:
     assert [check(advice + more, *flags)[0] for more in ["", group("module: private, __scheme__: https")]] == [0, 2]
 
 
-def test_an_error_has_its_kind_and_position(check):
-    status, output = check("- target: [a]\n")
-    assert status == 2 and [(one["kind"], one["position"]) for one in output["findings"]] == [("list_refused", "targets.yml:1:3")]
+@pytest.mark.parametrize(("targets", "flags", "position"), [
+    ("- target: [a]\n", [], "1:3"), ("# Generated.\n", [], "1:1"), (group("quorum_jsn: body.ok"), [], "2:12"),
+    (group("module: htp_2xx"), [], "2:12"), (group("module: billing"), [], "2:12"), (group("__param_target: other.example"), [], "2:12"),
+    (group("quorum_status: 200", "db.example:5432"), [], "1:13"),
+    (group("module: icmp, quorum_body: ok", "db.example"), ["--probe.config-file=modules.yml"], "1:13"),
+])
+def test_an_error_has_its_kind_and_position(check, targets, flags, position):
+    status, output = check(targets, *flags)
+    errors = [(one["kind"], one["position"]) for one in output["findings"] if one["level"] != "advice"]
+    assert (status, errors) == (2, [("list_refused", f"targets.yml:{position}")])
 
 
 def test_what_only_this_machine_lacks_is_ignored(check):

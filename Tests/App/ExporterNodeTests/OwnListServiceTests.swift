@@ -1,6 +1,7 @@
 import ClusterHealth
 import Foundation
 import Logging
+import ProbeKinds
 import TestSupport
 import Testing
 import WatchList

@@ -73,7 +73,7 @@ import Testing
         var known: KnownContents = KnownContents()
         let first: LoadedTargets = try read(former)
         let accepted: ListDigest = first.list.digest
-        #expect(known.record(first, accepted: nil).isEmpty)
+        #expect(known.record(first, as: accepted, accepted: nil).isEmpty)
         if isRestarted {
             try known.write(storagePath: folder.path("."))
             (files, known) = (WatchedFiles(patterns: [folder.path("a.yml")]), KnownContents(storagePath: folder.path(".")))
@@ -81,7 +81,7 @@ import Testing
         for (end, expected) in [("", [accepted]), ("# A comment.", [accepted]), ("- targets: [more]", []), ("", [accepted])] {
             try folder.write(text + end, to: "a.yml")
             let reading: LoadedTargets = try read(["tcp"])
-            let found: [ListDigest] = known.record(reading, accepted: accepted)
+            let found: [ListDigest] = known.record(reading, as: reading.list.digest, accepted: accepted)
             #expect(found == expected && reading.list.digest != accepted)
         }
     }

@@ -105,6 +105,7 @@ import WatchList
     }
 
     @Test func aGroupCanBeAppendedToAnEmptyList() throws {
+        #expect(try read(ListExport([], modules: .builtIn).yaml) == Reading(targets: [], warnings: [], mistakes: []))
         #expect(try read(ListExport([], modules: .builtIn).yaml + "- targets: ['db1:1']\n").names == ["db1:1"])
     }
 

@@ -37,13 +37,19 @@ import Testing
         #expect(folder.read("a.yml").mistakes == ["a.yml:2:14: is a character that is not UTF-8; allowed: UTF-8 or UTF-16"])
     }
 
-    /// An empty file may be one that is about to be written, so it cannot end the watch of every server.
-    @Test func aFileWithoutEntriesIsAnEmptyListUnlessItHasNoBytes() throws {
+    /// A file without a list may be about to be written, or its generator may have failed.
+    @Test func onlyAnExplicitListOrTheTemplateIsEmpty() throws {
         #expect(try read("[]") == Reading(targets: [], warnings: [], mistakes: []))
         #expect(try read("[]", as: "a.json") == Reading(targets: [], warnings: [], mistakes: []))
-        #expect(try read("").mistakes.count == 1)
-        for text in ["\n", "# nothing yet\n", "---\n", "null"] {
-            #expect(try read(text) == Reading(targets: [], warnings: ["a.yml:1:1: the file lists no targets"], mistakes: []))
+        for (text, name) in ["", "\n", "\r\n", "\u{FEFF}", "# Generated.\n", "---\n", "null"].map({ ($0, "a.yml") }) + [
+            ("null\n", "a.json")
+        ] {
+            #expect(try read(text, as: name).mistakes.map { $0.hasPrefix("\(name):1:1: the file holds nothing") } == [true], "\(text)")
+        }
+        for start in ["", "\u{FEFF}"] {
+            let template: String = start + WatchFiles.templateStart + " reaches the whole cluster.\r\n#\r\n"
+            #expect(try read(template) == Reading(targets: [], warnings: ["a.yml:1:1: the file lists no targets"], mistakes: []))
+            #expect(try read(template + "- targets: [a]").names == ["a"])
         }
         let folder = try ListFolder()
         try folder.write("- targets: [a]\n- targets:\n- {}\n- targets: []\n- {targets: ['', ~], labels: []}", to: "1.yml")

@@ -19,16 +19,17 @@ import Testing
         let accepted: ListDigest = try reading("[a]", hadModuleFile ? .allInFile : .builtIn, in: folder).list.digest
         var known: KnownContents = KnownContents(storagePath: folder.path("."))
         let present: LoadedTargets = try reading("[a]", hadModuleFile ? beside : ListModules(definedInFile: ["icmp"]), in: folder)
-        #expect(known.record(present, accepted: accepted) == [accepted])
+        #expect(known.record(present, as: present.list.digest, accepted: accepted) == [accepted])
     }
 
     @Test func theAcceptedContentOutlastsManyEditsAndANewOrder() throws {
         let folder = try ListFolder()
         var known: KnownContents = KnownContents()
         let first: LoadedTargets = try reading("[a, b]", .allInFile, in: folder)
-        _ = known.record(first, accepted: nil)
+        _ = known.record(first, as: first.list.digest, accepted: nil)
         for targets in (0..<20).map({ "[a, b\($0)]" }) + ["[ab]", "[a,   b] # A comment.", "[b, a]"] {
-            let former: [ListDigest] = known.record(try reading(targets, beside, in: folder), accepted: first.list.digest)
+            let present: LoadedTargets = try reading(targets, beside, in: folder)
+            let former: [ListDigest] = known.record(present, as: present.list.digest, accepted: first.list.digest)
             #expect(former == (targets.hasSuffix(".") || targets == "[b, a]" ? [first.list.digest] : []), "\(targets)")
         }
     }

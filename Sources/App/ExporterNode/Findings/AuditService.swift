@@ -50,6 +50,7 @@ struct AuditService: Service {
         let audit: TargetAudit = TargetAudit(targets: targets, modules: modules.current, thresholds: thresholds)
         return audit.findings(unread: view.targetSet.list?.isByHand == true ? view.targetSet.listedTargets : []) + [
             TargetAudit.brokenDependencies(among: targets),
+            TargetAudit.publishedSecrets(among: view.targetSet.listedTargets),
             Finding(.windowIgnored, lines: windows.content?.unmatched(among: targets) ?? [], names: [findings.member]),
             Finding(.advice, lines: targets.strangeProbers(besides: view.membership?.voterNames ?? [])),
         ]

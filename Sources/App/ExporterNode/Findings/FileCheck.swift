@@ -42,7 +42,8 @@ struct FileCheck {
         guard !files.isEmpty else { return }
         do throws(WatchMistakes) {
             let names: ListModules = modules.map { ListModules(definedInFile: $0.definedNames) } ?? .allInFile
-            let loaded: LoadedTargets = try WatchFiles(patterns: files, modules: names).read()
+            var checked: TargetModules? = modules.map { TargetModules($0) }
+            let loaded: LoadedTargets = try WatchFiles(patterns: files, modules: names).read { checked?.ignoredChecks(of: $0) ?? [] }
             let count: Int = loaded.list.targets.count
             summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(loaded.list.countsByModule)")
             targets = loaded.list.targets

@@ -49,7 +49,9 @@ struct NodeInspection: Sendable {
 
     private func ownList() async -> Finding? {
         if let refused = Finding(.listRefused, of: member, remarks: await driver.errors(of: facts.ownList) ?? []) { return refused }
-        if let held = await driver.heldDocument(of: facts.ownList) { return Finding(.listHeld, of: member, cause: held.explanation) }
+        if let held = await driver.heldDocument(of: facts.ownList) {
+            return Finding(.listHeld, of: member, names: held.isReadOnly == true ? ["read-only"] : [], cause: held.explanation)
+        }
         let snapshot: ReplicaSnapshot = driver.snapshot
         guard snapshot.caughtUp, let active = snapshot.view.targetSet.list, facts.ownList.differ(from: active.digest) == true else {
             return nil

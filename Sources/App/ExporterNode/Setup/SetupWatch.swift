@@ -43,7 +43,7 @@ final class SetupWatch: Service {
         var setup: MemberSetup = MemberSetup()
         setup.filesVersion = configuration.setup.version ?? ""
         setup.hasWebPassword = security?.hasPassword ?? false
-        setup.isListHeld = ownList.isProtected ? await driver.holdsList(of: ownList) : false
+        setup.isListHeld = await driver.holdsList(of: ownList)
         if let first = expiring.min(by: { $0.seconds < $1.seconds }) {
             (setup.certificate, setup.certificateExpiry) = (first.name, WallTime(milliseconds: first.seconds * 1_000))
         }

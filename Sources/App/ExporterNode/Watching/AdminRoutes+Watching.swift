@@ -55,6 +55,11 @@ extension AdminRoutes {
         case .failure(let mistake): return try refused(refusal(400, "bad_request", mistake.text))
         case .success(let read): list = read
         }
+        var checked: TargetModules = TargetModules(modules.current)
+        for target in list.targets where target.hasChecks {
+            guard let unusable = checked.ignoredChecks(of: target).first else { continue }
+            return try refused(refusal(400, "bad_request", "\(target.name): \(unusable); remove it, or change the module"))
+        }
         guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
         let node = driver.snapshot.status.membership?.member(driver.snapshot.status.id)?.name ?? ""
         let command = OperatorRequest.Command.changeTargetSet(.apply(list, at: node))
@@ -125,7 +130,8 @@ extension AdminRoutes {
             else { return .failure(Mistake(text: "\(item.name): allowed are an interval from 200ms to 1h, and a timeout of at most 1h")) }
             targets.append(target)
         }
-        let list = TargetList(targets)
+        let written: TargetList = TargetList(targets)
+        let list: TargetList = written.maskingSecrets() ?? written
         guard list.targets.count <= TargetList.maximumTargets, list.targets.reduce(0, { $0 + $1.size }) <= TargetList.maximumBytes else {
             return .failure(
                 Mistake(

@@ -1,6 +1,5 @@
 import ClusterHealth
 import Findings
-import Foundation
 import Lifecycle
 import Logging
 import NodeReplica
@@ -8,7 +7,6 @@ import ProbeKinds
 import RaftCore
 import Remarks
 import StatusDocuments
-import Synchronization
 import WatchList
 
 /// Reads this node's own target files, and hands the list to the node whenever it has changed.
@@ -44,16 +42,15 @@ struct OwnListService: Service {
     }
 
     @Sendable private func read() {
-        files.poll(modules: ListModules(definedInFile: modules.current.definedNames))
+        files.poll(modules: modules.current)
         let snapshot: ReplicaSnapshot = driver.snapshot
         guard snapshot.caughtUp else { return }
         do {
-            try files.settle(accepted: snapshot.view.targetSet.files[snapshot.status.id])
+            try files.settle(of: snapshot.status.id, in: snapshot.view.targetSet)
         } catch {
             logger.warning("\(error); after a restart with other modules, unchanged target files may count as edited")
         }
     }
-
 }
 
 extension NodeDriver {
@@ -62,8 +59,9 @@ extension NodeDriver {
         files.errors(refusal: node.ownListRefusal, members: snapshot.status.membership?.members.map(\.name) ?? [])
     }
 
-    /// Whether `--watch.protect` holds back this node's target files. Nil until the node has caught up and has read the files.
+    /// Whether the node holds back its target files. Nil until the node has caught up and has read the files.
     func holdsList(of files: OwnListFiles) -> Bool? {
+        if files.isTemplateHeld { return true }
         guard files.isProtected else { return false }
         return snapshot.caughtUp && node.hasOwnList ? node.heldList != nil : nil
     }
@@ -71,113 +69,10 @@ extension NodeDriver {
     private var heldList: TargetList? { node.heldList }
 
     nonisolated func heldDocument(of files: OwnListFiles) async -> HeldListDocument? {
-        guard files.isProtected, let list = await heldList else { return nil }
-        return HeldListDocument(files: files.paths, wouldRemove: snapshot.view.targetSet.countMissing(in: list))
-    }
-}
-
-/// Reads this node's target files (`--watch.file`), and keeps the latest list and its errors.
-final class OwnListFiles: Sendable {
-    /// Whether `--watch.protect` is on and target files are configured.
-    let isProtected: Bool
-    private let patterns: [String]
-    private let files: Mutex<WatchedFiles>
-    /// The directory in which `known` is stored, or nil to keep it only in memory.
-    private let storagePath: String?
-    private let known: Mutex<KnownContents>
-    private let state = Mutex(State())
-
-    typealias Content = (list: TargetList, formerReadings: [ListDigest])
-
-    private struct State {
-        /// The digest of the last valid list, or nil before there is one.
-        var digest: ListDigest?
-        /// The file positions of the targets in the last valid list, by name. Only names that a member could also have are included.
-        var locations: [String: Remark.Place] = [:]
-        /// The absolute paths of the files, as of the last read.
-        var paths: [String] = []
-        /// The errors that the last read has found.
-        var errors: [Remark] = []
-        /// The result of the last read, until `takeNewest` removes it.
-        var newest: Result<LoadedTargets, WatchMistakes>?
-        /// The targets of the last successful read, while they wait for `settle`. That method moves their list to `content`.
-        var unsettled: LoadedTargets?
-        var content: Content?
-    }
-
-    /// Creates the reader. The target files are first read by `poll`.
-    ///
-    /// - Parameter patterns: paths of files, in which `*` stands for any part of a name.
-    init(patterns: [String], isProtected: Bool, storagePath: String?) {
-        self.storagePath = storagePath
-        known = Mutex(storagePath.map(KnownContents.init(storagePath:)) ?? KnownContents())
-        self.patterns = patterns
-        self.isProtected = isProtected && !patterns.isEmpty
-        files = Mutex(WatchedFiles(patterns: patterns))
-    }
-
-    var paths: [String] { state.withLock(\.paths) }
-
-    /// Whether the files differ from the active list, or have an error. Nil before the first read.
-    ///
-    /// - Parameter digest: the digest of the active list.
-    func differ(from digest: ListDigest?) -> Bool? {
-        state.withLock { state in state.errors.isEmpty ? state.digest.map { digest?.differs(from: $0) ?? true } : true }
-    }
-
-    /// Returns the errors in the target files or, if they have none, the reason why the cluster refuses their list. The result is empty if
-    /// all is well, and nil before the first read.
-    ///
-    /// - Parameters:
-    ///   - refusal: the cluster's reason, which names no file.
-    ///   - members: the members' names, which no target may have.
-    func errors(refusal: String?, members: [String]) -> [Remark]? {
-        let known = state.withLock { $0 }
-        guard known.errors.isEmpty else { return known.errors }
-        guard known.digest != nil else { return nil }
-        guard let refusal else { return [] }
-        let clashes = members.compactMap { name in
-            known.locations[name].map { Remark(.finding, at: $0, OperatorWords.reason(.nameOfMember(name))) }
-        }
-        return clashes.isEmpty ? [Remark(.finding, at: Remark.Place(patterns.joined(separator: ", ")), refusal)] : clashes
-    }
-
-    /// Reads the files when they have changed. Waits for the disk.
-    func poll(modules: ListModules) {
-        guard let result = files.withLock({ $0.poll(modules: modules) }) else { return }
-        let paths: [String] = WatchFiles(patterns: patterns).paths().map { URL(filePath: $0).standardizedFileURL.path }
-        state.withLock { state in
-            (state.newest, state.paths) = (result, paths)
-            switch result {
-            case .success(let servers):
-                (state.digest, state.locations, state.errors, state.unsettled) = (servers.list.digest, servers.locations, [], servers)
-            case .failure(let mistakes): state.errors = mistakes.remarks
-            }
-        }
-    }
-
-    /// Makes the last valid list available to `takeContent`. First records the files' content in `KnownContents`, which tells whether the
-    /// cluster already knows that content, so that unchanged files do not count as edited. May block on the disk.
-    ///
-    /// - Throws: if the digest of the content cannot be stored. The list is used anyway.
-    func settle(accepted: ListDigest?) throws {
-        guard let reading = state.withLock({ $0.unsettled.take() }) else { return }
-        try known.withLock { known in
-            let before: KnownContents = known
-            let former: [ListDigest] = known.record(reading, accepted: accepted)
-            // Publish the list last, so that its digest is written to disk before the list is offered to the cluster.
-            defer { state.withLock { $0.content = (reading.list, former) } }
-            if let storagePath, known != before { try known.write(storagePath: storagePath) }
-        }
-    }
-
-    func takeContent() -> Content? { state.withLock { $0.content.take() } }
-
-    /// The result of the last reading; nil when it was taken already. Does not wait for the disk.
-    func takeNewest() -> Result<LoadedTargets, WatchMistakes>? {
-        state.withLock { state in
-            defer { state.newest = nil }
-            return state.newest
-        }
+        var held: TargetList? = files.isTemplateHeld ? TargetList([]) : nil
+        if held == nil, files.isProtected { held = await heldList }
+        guard let held else { return nil }
+        return HeldListDocument(
+            files: files.paths, wouldRemove: snapshot.view.targetSet.countMissing(in: held), isReadOnly: files.isReadOnly)
     }
 }

@@ -1,0 +1,55 @@
+public import ClusterHealth
+public import RaftCore
+public import Remarks
+
+/// The result of reading the target files without errors: the list, and the warnings about it.
+public struct LoadedTargets: Equatable, Sendable {
+    /// The list, with the secrets in its names and labels masked.
+    public let list: TargetList
+    /// The warnings about the list, limited to the first `NoteLines.maximumLines` of each `Remark.Level`.
+    public let remarks: [Remark]
+    /// The number of findings, including those that `remarks` leaves out.
+    public let findingCount: Int
+    /// How the targets without a module or a port are probed.
+    public let guesses: [Remark]
+    /// The targets' positions in the files, by name. Only names without a colon are included, because only they can clash with a member's
+    /// name.
+    public let locations: [String: Remark.Place]
+    /// The list without masking, if that differs from `list`.
+    let unmasked: TargetList?
+    /// Whether the list is empty because a file is the template of `init`.
+    let isTemplate: Bool
+    /// The names of the targets' modules, as the files write them.
+    let moduleNames: Set<String>
+    /// The digest of the files' content (`ContentDigest.value`).
+    let content: [UInt8]
+    let files: WatchFiles
+
+    public var warnings: [String] { remarks.map(\.description) }
+
+    /// The digests of the lists that the files can stand for.
+    public var digests: [ListDigest] { [list, unmasked].compactMap { $0?.digest } }
+
+    /// The list that a node with these files reports to the cluster. Nil if it must report none, because the template would replace its
+    /// targets.
+    ///
+    /// A store of version 1.5 can hold this list unmasked. Masking renames targets, so it waits for an edit or for `watch apply`. Until then
+    /// the node reports the unmasked list, so that its files count as unchanged, and their next edit is not taken for stale.
+    public func list(of node: NodeID, in targetSet: TargetSet) -> TargetList? {
+        let active: ListDigest? = targetSet.list?.digest
+        let accepted: ListDigest? = targetSet.files[node]
+        if isTemplate, accepted?.differs(from: list.digest) == true, !targetSet.listedTargets.isEmpty { return nil }
+        guard let unmasked, active?.differs(from: list.digest) == true else { return list }
+        return [active, accepted].contains { $0?.differs(from: unmasked.digest) == false } ? unmasked : list
+    }
+
+    /// Guesses which list the same files produced before an upgrade, by reading them again with other modules. If the list now uses a
+    /// built-in module, all modules are taken from the module file, as in version 0.3. Otherwise the guess is that there was no module
+    /// file. Returns nil if the files have changed meanwhile, or are invalid with those modules.
+    func likeliestFormerList() -> ListDigest? {
+        let modules: ListModules = moduleNames.contains(where: files.modules.isBuiltIn) ? .allInFile : .builtIn
+        let other: WatchFiles = WatchFiles(patterns: files.patterns, modules: modules)
+        guard case .success(let former) = Result(catching: { try other.read() }) else { return nil }
+        return former.content == content ? (former.unmasked ?? former.list).digest : nil
+    }
+}
