@@ -239,7 +239,7 @@ extension NodeConfiguration.Watch {
         let exportsLatency = reader.value(of: OptionTable.watchLatencyMetrics)?.value ?? true
         let exportsDetails: Bool = reader.value(of: OptionTable.watchDetailMetrics)?.value ?? false
         let thresholds: WarningThresholds = WarningThresholds.read(&reader)
-        let protectsList: Bool = reader.value(of: OptionTable.watchProtect)?.value ?? false
+        let protectsList: Bool = reader.value(of: OptionTable.watchProtect)?.value ?? true
         let followsRedirects: Bool = reader.value(of: OptionTable.watchFollowRedirects)?.value ?? true
         let urlInterval: Duration? = reader.value(of: OptionTable.watchURLInterval)?.value
         let resetsConnections: Bool? = reader.value(of: OptionTable.watchResetConnections)?.value

@@ -151,7 +151,7 @@ public struct NodeConfiguration: Equatable, Sendable {
         public var exportsDetails: Bool = false
         public var thresholds: WarningThresholds = WarningThresholds()
         /// Whether an edit of a target file takes effect only if the file matched the active list before (`--watch.protect`).
-        public var protectsList: Bool = false
+        public var protectsList: Bool = true
         /// Whether the built-in HTTP probe follows redirects.
         public var followsRedirects: Bool = true
         /// The time between two probes of a target that is a URL; nil to use `interval`.

@@ -141,7 +141,7 @@ public enum OptionTable {
             + "read again when it changes. `MODULE=PATTERN` gives the files a default module.",
         parse: ValueParsers.path)
     static let watchProtect: ConfigurationOption<Bool> = ConfigurationOption(
-        "watch.protect", "", .boolean, default: "false",
+        "watch.protect", "", .boolean, default: "true",
         help: "Applies an edit of `--watch.file` only if the file matched the active list before, so a stale copy deletes no targets.",
         parse: ValueParsers.boolean)
     static let watchFollowRedirects: ConfigurationOption<Bool> = ConfigurationOption(

@@ -1,13 +1,16 @@
 """The active list can be had back, and a stale copy of it deletes nothing."""
 
 import json
+import re
 import shutil
 import subprocess
 
+import pytest
 from programs import HOST, eventually, request
 
 SIXTY = f"- targets: {json.dumps([f'{HOST}:{port}' for port in range(1, 61)])}\n  labels: {{module: tcp_connect}}\n"
 ONE_MORE = f"- targets: ['http://{HOST}:1/?token=hush']\n  labels: {{module: http_2xx, member: shop}}\n"
+TEMPLATE = "# The targets to probe, in the format of Prometheus's file_sd_configs. A change on any machine reaches the whole cluster.\n"
 
 
 def status(cluster, name="a"):
@@ -21,7 +24,7 @@ def wait_for_count(cluster, count, name="a"):
 
 
 def test_the_stale_file_of_a_replaced_machine_deletes_nothing(tmp_path, start_cluster):
-    file, flags = tmp_path / "targets.yml", ["--watch.file=targets.yml", "--watch.protect"]
+    file, flags = tmp_path / "targets.yml", ["--watch.file=targets.yml"]
 
     def append():
         with open(file, "a") as stream:
@@ -38,11 +41,11 @@ def test_the_stale_file_of_a_replaced_machine_deletes_nothing(tmp_path, start_cl
     (tmp_path / "sixty.yml").write_text(SIXTY)
     cluster.succeed("watch", "apply", "sixty.yml")
     cluster.kill("c")
-    file.write_text("# The template.\n")
+    file.write_text("[]\n")
     file.chmod(0o640)
     cluster.start("c", *flags)
     eventually(is_held, pause=0.2)
-    append()
+    file.write_text(ONE_MORE)
     for text in [check_config(), cluster.succeed("status", name="c")]:
         assert all(words in text for words in ["would remove 60 targets", "watch export --output", "watch apply"]), text
 
@@ -107,15 +110,126 @@ def test_an_export_gives_the_active_list_from_a_node_its_store_and_a_backup(tmp_
 def test_the_template_on_a_restored_machine_deletes_nothing(tmp_path, start_cluster, binary):
     file = tmp_path / "targets.yml"
     file.write_text(SIXTY)
-    cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", "--watch.protect", names="a")
+    cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", names="a")
     wait_for_count(cluster, 60)
     cluster.succeed("backup", "backup")
     cluster.kill("a")
     shutil.rmtree(tmp_path / "a")
-    file.write_text("# The template.\n")
+    file.write_text(TEMPLATE)
     subprocess.run([binary, "recover", "--storage.path=a", "--from=backup", "--yes"], cwd=tmp_path, check=True, capture_output=True)
     cluster.start("a")
 
     def is_held():
         assert status(cluster).get("target_list_held") == {"files": [str(file)], "would_remove": 60}
     eventually(is_held, pause=0.2)
+
+
+def finding(cluster, kind, name="a"):
+    """Waits for the finding, and returns it as text."""
+    def check():
+        found = [one for one in status(cluster, name).get("findings", []) if one["kind"] == kind]
+        assert found
+        return json.dumps(found)
+    return eventually(check, pause=0.2)
+
+
+@pytest.mark.parametrize("flags", [[], ["--watch.protect=false"]])
+def test_a_file_without_a_list_removes_no_target(tmp_path, start_cluster, flags):
+    file = tmp_path / "targets.yml"
+    file.write_text(TEMPLATE)
+    cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", *flags, names="a")
+    cluster.succeed("watch", "export")
+    assert not status(cluster).get("findings")
+    file.write_text(TEMPLATE + SIXTY)
+    wait_for_count(cluster, 60)
+    file.write_text("# Generated from the inventory.\n")
+    assert "holds nothing" in finding(cluster, "list_refused")
+    file.write_text(TEMPLATE)
+    assert "would remove 60 targets" in finding(cluster, "list_held")
+    file.unlink()
+    assert "watch export --output" in finding(cluster, "list_refused")
+    assert len(cluster.targets()) == 60
+    cluster.succeed("watch", "export", "--output=targets.yml", "--timeout=60")
+    file.write_text("[]\n")
+    wait_for_count(cluster, 0)
+
+
+def test_the_same_edits_reach_the_machines_at_different_times(tmp_path, start_cluster):
+    def write(name, count):
+        (tmp_path / f"{name}.yml").write_text(f"- targets: {json.dumps([f'{HOST}:{port + 1}' for port in range(count)])}")
+
+    def agree(names):
+        def check():
+            for name in names:
+                assert cluster.metrics(name).get("quorum_target_list_differs") == 0
+                assert "has not accepted" not in cluster.run("watch", "export", f"--output={name}.yml", "--timeout=60", name=name).stderr
+        eventually(check, pause=0.2)
+    cluster = start_cluster("--watch.interval=1h")
+    for name in "abc":
+        write(name, 1)
+        cluster.kill(name)
+        cluster.start(name, f"--watch.file={name}.yml")
+    agree("abc")
+    for count, order in (2, "abc"), (3, "cab"):
+        for name in order:
+            write(name, count)
+            wait_for_count(cluster, count)
+        agree(order)
+    assert "is held" not in "".join(map(cluster.log, "abc"))
+
+
+@pytest.mark.parametrize(("mode", "first"), [(0o644, "watch export"), (0o444, "watch apply")])
+def test_the_advice_about_a_held_file_begins_with_what_can_work(tmp_path, start_cluster, mode, first):
+    cluster = start_cluster("--watch.interval=1h")
+    (tmp_path / "sixty.yml").write_text(SIXTY)
+    cluster.succeed("watch", "apply", "sixty.yml")
+    (tmp_path / "old.yml").write_text(ONE_MORE)
+    (tmp_path / "old.yml").chmod(mode)
+    cluster.kill("c")
+    cluster.start("c", "--watch.file=old.yml")
+
+    def check():
+        for name in "ca":
+            assert finding(cluster, "list_held", name).split("'quorum-exporter ")[1].startswith(first)
+    eventually(check, seconds=30, pause=0.2)
+
+
+def test_without_protection_an_old_copy_replaces_the_list(tmp_path, start_cluster):
+    (tmp_path / "old.yml").write_text("[]")
+    (tmp_path / "sixty.yml").write_text(SIXTY)
+    cluster = start_cluster("--watch.interval=1h", "--watch.file=old.yml", "--watch.protect=false", names="a")
+    cluster.succeed("watch", "export")
+    cluster.succeed("watch", "apply", "sixty.yml")
+    (tmp_path / "old.yml").write_text(ONE_MORE)
+    wait_for_count(cluster, 1)
+
+
+def test_a_check_that_the_module_cannot_apply_keeps_the_former_list(tmp_path, start_cluster):
+    file, modules = tmp_path / "targets.yml", tmp_path / "modules.yml"
+    file.write_text(SIXTY)
+    modules.write_text("modules: {own: {prober: tcp}}")
+    cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", "--probe.config-file=modules.yml", names="a")
+    wait_for_count(cluster, 60)
+    file.write_text(f"- {{targets: ['{HOST}:1'], labels: {{module: own, quorum_body: ok}}}}")
+    assert "quorum_body has no effect on this tcp probe" in finding(cluster, "list_refused")
+    applied = cluster.run("watch", "apply", "targets.yml")
+    assert applied.returncode != 0 and "quorum_body has no effect" in applied.stderr and len(cluster.targets()) == 60
+    modules.write_text("modules: {own: {prober: http}}")
+    wait_for_count(cluster, 1)
+
+
+def test_the_probe_of_an_exported_target_can_be_edited(tmp_path, start_cluster, binary):
+    file = tmp_path / "targets.yml"
+    file.write_text(f"- {{targets: ['{HOST}:1'], labels: {{module: postgres_ping}}}}")
+    (tmp_path / "modules.yml").write_text("modules: {own: {prober: tcp}}")
+    cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", "--probe.config-file=modules.yml", names="a")
+    wait_for_count(cluster, 1)
+    cluster.kill("a")
+    subprocess.run([binary, "watch", "export", "--storage.path=a", "--output=targets.yml"], cwd=tmp_path, check=True, capture_output=True)
+    cluster.start("a")
+    assert cluster.succeed("watch", "apply", "targets.yml") == "changes nothing\n"
+    file.write_text(re.sub(r"\bmodule: postgres_ping", "module: redis_ping", file.read_text()))
+
+    def check():
+        assert cluster.targets()[f"{HOST}:1"]["module"] == "redis_ping"
+    eventually(check, seconds=30, pause=0.2)

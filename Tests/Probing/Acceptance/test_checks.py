@@ -187,7 +187,7 @@ def test_built_in_modules_stay_and_a_new_reading_undoes_no_newer_list(tmp_path, 
     write_list(tmp_path / "newer.yml", site, up={})
     modules = tmp_path / "modules.yml"
     modules.write_text(MODULES)
-    cluster = start_cluster("--watch.file=targets.yml", "--watch.interval=200ms", "--watch.protect", names="a")
+    cluster = start_cluster("--watch.file=targets.yml", "--watch.interval=200ms", names="a")
     cluster.wait_for({"auth": "down"})
     cluster.kill("a")
     cluster.start("a", "--probe.config-file=modules.yml")
@@ -199,7 +199,7 @@ def test_built_in_modules_stay_and_a_new_reading_undoes_no_newer_list(tmp_path, 
     cluster.wait_for({"auth": "up"})
 
     cluster.succeed("watch", "apply", "newer.yml")
-    cluster.command.remove("--watch.protect")
+    cluster.command.append("--watch.protect=false")
     cluster.kill("a")
     modules.write_text(MODULES)
     cluster.start("a", "--probe.config-file=modules.yml")
