@@ -73,7 +73,7 @@ test-rolling-upgrade: $(CHECK_READY) quick-lab former-program
 
 test-mixed-versions: $(CHECK_READY) former-program
 	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) Tests/Consensus/Acceptance/check_membership.py \
-		Tests/App/Acceptance/check_{spanning_outage,former_defaults}.py
+		Tests/App/Acceptance/check_{spanning_outage,former_defaults,upgraded_lists}.py
 
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 
