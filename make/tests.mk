@@ -78,7 +78,8 @@ test-fallbacks: $(CHECK_READY) $(AVAHI) $(RESOLVED) $(LOGGING_SERVERS)
 ## probes real databases that are healthy, frozen, full or restarting, and reads their logs (root)
 test-databases: export QUORUM_STRICT := 1
 test-databases: $(CHECK_READY) $(LOGGING_SERVERS) $(DATABASES) former-program
-	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) -rP --numprocesses=2 --dist=loadfile Tests/Probing/Acceptance/check_database_{logs,outages}.py
+	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) -rP --numprocesses=2 --dist=loadfile \
+		Tests/Probing/Acceptance/check_database_{logs,outages,lockouts}.py
 
 ## compares JSON conditions with blackbox_exporter's
 test-conditions: $(CHECK_READY) $(BLACKBOX_WITH_CEL)

@@ -5,7 +5,8 @@ import RaftCore
 package import TargetProbes
 
 extension TargetAudit {
-    /// One finding for each cause of unknown targets. Targets with too few probers are left out, because they have alerts of their own.
+    /// One finding for each cause of unknown targets. Targets with too few probers or with a `LoginObstacle` are left out, because they have
+    /// alerts of their own.
     package static func unknownTargets(_ view: ClusterHealthView, measurements: ProbeMeasurements?) -> [Finding?] {
         let targetSet: TargetSet = view.targetSet
         guard let time = view.clusterTime, !targetSet.isBlind, case let overview = TargetSetOverview(targetSet, at: time),
@@ -16,6 +17,7 @@ extension TargetAudit {
         for (position, row) in targetSet.rows.enumerated()
         where overview.states[position] == .unknown && !row.isMissing && !withoutProbers.contains(position) {
             guard let result = measurements.result(of: row.id), let timing = measurements.timing(of: row.id) else { continue }
+            guard result.loginObstacle == nil else { continue }
             let haveAllProbed: Bool = .milliseconds(time.millisecondsSince(row.since)) > timing.interval * 2 + timing.timeout
             guard let cause = result.obstacle.map(UnknownCause.init) ?? (haveAllProbed ? .votes : nil) else { continue }
             var finding: Finding =

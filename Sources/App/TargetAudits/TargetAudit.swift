@@ -34,7 +34,6 @@ package struct TargetAudit {
         causes += unread.flatMap { target in target.labels.compactMap(SettingLabel.complaint).map { (target.name, $0) } }
         let names: [String] = Set(causes.map(\.name)).sorted()
         var advice: [(name: String, text: String)] = targets.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
-        advice += targets.filter(Self.onlyConnectsToMySQL).map { ($0.name, Self.mySQLAdvice) }
         advice += targets.flatMap { target in misfits(of: target).map { (target.name, $0) } }
         advice += unread.flatMap { target in target.labels.compactMap(SettingLabel.advice).map { (target.name, $0) } }
         advice += parentsThatNeverPage + parentsThatPageLate
@@ -118,16 +117,6 @@ package struct TargetAudit {
             let advice: String = "Set \(OwnHolds.label) so that the parent's hold is no longer than the target's"
             return (targets[position].name, "\(cause), so the target can page before its parent. \(advice)")
         }
-    }
-
-    private static let mySQLAdvice: String =
-        "MySQL and MariaDB block an address that only connects, as tcp_connect does. Use the module mysql_ping with its account, "
-        + "as in docs/databases.md"
-
-    /// An imported target is left out, because its module is not the list's choice.
-    private static func onlyConnectsToMySQL(_ target: Target) -> Bool {
-        target.probe == .tcp && target.module.isEmpty && target.source.isEmpty
-            && target.address.hasSuffix(":\(Target.Database.mysql.defaultPort)")
     }
 
     private static let redirectAdvice: String =

@@ -23,6 +23,8 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case proberNotReady = "prober_not_ready"
     case resolverFailing = "resolver_failing"
     case ipv6Lost = "ipv6_lost"
+    case mysqlBlocked = "mysql_blocked"
+    case mysqlAccountMissing = "mysql_account_missing"
     case proberUnknown = "prober_unknown"
     case labelsWaiting = "labels_waiting"
     case alertmanagerFailing = "alertmanager_failing"
@@ -180,6 +182,16 @@ extension Finding {
                 scope: .cluster, title: "The targets no longer respond to \(Words.list(names)) over IPv6.",
                 advice: "They work over IPv4. Check the IPv6 uplink of these probers, and any network that the targets share.",
                 settlingSeconds: 60, lingeringSeconds: 60)
+        case .mysqlBlocked:
+            FindingRow(
+                scope: .cluster, title: "MySQL on \(someTargets) has blocked the address of a prober.",
+                advice: "All clients at that address are refused. On the server, run 'mysqladmin flush-hosts'.",
+                postedFrom: FeatureLevel.keptPlans, holdSeconds: 60, lingeringSeconds: 60)
+        case .mysqlAccountMissing:
+            FindingRow(
+                scope: .cluster, title: "The account quorum_probe is missing or refused on \(someTargets).",
+                advice: "The server may log each probe, and is not shown down when it is full. For each prober's ADDRESS, run there: "
+                    + "CREATE USER quorum_probe@'ADDRESS' PASSWORD EXPIRE NEVER;", postedFrom: FeatureLevel.keptPlans, lingeringSeconds: 60)
         case .connectionTableSmall:
             FindingRow(
                 scope: .member, level: .notice,

@@ -43,7 +43,8 @@ public struct TCPProbe: ConfigurableKind {
         self.steps = steps
     }
 
-    public var isLight: Bool { !usesTLS && steps.isEmpty }
+    public var isLight: Bool { onlyConnects }
+    private var onlyConnects: Bool { !usesTLS && steps.isEmpty }
 
     public func check(_ address: String) throws(AddressError) { _ = try Self.endpoint(address) }
 
@@ -57,6 +58,10 @@ public struct TCPProbe: ConfigurableKind {
         run.metrics = TCPMetrics()
         guard let target = run.parsedAddress(Self.endpoint), let port = target.port else { return }
         run.resolve(target, choice) { [self] addresses in
+            // MySQL blocks an address after 100 connections without a login.
+            if port == Target.Database.mysql.defaultPort, onlyConnects {
+                return run.knock(at: addresses, port: port, source: source) { run.succeed() }
+            }
             run.connect(to: addresses, port: port, source: source) { [self] connection in
                 let name = tls.serverName ?? (run.hostname.isEmpty ? target.host : run.hostname)
                 guard usesTLS else { return converse(run, connection, serverName: name) }

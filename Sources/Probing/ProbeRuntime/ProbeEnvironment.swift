@@ -12,8 +12,6 @@ public struct ProbeSettings: Sendable {
     public var followsRedirects: Bool = false
     /// Whether the built-in HTTP probe may ask for gzip.
     public var allowsCompression: Bool = true
-    /// Whether a probe may log in to a database.
-    public var mayLogIn: Bool = true
     /// Whether results have the beginning of an HTTP error response.
     public var keepsErrorResponses: Bool = false
     /// `resets`, `ports` and `traffic` are references, so all copies of the settings share them.
@@ -35,7 +33,6 @@ public final class ProbeEnvironment: Sendable {
     let userAgent: String
     let followsRedirects: Bool
     let allowsCompression: Bool
-    let mayLogIn: Bool
     let keepsErrorResponses: Bool
     let resets: ResetSwitch
     let ports: LocalPorts
@@ -55,7 +52,6 @@ public final class ProbeEnvironment: Sendable {
         resolver = Resolver(ResolverSettings(server: settings.nameServer, systemScope: settings.systemScope))
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
-        mayLogIn = settings.mayLogIn
         keepsErrorResponses = settings.keepsErrorResponses
         (resets, ports) = (settings.resets, settings.ports)
         failsBlockedNames = settings.systemScope != .allNames

@@ -16,7 +16,7 @@ public struct ProbeLessons: Sendable {
     /// The names that the latest failed probe has looked up.
     var doubtedNames: [String] = []
     /// The most recently probed address comes last.
-    var databases: [(address: NetworkAddress, lessons: DatabaseLessons)] = []
+    var databases: [(address: NetworkAddress, tls: TLSAttempts)] = []
 }
 
 /// Decides whether a target is asked for a compressed response.

@@ -16,4 +16,24 @@ extension ProbeRun {
             body(value)
         }
     }
+
+    /// Starts a run on this run's thread that probes for several runs, and goes on when this run ends. It has this run's connect timeout,
+    /// and no timeout afterwards, so the caller must finish it.
+    public func startSharedProbe(then: @escaping (ProbeResult) -> Void) -> ProbeRun {
+        let shared = ProbeRequest(
+            address: address, timeout: .seconds(Int32.max), connectTimeout: connectTimeout, connectAdvice: request.connectAdvice,
+            isBuiltIn: request.isBuiltIn, start: { _ in })
+        let run: ProbeRun = worker.makeRun(shared, completion: then)
+        run.start()
+        return run
+    }
+
+    /// Waits for a shared probe, which may run on any thread. Its connection counts as this run's, so the whole timeout applies.
+    ///
+    /// - Returns: a function for that thread, which finishes this run with the same result.
+    public func waitForSharedProbe() -> @Sendable (ProbeResult) -> Void {
+        connections += 1
+        begin("response")
+        return waitForShared(finish(as:))
+    }
 }

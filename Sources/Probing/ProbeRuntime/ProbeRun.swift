@@ -39,6 +39,7 @@ public final class ProbeRun {
     public var hasMeasuredBody: Bool = false
     /// Whether the run's failure is one that browsers overlook, such as a damaged end of a compressed body.
     public var isBlemish: Bool = false
+    public var loginObstacle: LoginObstacle?
     /// How the run has ended. It is set just before `onFinish` runs.
     public private(set) var outcome: ProbeResult.Outcome?
     public private(set) var isFinished = false
@@ -99,8 +100,6 @@ public final class ProbeRun {
     public var followsRedirects: Bool { worker.environment.followsRedirects }
     /// Whether the built-in HTTP probe may ask for gzip.
     public var allowsCompression: Bool { worker.environment.allowsCompression }
-    /// Whether a probe may log in to a database.
-    public var mayLogIn: Bool { worker.environment.mayLogIn }
     /// Whether this run is a scheduled probe of a listed target, so that another probe follows.
     public var isScheduled: Bool { request.isScheduled }
     /// Whether results include the beginning of an HTTP error response.
@@ -219,6 +218,14 @@ public final class ProbeRun {
 
     public func giveUp(_ obstacle: ProbeObstacle) { finish(.noResult(obstacle), obstacle.description) }
 
+    /// Finishes the run with the result of a shared probe. The phases of that probe replace the current one, in which this run has waited.
+    func finish(as shared: ProbeResult) {
+        phases = phases.dropLast() + shared.phases
+        phaseBegan = loop.now
+        tls = shared.tls
+        finish(shared.outcome, shared.detail)
+    }
+
     private func finish(_ outcome: ProbeResult.Outcome, _ detail: String) {
         guard !isFinished else { return }
         (isFinished, self.outcome) = (true, outcome)
@@ -241,6 +248,7 @@ public final class ProbeRun {
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
         (result.address, result.tls, result.certificates, result.metrics) = (lookup.address, tls, certificates, metrics)
         (result.traffic, result.isBlemish, visit, race) = (traffic, isBlemish, nil, nil)
+        result.loginObstacle = loginObstacle
         if !lookup.route.isEmpty { result.redirectedRoute = lookup.route }
         if lookup.address?.isIPv6 == true || !lookup.route.isEmpty { reportIPv6(of: result) }
         if result.problem != nil || (errorResponse != nil && !isScheduled) { result.scene = scene }

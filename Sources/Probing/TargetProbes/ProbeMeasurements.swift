@@ -115,6 +115,14 @@ public struct ProbeMeasurements: Sendable {
         forEachEntry(of: rows) { row, entry in if let expiry = entries[entry].certificate?.shown.earliest.expiry { body(row, expiry) } }
     }
 
+    /// Returns the positions among `rows` of the targets whose latest probe has met `obstacle`.
+    /// - Complexity: O(n)
+    public func positions(with obstacle: LoginObstacle, among rows: [TargetRow]) -> [Int] {
+        var found: [Int] = []
+        forEachEntry(of: rows) { row, entry in if entries[entry].latest?.result.loginObstacle == obstacle { found.append(row) } }
+        return found
+    }
+
     /// Calls `body` for each target whose results are counted. It passes the target's index in `rows`, its successes and failures, and its
     /// latest probe if that has a result and is fresh.
     /// - Complexity: O(n)

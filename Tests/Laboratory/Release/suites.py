@@ -83,7 +83,8 @@ SUITES: dict[str, Suite] = {
               *python("check_mdns check_fallbacks check_names check_broken_zones check_server_logs check_replaced_server"),
               *python("test_connection_table"))),
     "test-databases": Suite(
-        0.8, (DATABASE_SERVERS, LOGGING_SERVERS, *python("check_database_logs check_database_outages")), examples=("docs/databases.md",)),
+        0.8, (DATABASE_SERVERS, LOGGING_SERVERS, *python("check_database_logs check_database_outages check_database_lockouts")),
+        examples=("docs/databases.md", "docs/runbooks.md")),
     "test-receiver-faults-newest": Suite(
         0.5, python("check_peers check_receiver_faults test_receivers test_receiver_failures test_notify_flag test_setup_routes")),
     "test-receiver-faults": Suite(0.5, python("check_peers check_receiver_faults")),

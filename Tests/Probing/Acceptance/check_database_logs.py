@@ -4,15 +4,10 @@ import json
 from collections import Counter
 
 import pytest
-from database_servers import HAProxy, MariaDB, MySQL, Postgres, Redis, Site
+from database_servers import HAProxy, MariaDB, MySQL, Postgres, Redis, Site, from_manual
 from programs import Cluster, eventually
 
 PROBES = 300
-
-
-def with_role(server):
-    server.wait().sql("CREATE ROLE quorum_probe LOGIN")
-    return server
 
 
 def behind_haproxy(server):
@@ -27,7 +22,8 @@ TRUST, WITH_TLS = "host all all all trust", "hostssl all quorum_probe all scram-
 QUIET = {
     "PostgreSQL with a password": lambda site: Postgres(site),
     "PostgreSQL with TLS": lambda site: Postgres(site, tls=True, rule=WITH_TLS),
-    "PostgreSQL that trusts the role": lambda site: with_role(Postgres(site, tls=True, rule=TRUST)),
+    "PostgreSQL that trusts the role": lambda site: Postgres(
+        site, tls=True, rule=from_manual(Postgres.WITH_ROLE, site)).wait().create_role(),
     "PostgreSQL with TLS behind HAProxy": lambda site: behind_haproxy(Postgres(site, tls=True, rule=WITH_TLS)),
     "MariaDB": lambda site: MariaDB(site).wait().create_account(),
     "MariaDB that requires TLS": lambda site: MariaDB(site, tls=True).wait().create_account(),
@@ -94,10 +90,10 @@ def test_the_server_logs_and_counts_nothing(traces, name):
 
 
 @pytest.mark.parametrize("name", WITHOUT_ACCOUNT)
-def test_a_refused_login_is_not_repeated(traces, name):
-    own, plain = traces[name]
-    assert [count for line, count in own.lines.items() if "Access denied" in line] == [1]
-    assert own.counted["SUM_CONNECT_ERRORS"] <= plain.counted["SUM_CONNECT_ERRORS"]
+def test_a_refused_login_does_not_count_towards_a_block(traces, name):
+    own, _ = traces[name]
+    assert set(own.counted) == {"Aborted_connects"}
+    assert own.server.attempt() == "1\n"
     assert own.server.sql("SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'").split()[1] == "0"
 
 

@@ -1,8 +1,7 @@
-"""Real databases that hang, start, stop or are full, followed to a receiver, and an upgrade from the program in FORMER_BINARY."""
+"""Real databases that hang, start, stop or are full, followed to a receiver, and beside the program in FORMER_BINARY."""
 
 import json
 import os
-import re
 import signal
 import socket
 import socketserver
@@ -13,7 +12,7 @@ from contextlib import suppress
 
 import pytest
 from alertmanagers import Alertmanager, Webhook
-from database_servers import HAProxy, MariaDB, MySQL, Postgres, Redis, Site
+from database_servers import HAProxy, MariaDB, MySQL, PgBouncer, Pgpool, Postgres, Redis, Site, from_manual
 from programs import Cluster, eventually, fetch, serve
 
 PAGE = "QuorumServerDown"
@@ -34,10 +33,10 @@ def write_list(directory, servers, **labels):
 class Watched:
     """Three nodes with the default times of probes, and a receiver."""
 
-    def __init__(self, stack, directory, binary, servers):
+    def __init__(self, stack, directory, binary, servers, hold="2s"):
         self.webhook = Webhook(stack)
         alertmanager = Alertmanager(stack, directory / "alertmanager", self.webhook)
-        self.cluster = Cluster(stack, directory, binary, write_list(directory, servers), "--alert.for=2s",
+        self.cluster = Cluster(stack, directory, binary, write_list(directory, servers), f"--alert.for={hold}",
                                f"--alert.alertmanager={alertmanager.url}")
         self.cluster.wait_for(dict.fromkeys(servers, "up"))
 
@@ -47,19 +46,6 @@ class Watched:
                          if alert["labels"]["alertname"] == PAGE and alert["labels"]["member"] == name and alert["status"] == "firing"]
             assert [summary for summary in summaries if cause in summary], summaries
         eventually(check)
-
-
-def fill(server):
-    """An ordinary user connects until the server turns that user away."""
-    clients = []
-
-    def is_full():
-        clients.append(server.occupy())
-        time.sleep(1)
-        attempt = subprocess.run([*server.client(), *server.request], capture_output=True, text=True, timeout=150)
-        assert re.search("(?i)too many|max number|are reserved", attempt.stdout + attempt.stderr)
-    eventually(is_full, seconds=60, pause=0)
-    return clients
 
 
 def test_a_frozen_server_pages(site, cleanup, tmp_path, binary):
@@ -80,14 +66,55 @@ def test_a_frozen_server_pages(site, cleanup, tmp_path, binary):
         watched.webhook.wait_for("resolved", PAGE, name)
 
 
+def test_a_freeze_of_ten_seconds_does_not_page(site, cleanup, tmp_path, binary):
+    servers = {"mariadb": MariaDB(site, tls=True).wait().create_account(), "no-account": MariaDB(site).wait(),
+               "mysql": MySQL(site, MySQL.CONNECTION_CONTROL).wait().create_account()}
+    watched = Watched(cleanup, tmp_path, binary, servers, hold="30s")
+    for server in servers.values():
+        server.process.send_signal(signal.SIGSTOP)
+    time.sleep(10)
+    for server in servers.values():
+        server.process.send_signal(signal.SIGCONT)
+    time.sleep(45)
+    watched.cluster.wait_for(dict.fromkeys(servers, "up"))
+    assert watched.webhook.about(PAGE) == []
+
+
+def test_an_error_that_every_client_gets_pages(site, cleanup, tmp_path, binary):
+    backend = Postgres(site, rule="host all all all trust").wait().create_role()
+    servers = {"mysql": MySQL(site).wait().create_account(), "redis": Redis(site, "--save", "3600 1").wait(),
+               "pgbouncer": PgBouncer(site, server=backend).wait(), "pgpool": Pgpool(site, server=backend).wait()}
+    watched = Watched(cleanup, tmp_path, binary, servers)
+    servers["mysql"].sql("SET GLOBAL offline_mode = ON")
+    (obstacle := servers["redis"].data / "dump.rdb").mkdir()
+    servers["redis"].ask("BGSAVE")
+    backend.stop()
+    causes = {"mysql": "in offline mode", "redis": "cannot write to disk", "pgbouncer": "pooler without a server",
+              "pgpool": "pooler without a server"}
+    for name, cause in causes.items():
+        watched.wait_for_page(name, f"is down: {cause}")
+    servers["mysql"].sql("SET GLOBAL offline_mode = OFF")
+    obstacle.rmdir()
+    servers["redis"].ask("BGSAVE")
+    backend.start()
+    # Pgpool does not take a server back by itself.
+    servers["pgpool"].stop()
+    backend.wait()
+    servers["pgpool"].start("--discard-status")
+    for name in servers:
+        watched.webhook.wait_for("resolved", PAGE, name)
+
+
 def test_a_full_server_pages(site, cleanup, tmp_path, binary):
     full = {"postgres": Postgres(site, "--max_connections=4", "--superuser_reserved_connections=0", rule="host all all all trust").wait(),
             "mariadb": MariaDB(site, "--max-connections=10").wait().create_account(),
             "mysql": MySQL(site, "--max-connections=4").wait().create_account(), "redis": Redis(site, "--maxclients", "4").wait()}
-    reserved = Postgres(site, "--max_connections=6", "--superuser_reserved_connections=3").wait()
+    limits = ["--max_connections=8", "--superuser_reserved_connections=3"]
+    reserved = Postgres(site, *limits).wait()
+    full["with-role"] = Postgres(site, *limits, rule=from_manual(Postgres.WITH_ROLE, site)).wait().create_role()
     watched = Watched(cleanup, tmp_path, binary, full | {"reserved": reserved})
-    fill(reserved)
-    clients = [client for server in full.values() for client in fill(server)]
+    reserved.fill()
+    clients = [client for server in full.values() for client in server.fill()]
     for name in full:
         watched.wait_for_page(name, "is down: too many connections")
     for client in clients:
@@ -190,7 +217,7 @@ def test_a_server_with_the_account_blocks_nobody_after_a_bad_minute(kind, troubl
         link.delay, clients = 3, []
         wait_for_detail(node, "login")
     else:
-        clients = fill(server)
+        clients = server.fill()
         node.wait_for({"db": "down"})
     time.sleep(60)
     link.delay = 0
@@ -209,85 +236,77 @@ def test_a_server_with_the_account_blocks_nobody_after_a_bad_minute(kind, troubl
     assert len(history["outages"]) == (1 if trouble == "full" else 0)
 
 
+def block(server):
+    """Another program at the prober's address connects without logging in."""
+    def is_blocked():
+        for _ in range(20):
+            with socket.create_connection((server.ip, server.port), timeout=60) as connection:
+                connection.recv(1024)
+        assert server.counters()["SUM_CONNECT_ERRORS"] >= 100
+    eventually(is_blocked, pause=0)
+    assert "is blocked" in server.attempt()
+
+
+def wait_for_findings(alertmanager, *kinds):
+    """Returns the texts of the alerts."""
+    def check():
+        alerts = [alert for alert in alertmanager.alerts("QuorumFinding") if alert["labels"]["kind"].startswith("mysql")]
+        assert [alert["labels"]["kind"] for alert in alerts] == list(kinds)
+        return " ".join(alert["annotations"][part] for alert in alerts for part in ["summary", "description"])
+    return eventually(check)
+
+
 @MYSQLS
-def test_the_advice_lifts_a_block_for_good(kind, site, cleanup, tmp_path, binary):
-    server = kind(site).wait()
+def test_the_findings_lead_from_a_block_to_an_account_without_a_restart(kind, site, cleanup, tmp_path, binary):
+    server, alertmanager = kind(site).wait(), Alertmanager(cleanup, tmp_path / "alertmanager", None)
 
     def probe():
         return subprocess.check_output([binary, "probe", server.address, "--module=mysql_ping"], text=True, timeout=150)
-    assert "\nup\nthe account quorum_probe is missing" in probe()
-    node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": server}, __watch_interval__="200ms", __watch_timeout__="20s"),
-                   names="a")
-    node.wait_for({"db": "up"})
-    wait_for_detail(node, "the account quorum_probe is missing")
-    wait_for_detail(node, "has blocked this address")
+    block(server)
     assert "\nup\nthe server has blocked this address" in probe() and "'mysqladmin flush-hosts'" in probe()
-    server.create_account().lift_block()
-    wait_for_probes(node, 150)
-    assert server.counters()["COUNT_HOST_BLOCKED_ERRORS"] == 0
+    node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": server}, __watch_interval__="1s", __watch_timeout__="20s"),
+                   "--alert.warnings", "--alert.for=1s", f"--alert.alertmanager={alertmanager.url}", names="a")
+    text = wait_for_findings(alertmanager, "mysql_blocked")
+    assert "on db has" in text and "'mysqladmin flush-hosts'" in text
+    node.wait_for({"db": "up"})
+
+    server.lift_block()
+    text = wait_for_findings(alertmanager, "mysql_account_missing")
+    assert "refused on db" in text and "\nup\nthe account quorum_probe is missing" in probe()
+    assert "'quorum_probe'@'prober'" in detail(node)
+    server.sql(text[text.index("CREATE USER"):].replace("ADDRESS", site.prober))
+    wait_for_findings(alertmanager)
     assert "quorum_probe" not in detail(node) and probe().endswith("\nup\n")
     assert server.sql(f"SHOW GRANTS FOR quorum_probe@'{site.prober}'").startswith("GRANT USAGE ON")
+    assert json.loads(node.succeed("watch", "show", "db", "--json"))["history"]["outages"] == []
 
 
-@MYSQLS
-def test_the_advice_prevents_a_block(kind, site, cleanup, tmp_path, binary):
-    server = kind(site).wait()
-    node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": server}, __watch_timeout__="20s"), names="a")
-    node.wait_for({"db": "up"})
-    wait_for_detail(node, "and then restart the nodes")
-    server.create_account()
-    node.kill("a")
-    write_list(tmp_path, {"db": server}, __watch_interval__="200ms", __watch_timeout__="20s")
-    node.start("a")
-    node.wait_for({"db": "up"})
-    wait_for_probes(node, 150)
-    assert server.counters()["COUNT_HOST_BLOCKED_ERRORS"] == 0
-
-
-def test_the_probe_route_never_logs_in(site, cleanup, tmp_path, binary):
-    server = MariaDB(site).wait()
+def test_the_probe_route_causes_no_error(site, cleanup, tmp_path, binary):
+    server = MariaDB(site).wait().create_account()
     node = Cluster(cleanup, tmp_path, binary, "--web.enable-probe", names="a")
     server.new_lines()
-    assert "\nprobe_success 1\n" in eventually(lambda: fetch(f"http://{node.web['a']}/probe?module=mysql_ping&target={server.address}"))
-
-    def has_counted():
-        assert server.counters()["SUM_CONNECT_ERRORS"] == 1
-    eventually(has_counted)
-    assert not [line for line in server.new_lines() if "quorum_probe" in line]
+    for _ in range(120):
+        assert "\nprobe_success 1\n" in eventually(lambda: fetch(f"http://{node.web['a']}/probe?module=mysql_ping&target={server.address}"))
+    assert not any(server.counters().values()) and not server.new_lines()
 
 
-def test_a_list_waits_for_the_last_member_and_allows_a_downgrade(site, cleanup, tmp_path, binary):
-    former, server = os.path.abspath(os.environ["FORMER_BINARY"]), Redis(site).wait()
-    server.module = "tcp_connect"
-    cluster = Cluster(cleanup, tmp_path, former)
+def test_a_finding_is_posted_only_once_the_last_member_knows_its_kind(site, cleanup, tmp_path, binary):
+    """The former release stands for 1.5.0, which could not take the alert over."""
+    server, alertmanager, former = MariaDB(site).wait(), Alertmanager(cleanup, tmp_path / "alertmanager", None), {"c"}
+    swap = ["sh", "-c", 'shift; exec "$0" "$@"', os.path.abspath(os.environ["FORMER_BINARY"])]
+    cluster = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": server}), "--alert.warnings", "--alert.for=1s",
+                      f"--alert.alertmanager={alertmanager.url}", launcher=lambda name: swap if name in former else [])
+    for leader in "ca":
+        cluster.succeed("transfer-leadership", f"--to={leader}")
+        cluster.wait_for({"db": "up"}, name="c")
 
-    def install(program, name, *flags):
-        cluster.command[0] = program
-        cluster.kill(name)
-        cluster.start(name, *flags)
-        eventually(cluster.leader)
-
-    def module():
-        return cluster.targets()["db"]["module"]
-
-    flag = write_list(tmp_path, {"db": server})
-    install(binary, "a", flag)
-    install(binary, "b")
-    cluster.wait_for({"db": "up"})
-    server.module = "redis_ping"
-    write_list(tmp_path, {"db": server})
-
-    def is_refused():
-        assert "member c is too old for postgres_ping" in cluster.run("watch", "apply", "targets.json").stderr
-        assert "member c is too old for postgres_ping" in cluster.log("a")
-    eventually(is_refused)
-    assert module() == "tcp"
-
-    install(binary, "c")
-
-    def is_active():
-        assert module() == "redis_ping"
-    eventually(is_active)
-    install(former, "c")
-    server.process.send_signal(signal.SIGSTOP)
-    assert cluster.wait_for({"db": "down"}, name="c")["db"]["reason"] == "hangs after connecting"
+    def is_left_to_the_rules():
+        assert [series for series in cluster.metrics() if series.startswith("quorum_alert_due") and "mysql_account_missing" in series]
+    eventually(is_left_to_the_rules)
+    time.sleep(15)
+    wait_for_findings(alertmanager)
+    cluster.succeed("status", name="c")
+    former.clear()
+    cluster.kill("c")
+    cluster.start("c")
+    wait_for_findings(alertmanager, "mysql_account_missing")

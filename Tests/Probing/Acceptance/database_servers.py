@@ -1,4 +1,4 @@
-"""PostgreSQL, MariaDB, MySQL and Redis on a host of their own, because MySQL never blocks the loopback address. It needs root."""
+"""Databases and their proxies on a host of their own, because MySQL never blocks the loopback address. It needs root."""
 
 import itertools
 import re
@@ -6,6 +6,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import time
 from collections import Counter
 from pathlib import Path
 
@@ -13,8 +14,10 @@ from logging_servers import AS_NOBODY, UNPACKED, copy_postgres, libraries
 from network import Host, Network
 from programs import ROOT, eventually, start
 
-DEBIAN, MYSQL = ROOT / ".build-databases", ROOT / ".build-mysql"
-MANUAL = (ROOT / "docs/databases.md").read_text()
+DEBIAN, MYSQL, POOLERS = ROOT / ".build-databases", ROOT / ".build-mysql", ROOT / ".build-poolers"
+MANUAL = (ROOT / "docs/databases.md").read_text() + (ROOT / "docs/runbooks.md").read_text()
+# Initialising MySQL takes longer than most tests, so they all copy one data directory.
+TEMPLATES = tempfile.TemporaryDirectory()
 
 
 def from_manual(pattern, site):
@@ -28,7 +31,8 @@ class Site:
         # PostgreSQL refuses to run as root, and pytest's directories are closed to other users.
         self.stack, self.directory = stack, Path(stack.enter_context(tempfile.TemporaryDirectory()))
         shutil.chown(self.directory, 65534)
-        self.host = Host(stack, Network(stack, self.directory), 1)
+        self.network = Network(stack, self.directory)
+        self.host = Host(stack, self.network, 1)
         self.prober, self.ports = self.host.router, itertools.count(4000)
         with open(self.directory / "hosts", "a") as hosts:
             hosts.write(f"{self.prober} prober\n{self.host.address} site\n")
@@ -44,17 +48,24 @@ class Site:
 
 
 class Server:
-    """A subclass has `module`, `prepare`, `command`, `is_ready`, `counters` and `client`."""
+    """A subclass has `module`, `prepare`, `command`, `is_ready`, `counters` and `client`.
 
-    def __init__(self, site, *flags, **options):
-        self.site, self.port, self.flags = site, next(site.ports), flags
-        self.address, self.data, self.read = f"{site.host.address}:{self.port}", site.directory / str(self.port), 0
+    With `ip`, the server listens at that further address of the host, on MySQL's port.
+    """
+
+    def __init__(self, site, *flags, ip=None, **options):
+        self.site, self.number, self.flags = site, next(site.ports), flags
+        self.ip, self.port = (ip, 3306) if ip else (site.host.address, self.number)
+        if ip:
+            site.host.ip(f"address add {ip}/64 dev uplink nodad" if ":" in ip else f"address add {ip}/24 dev uplink")
+        self.address = f"[{self.ip}]:{self.port}" if ":" in self.ip else f"{self.ip}:{self.port}"
+        self.data, self.read = site.directory / str(self.number), 0
         self.prepare(**options)
         self.start()
 
     def start(self, *flags):
-        self.process = start(self.site.stack, self.site.directory, str(self.port), *self.site.host.launcher, *self.command(), *self.flags,
-                             *flags)
+        self.process = start(self.site.stack, self.site.directory, str(self.number), *self.site.host.launcher, *self.command(),
+                             *self.flags, *flags)
         # A killed PostgreSQL would leave its other processes behind.
         self.site.stack.callback(self.stop, self.process)
 
@@ -75,15 +86,32 @@ class Server:
         self.site.stack.callback(client.kill)
         return client
 
+    def attempt(self):
+        """What an ordinary client at the prober's address gets for a simple request."""
+        result = subprocess.run([*self.client(), *self.request], capture_output=True, text=True, timeout=150)
+        return result.stdout if result.returncode == 0 else result.stderr
+
+    def fill(self):
+        """An ordinary user connects until the server turns that user away. Returns the clients' processes."""
+        clients = []
+
+        def is_full():
+            clients.append(self.occupy())
+            time.sleep(1)
+            assert re.search("(?i)too many|max number|are reserved", self.attempt())
+        eventually(is_full, seconds=120, pause=0)
+        return clients
+
     def new_lines(self):
         """Counts what the server has logged since the last call, without numbers."""
-        text = (self.site.directory / f"{self.port}.log").read_text()
+        text = (self.site.directory / f"{self.number}.log").read_text()
         lines, self.read = text[self.read:].splitlines(), len(text)
         return Counter(re.sub(r"\d+", "N", re.sub(r"^.*? (?=\[[A-Z]|[A-Z]{3,}:)", "", line)) for line in lines)
 
 
 class Postgres(Server):
     module, stop_signal, request = "postgres_ping", signal.SIGINT, ["-c", "SELECT 1"]
+    WITH_ROLE = r"host postgres .*\n.*reject"
 
     def prepare(self, rule=None, tls=False):
         site = self.site
@@ -93,7 +121,7 @@ class Postgres(Server):
             subprocess.run([*self.program("postgres"), "--single", "-D", "postgres", "postgres"], cwd=site.directory, check=True,
                            input=b"CREATE ROLE app LOGIN\n", capture_output=True)
         site.run("cp", "-a", "postgres", self.data)
-        rule = from_manual(r"host postgres .*", site) if rule is None else rule
+        rule = from_manual(r"host postgres .*", site).replace("trust", "scram-sha-256") if rule is None else rule
         (self.data / "pg_hba.conf").write_text(f"{rule}\nhost all app,postgres all trust\n")
         if tls:
             self.flags += ("-l", f"--ssl_cert_file={site.certificate}", f"--ssl_key_file={site.key}")
@@ -114,6 +142,10 @@ class Postgres(Server):
     def is_ready(self):
         self.sql("SELECT 1")
 
+    def create_role(self):
+        self.sql(from_manual(r"CREATE ROLE .*", self.site))
+        return self
+
     def counters(self):
         return {"abandoned sessions": int(self.sql("SELECT sum(sessions_abandoned + sessions_fatal) FROM pg_stat_database"))}
 
@@ -130,7 +162,7 @@ class MariaDB(Server):
         return [self.base / "sbin/mariadbd", "--no-defaults", "--performance-schema", "--innodb-log-file-size=4M"]
 
     def prepare(self, tls=False):
-        template = self.site.directory / type(self).__name__
+        template = Path(TEMPLATES.name) / type(self).__name__
         if not template.exists():
             self.initialise(template)
         shutil.copytree(template, self.data)
@@ -139,7 +171,7 @@ class MariaDB(Server):
 
     def command(self):
         return [*self.launcher, *self.server(), "--user=root", f"--basedir={self.base}", f"--datadir={self.data}", f"--port={self.port}",
-                f"--socket={self.data}/socket", "--bind-address=0.0.0.0", "--innodb-buffer-pool-size=8M"]
+                f"--socket={self.data}/socket", f"--bind-address={self.ip}", "--innodb-buffer-pool-size=8M"]
 
     def as_root(self, program, *words):
         return self.site.run(*self.launcher, self.base / "bin" / program, "--no-defaults", f"--socket={self.data}/socket", "-uroot", *words)
@@ -148,8 +180,7 @@ class MariaDB(Server):
         return self.as_root("mysql", "-NBe", text)
 
     def client(self):
-        return [*self.launcher, self.base / "bin/mysql", "--no-defaults", "-h", self.site.host.address, "-P", str(self.port), "-uapp",
-                "-psecret"]
+        return [*self.launcher, self.base / "bin/mysql", "--no-defaults", "-h", self.ip, "-P", str(self.port), "-uapp", "-psecret"]
 
     def is_ready(self):
         # Without an account for its address, the server would not even greet the prober.
@@ -164,7 +195,7 @@ class MariaDB(Server):
 
     def counters(self):
         rows = self.sql("SHOW GLOBAL STATUS WHERE Variable_name IN ('Aborted_clients', 'Aborted_connects')").splitlines()
-        columns = ["SUM_CONNECT_ERRORS", "COUNT_HOST_BLOCKED_ERRORS"]
+        columns = ["SUM_CONNECT_ERRORS", "COUNT_HANDSHAKE_ERRORS", "COUNT_HOST_BLOCKED_ERRORS"]
         sums = self.sql(f"SELECT {', '.join(f'IFNULL(SUM({name}), 0)' for name in columns)} FROM performance_schema.host_cache").split()
         return {name: int(value) for name, value in [*map(str.split, rows), *zip(columns, sums, strict=True)]}
 
@@ -206,6 +237,48 @@ class Redis(Server):
         return {"refused commands and logins": len(self.ask("ACL", "LOG").split())}
 
 
+class Pooler(Server):
+    """A subclass has `configuration`."""
+
+    module, stop_signal = "postgres_ping", signal.SIGINT
+
+    def prepare(self, server):
+        self.server = server
+        self.data.mkdir()
+        shutil.chown(self.data, 65534)
+        (self.data / "configuration").write_text(self.configuration())
+        # The clone may be closed to the user `nobody`.
+        if not (copy := self.site.directory / "poolers").exists():
+            shutil.copytree(POOLERS, copy, symlinks=True)
+        self.launcher, self.programs = ["env", libraries(copy), *AS_NOBODY], copy / "usr/sbin"
+
+    def is_ready(self):
+        self.site.run(*[str(self.port) if word == str(self.server.port) else word for word in self.server.client()], "-c", "SELECT 1")
+
+
+class PgBouncer(Pooler):
+    """It asks the server for each user's password."""
+
+    def configuration(self):
+        (self.data / "users").write_text('"postgres" ""\n"app" ""\n')
+        return (f"[databases]\n* = host={self.server.ip} port={self.server.port}\n[pgbouncer]\nlisten_addr = {self.ip}\n"
+                f"listen_port = {self.port}\nunix_socket_dir =\nauth_type = trust\nauth_file = {self.data}/users\nauth_user = postgres\n")
+
+    def command(self):
+        return [*self.launcher, self.programs / "pgbouncer", self.data / "configuration"]
+
+
+class Pgpool(Pooler):
+    def configuration(self):
+        paths = "".join(f"{name} = '{self.data}'\n" for name in ["socket_dir", "pcp_socket_dir", "logdir"])
+        return (f"backend_clustering_mode = 'raw'\nlisten_addresses = '{self.ip}'\nport = {self.port}\npcp_listen_addresses = ''\n{paths}"
+                f"pid_file_name = '{self.data}/pid'\nbackend_hostname0 = '{self.server.ip}'\nbackend_port0 = {self.server.port}\n"
+                "num_init_children = 8\npool_passwd = ''\n")
+
+    def command(self):
+        return [*self.launcher, self.programs / "pgpool", "-n", "-f", self.data / "configuration", "-F", "/dev/null"]
+
+
 class HAProxy(Server):
     """It passes a server through in TCP mode, and logs how each connection has ended, unless it has ended normally."""
 
@@ -217,7 +290,7 @@ class HAProxy(Server):
             "global\n maxconn 200\n log stderr format raw local0\n"
             "defaults\n mode tcp\n log global\n log-format 'ENDED: %ts'\n option dontlog-normal\n"
             " timeout connect 60s\n timeout client 60s\n timeout server 60s\n"
-            f"listen database\n bind :{self.port}\n server one {server.address}\n")
+            f"listen database\n bind {self.address}\n server one {server.address}\n")
 
     def command(self):
         return ["env", libraries(UNPACKED), UNPACKED / "usr/sbin/haproxy", "-db", "-f", self.data]

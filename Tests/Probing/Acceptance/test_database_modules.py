@@ -1,4 +1,4 @@
-"""The database modules against servers whose TLS is broken, and the advice to use them. `make test-databases` has the real servers."""
+"""The database modules against servers whose TLS is broken. `make test-databases` has the real servers."""
 
 import json
 import socketserver
@@ -77,12 +77,3 @@ def test_a_handshake_that_fails_is_rarely_repeated(module, dialogue, instead, cl
         assert len(server.sessions) >= 20
     eventually(has_probed)
     assert sum(server.sessions[:20]) == 3
-
-
-@pytest.mark.parametrize("address, module, advises", [
-    ("db:3306", "tcp_connect", True), ("db:3306", "mysql_ping", False), ("db:33060", "tcp_connect", False), ("db", "icmp", False)])
-def test_check_config_suggests_the_module_for_the_port_of_mysql(address, module, advises, tmp_path, binary):
-    (tmp_path / "targets.yml").write_text(f"- targets: ['{address}']\n  labels: {{module: {module}}}\n")
-    result = subprocess.run([binary, "check-config", "--strict", "--watch.file=targets.yml"], cwd=tmp_path, capture_output=True, text=True,
-                            timeout=150)
-    assert (result.returncode, "Use the module mysql_ping" in result.stdout + result.stderr) == (0, advises)

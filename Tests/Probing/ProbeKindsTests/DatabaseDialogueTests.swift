@@ -1,4 +1,5 @@
 import ClusterHealth
+import ProbeRuntime
 import Testing
 
 @testable import ProbeKinds
@@ -65,6 +66,9 @@ struct DatabaseDialogueTests {
         (ServerBytes.postgresError("57P03", "the database system is in recovery mode"), "starting up"),
         (ServerBytes.postgresError("57P03", "the database system is shutting down"), "shutting down"),
         (ServerBytes.postgresError("57P03", "das Datenbanksystem startet"), "not accepting connections"),
+        (ServerBytes.postgresError("08P01", "server login has been failing, try again later"), "pooler without a server"),
+        (ServerBytes.postgresError("08P01", "server login has been failing, cached error: no role quorum_probe"), "up"),
+        (ServerBytes.postgresError("XX000", "pgpool is not accepting\0Dall backend nodes are down"), "pooler without a server"),
         (ServerBytes.postgresError("58030", "could not read"), "server error"),
         (Array("Ecould not fork new process for connection\n\0".utf8), "server error"),
         (Array("HTTP/1.1 400 Bad Request\r\n".utf8), "no PostgreSQL"), (Array("SSH-2.0-OpenSSH\r\n".utf8), "no PostgreSQL"),
@@ -73,23 +77,25 @@ struct DatabaseDialogueTests {
     private static let redis: [(String, String)] = [
         ("+PONG", "up"), ("-NOAUTH Authentication required.", "up"), ("-DENIED " + String(repeating: "protected ", count: 120), "up"),
         ("-LOADING Redis is loading", "starting up"), ("-BUSY Redis is busy", "busy with a script"),
+        ("-MISCONF Redis is configured to save RDB snapshots", "cannot write to disk"),
         ("-MASTERDOWN Link with MASTER is down", "replica without its master"),
         ("-ERR max number of clients reached", "too many connections"), ("+OK POP3 ready", "no Redis"), ("220 mail", "no Redis"),
     ]
 
-    private static let mySQL: [([UInt8], String, MySQLDialogue.Login)] = [
-        (ServerBytes.greeting() + ServerBytes.accepted, "up", .accepted),
-        (ServerBytes.greeting() + ServerBytes.mySQL(2, [1, 3]) + ServerBytes.accepted, "up", .accepted),
-        (ServerBytes.greeting() + ServerBytes.mySQL(2, [0xFE, 0]) + ServerBytes.mySQLError(1045, number: 4), "up", .refused),
-        (ServerBytes.greeting() + ServerBytes.mySQL(2, [1, 4]), "up", .refused),
-        (ServerBytes.greeting() + ServerBytes.mySQLError(1040, number: 2), "too many connections", .full),
-        (ServerBytes.greeting() + ServerBytes.mySQLError(1226, number: 2), "up", .unfinished),
-        (ServerBytes.greeting() + ServerBytes.mySQLError(3159, number: 2), "up", .needsTLS),
-        (ServerBytes.greeting() + [0, 0, 0, 2], "up", .unfinished),
-        (ServerBytes.mySQLError(1129, number: 0), "up", .barred), (ServerBytes.mySQLError(1130, number: 0), "up", .barred),
-        (ServerBytes.mySQLError(1040, number: 0), "too many connections", .notBegun),
-        (ServerBytes.mySQLError(1053, number: 0), "shutting down", .notBegun),
-        (ServerBytes.mySQLError(2003, number: 0), "server error", .notBegun), (Array("SSH-2.0-OpenSSH\r\n".utf8), "no MySQL", .notBegun),
+    private static let mySQL: [([UInt8], String, LoginObstacle?)] = [
+        (ServerBytes.greeting() + ServerBytes.accepted, "up", nil),
+        (ServerBytes.greeting() + ServerBytes.mySQL(2, [1, 3]) + ServerBytes.accepted, "up", nil),
+        (ServerBytes.greeting() + ServerBytes.mySQL(2, [0xFE, 0]) + ServerBytes.mySQLError(1045, number: 4), "up", .missingAccount),
+        (ServerBytes.greeting() + ServerBytes.mySQL(2, [1, 4]), "up", .missingAccount),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(1040, number: 2), "too many connections", nil),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(1053, number: 2), "shutting down", nil),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(3032, number: 2), "in offline mode", nil),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(1226, number: 2), "up", nil),
+        (ServerBytes.greeting() + ServerBytes.mySQLError(3159, number: 2), "up", nil), (ServerBytes.greeting() + [0, 0, 0, 2], "up", nil),
+        (ServerBytes.mySQLError(1129, number: 0), "up", .blocked), (ServerBytes.mySQLError(1130, number: 0), "up", .missingAccount),
+        (ServerBytes.mySQLError(1040, number: 0), "too many connections", nil),
+        (ServerBytes.mySQLError(1053, number: 0), "shutting down", nil), (ServerBytes.mySQLError(2003, number: 0), "server error", nil),
+        (Array("SSH-2.0-OpenSSH\r\n".utf8), "no MySQL", nil),
     ]
 
     @Test(arguments: postgres) func `PostgreSQL's response decides, however it is split`(response: [UInt8], expected: String) {
@@ -110,27 +116,24 @@ struct DatabaseDialogueTests {
     }
 
     @Test(arguments: mySQL)
-    func `MySQL's greeting means up, unless the server is full`(response: [UInt8], expected: String, login: MySQLDialogue.Login) {
-        #expect(verdict(in: steps(of: MySQLDialogue(.logIn(mayUseTLS: true)), response.map { [$0] })) == expected)
-        var reader = DatabaseReader(MySQLDialogue(.logIn(mayUseTLS: true)))
+    func `MySQL is up, unless every client gets its error`(response: [UInt8], expected: String, obstacle: LoginObstacle?) {
+        #expect(verdict(in: steps(of: MySQLDialogue(mayUseTLS: true), response.map { [$0] })) == expected)
+        var reader = DatabaseReader(MySQLDialogue(mayUseTLS: true))
         #expect(verdict(in: reader.received(response)) == expected)
-        #expect(reader.dialogue.login == login)
+        let found: LoginObstacle? = if case .refused(let cause, _) = reader.dialogue.response { cause } else { nil }
+        #expect(found == obstacle)
     }
 
-    @Test func `a probe that only reads MySQL's greeting sends nothing`() {
-        let taken = steps(of: MySQLDialogue(.readGreeting(note: "why")), [ServerBytes.greeting(offersTLS: true)])
-        #expect(taken == [.wait, .finish(.up(note: "why"))])
-    }
-
-    @Test func `a refusal without the offered TLS does not count as a missing account`() {
-        var reader = DatabaseReader(MySQLDialogue(.logIn(mayUseTLS: false)))
-        #expect(verdict(in: reader.received(ServerBytes.greeting(offersTLS: true) + ServerBytes.mySQLError(1045, number: 2))) == "up")
-        #expect(reader.dialogue.login == .needsTLS)
+    @Test(arguments: [("client_ed25519", 64), ("mysql_native_password", 0)])
+    func `another method gets a response of the length that it expects`(method: String, length: Int) {
+        let taken = steps(
+            of: MySQLDialogue(mayUseTLS: true), [ServerBytes.greeting(), ServerBytes.mySQL(2, [0xFE] + method.utf8 + [0, 7])])
+        #expect(taken.last == .send(ServerBytes.mySQL(3, [UInt8](repeating: 0, count: length))))
     }
 
     @Test func `bytes from before the TLS handshake count for nothing`() {
         let early = ServerBytes.greeting(offersTLS: true) + ServerBytes.mySQLError(1040, number: 3)
-        #expect(verdict(in: steps(of: MySQLDialogue(.logIn(mayUseTLS: true)), [early, ServerBytes.accepted])) == "up")
+        #expect(verdict(in: steps(of: MySQLDialogue(mayUseTLS: true), [early, ServerBytes.accepted])) == "up")
     }
 
     @Test(arguments: 0..<UInt64(20)) func `whatever a server sends, the dialogue is bounded and its words stay text`(seed: UInt64) {
@@ -162,7 +165,7 @@ struct DatabaseDialogueTests {
         for _ in 0..<25 {
             check(PostgresDialogue(asksForTLS: random(below: 4) == 0), Self.postgres.map(\.0) + offers)
             check(RedisDialogue(), Self.redis.map { Array(($0.0 + "\r\n").utf8) })
-            check(MySQLDialogue(.logIn(mayUseTLS: true)), Self.mySQL.map(\.0) + [ServerBytes.greeting(offersTLS: true)])
+            check(MySQLDialogue(mayUseTLS: true), Self.mySQL.map(\.0) + [ServerBytes.greeting(offersTLS: true)])
         }
     }
 }

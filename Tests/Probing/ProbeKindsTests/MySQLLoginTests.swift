@@ -3,46 +3,184 @@ import Testing
 
 @testable import ProbeKinds
 
-struct MySQLLoginTests {
-    /// Returns the numbers of the probes that log in. A probe is sent every 5 s.
-    private func logins(among count: Int, isBlocked: (Int) -> Bool = { _ in false }, outcome: (Int) -> MySQLDialogue.Login) -> [Int] {
-        var lessons = DatabaseLessons()
-        let start = ContinuousClock.now
-        return (0..<count).filter { number in
-            let now = start + .seconds(5 * number)
-            let logsIn = lessons.planMySQL(at: now) == .logIn(mayUseTLS: true) && !isBlocked(number)
-            lessons.learn(from: isBlocked(number) ? .barred : logsIn ? outcome(number) : .notBegun, after: .zero, at: now)
-            return logsIn
+/// One prober and one server, in steps of a virtual second.
+private struct World {
+    var logins = MySQLLogins()
+    var response = MySQLDialogue.Response.accepted
+    /// Whether the server has `connection_control`, which from the fourth failure on holds each login a second longer.
+    var isHardened = false
+    /// How long the server takes for a login without that plugin.
+    var delay = 0
+    var failures = 0
+    private(set) var second = 0
+    private(set) var began: [Int] = []
+    /// How many connections the server has held in each second.
+    private(set) var held: [Int] = []
+    private var releases: [Int] = []
+    private var flight: (sent: Int, due: Int, response: MySQLDialogue.Response)?
+    private let start = ContinuousClock.now
+
+    var now: ContinuousClock.Instant { start + .seconds(second) }
+    var verdict: DatabaseVerdict? { logins.lastVerdict(at: now) }
+
+    /// Each target is probed every 5 s.
+    mutating func run(seconds: Int, targets: Int = 1) {
+        for _ in 0..<seconds {
+            for _ in stride(from: second % 5, to: targets, by: 5) {
+                if logins.plan(timeout: .seconds(5), at: now) == .logIn { logIn() }
+                endLogin()
+            }
+            endLogin()
+            releases.removeAll { $0 <= second }
+            held.append(releases.count)
+            second += 1
         }
     }
 
-    @Test func `with the account, each probe logs in`() { #expect(logins(among: 300) { _ in .accepted } == Array(0..<300)) }
-
-    @Test func `a refused login is repeated once an hour`() { #expect(logins(among: 2_000) { _ in .refused } == [0, 720, 1_440]) }
-
-    @Test func `a late login is repeated within 20 probes, and a success ends the pauses`() {
-        #expect(logins(among: 85) { $0 < 70 ? .unfinished : .accepted } == [0, 1, 5, 21, 41, 61, 81, 82, 83, 84])
+    mutating func restartNode() {
+        logins = MySQLLogins()
+        flight = nil
     }
 
-    @Test func `the first probe after a lifted block logs in`() {
-        #expect(logins(among: 202, isBlocked: (101..<200).contains) { $0 < 150 ? .refused : .accepted } == [0, 200, 201])
+    private mutating func logIn() {
+        logins.connected()
+        logins.greeted(at: now)
+        let due = second + (isHardened ? max(0, failures - 2) : delay)
+        failures = response == .accepted ? 0 : failures + 1
+        began.append(second)
+        releases.append(due)
+        flight = (second, due, response)
     }
 
-    @Test func `a full server is asked with each probe, unless it holds the logins`() {
-        #expect(logins(among: 50) { _ in .full } == Array(0..<50))
-        var lessons = DatabaseLessons()
-        lessons.learn(from: .full, after: .seconds(2), at: .now)
-        lessons.learn(from: .unfinished, after: .seconds(5), at: .now)
-        #expect((0..<4).map { _ in lessons.planMySQL(at: .now) } == [nil, nil, nil, .logIn(mayUseTLS: true)])
-        lessons.learn(from: .accepted, after: .zero, at: .now)
-        #expect(!lessons.wasFull)
+    private mutating func endLogin() {
+        guard let current = flight, current.due <= second || logins.timeLeft(at: now) <= .zero else { return }
+        logins.ended(with: current.due <= second ? current.response : nil, after: .seconds(second - current.sent), at: now)
+        flight = nil
+    }
+}
+
+struct MySQLLoginTests {
+    private static let missing = MySQLDialogue.Response.refused(.missingAccount, error: "1045")
+    private static let full = MySQLDialogue.Response.failed(.down(DatabaseProblem.isFull, detail: "1040"))
+    private static let day = 86_400
+
+    @Test(arguments: [.accepted, missing, full]) func `each probe logs in while the server responds at once`(
+        response: MySQLDialogue.Response
+    ) {
+        var world = World()
+        world.response = response
+        world.run(seconds: 1_500)
+        #expect(world.began.count == 300)
+        #expect(world.verdict == response.verdict)
+        #expect(world.logins.isBlank == (response == .accepted))
     }
 
-    @Test func `a server that demands TLS gets it at the next login`() {
-        var lessons = DatabaseLessons()
-        for _ in 0..<3 { lessons.tls.failed() }
-        #expect(lessons.planMySQL(at: .now) == .logIn(mayUseTLS: false))
-        lessons.learn(from: .needsTLS, after: .zero, at: .now)
-        #expect(lessons.planMySQL(at: .now) == .logIn(mayUseTLS: true))
+    @Test(arguments: [1, 50]) func `a day without the account holds one connection at most, and seldom`(targets: Int) {
+        var world = World()
+        world.isHardened = true
+        world.response = Self.missing
+        world.run(seconds: Self.day, targets: targets)
+        #expect(world.held.max() == 1)
+        #expect(world.held.reduce(0, +) < Self.day / 25)
+        #expect(world.logins.obstacle == .missingAccount)
+
+        world.response = .accepted
+        world.run(seconds: 2_400, targets: targets)
+        #expect(world.logins.isBlank)
+    }
+
+    @Test func `a node that restarts after a long time without the account fills no server`() {
+        var world = World()
+        world.isHardened = true
+        world.response = Self.missing
+        world.failures = 400
+        for _ in 0..<10 {
+            world.run(seconds: 1_800, targets: 50)
+            world.restartNode()
+        }
+        #expect(world.held.max() ?? 0 <= 5)
+    }
+
+    @Test(arguments: [(60, 120), (600, 240), (3_600, 480), (day, 2_400)])
+    func `a full, hardened server is never up, and is up again after one pause`(seconds: Int, longestPause: Int) {
+        var world = World()
+        world.isHardened = true
+        world.response = Self.full
+        var wasUp = false
+        for _ in 0..<seconds {
+            world.run(seconds: 1)
+            if case .up = world.verdict { wasUp = true }
+        }
+        #expect(!wasUp)
+        world.response = .accepted
+        world.run(seconds: longestPause)
+        #expect(world.verdict == .up())
+    }
+
+    @Test func `a verdict is repeated for ten minutes, and no longer`() {
+        var logins = MySQLLogins()
+        let now = ContinuousClock.now
+        _ = logins.plan(timeout: .seconds(5), at: now)
+        logins.ended(with: Self.full, after: .zero, at: now)
+        #expect(logins.lastVerdict(at: now + .seconds(600)) == Self.full.verdict)
+        #expect(logins.lastVerdict(at: now + .seconds(601)) == nil)
+    }
+
+    @Test(arguments: [Self.missing, .accepted]) func `a stall of 10 s causes no pause`(response: MySQLDialogue.Response) {
+        var world = World()
+        world.response = response
+        world.delay = 10
+        world.run(seconds: 1)
+        world.delay = 0
+        world.run(seconds: 29)
+        #expect(world.began == [0, 15, 20, 25])
+    }
+
+    @Test func `the pauses do not grow for a server that is always slow`() {
+        var world = World()
+        world.response = Self.missing
+        world.delay = 1
+        world.run(seconds: Self.day)
+        #expect(zip(world.began, world.began.dropFirst()).map { $1 - $0 }.max() == 35)
+    }
+
+    @Test func `neither a refusal before the greeting nor a hang ends the slow logins, but a closed port ends the pause`() {
+        var logins = MySQLLogins()
+        let now = ContinuousClock.now
+        for _ in 0..<3 {
+            for response in [Self.full, nil] {
+                #expect(logins.plan(timeout: .seconds(5), at: now) == .logIn)
+                logins.connected()
+                logins.ended(with: response, after: .zero, at: now)
+            }
+            #expect(logins.plan(timeout: .seconds(5), at: now) == .logIn)
+            logins.greeted(at: now)
+            logins.ended(with: Self.full, after: .seconds(1), at: now)
+        }
+        #expect(logins.plan(timeout: .seconds(5), at: now) == .knock)
+        logins.foundClosed()
+        #expect(logins.plan(timeout: .seconds(5), at: now) == .logIn)
+    }
+
+    @Test func `probes share the login in flight, which waits for the greeting as long as the most patient of them`() {
+        var logins = MySQLLogins()
+        let now = ContinuousClock.now
+        #expect(logins.plan(timeout: .milliseconds(100), at: now) == .logIn)
+        #expect(logins.timeLeft(at: now) == .seconds(5))
+        #expect(logins.plan(timeout: .seconds(20), at: now + .seconds(4)) == .join)
+        #expect(logins.timeLeft(at: now) == .seconds(20))
+        logins.greeted(at: now + .seconds(6))
+        #expect(logins.plan(timeout: .seconds(5), at: now + .seconds(6)) == .join)
+        #expect(logins.plan(timeout: .seconds(5), at: now + .seconds(7)) == .knock)
+    }
+
+    @Test func `a year of broken TLS stays far below the server's limit of errors`() {
+        var tls = MySQLLogins().tls
+        var handshakes = 0
+        for _ in 0..<(365 * Self.day / 30) where tls.takeTurn() {
+            handshakes += 1
+            tls.failed()
+        }
+        #expect(handshakes == 11)
     }
 }

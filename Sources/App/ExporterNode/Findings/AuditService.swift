@@ -39,6 +39,7 @@ struct AuditService: Service {
                     inputs = now
                     let unknown: [Finding?] = TargetAudit.unknownTargets(view, measurements: watcher.measurements)
                     findings.report(found.filter { new in former.contains { $0?.kind == new?.kind } } + unknown, from: "targets")
+                    findings.report(TargetAudit.refusedLogins(view.targetSet, measurements: watcher.measurements), from: "logins")
                 }
                 do { try await Task.sleep(for: Self.interval) } catch { return }
             }

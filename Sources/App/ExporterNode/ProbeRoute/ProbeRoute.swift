@@ -31,8 +31,6 @@ struct ProbeRoute: Service {
         // Do not ask for compression, because a server that compresses may buffer a streamed response. The probe would then have to be
         // repeated without compression, and a scrape has no time for that.
         settings.allowsCompression = false
-        // These probes remember nothing, so each request would repeat a login that the server refuses.
-        settings.mayLogIn = false
         probes = OneOffProbes(settings, maximumInFlight: Self.maximumProbes)
     }
 

@@ -6,6 +6,10 @@ import ProbeRuntime
 final class DatabaseConversation<Dialogue: DatabaseDialogue> {
     /// Whether a TLS handshake has begun, and whether it is complete.
     private(set) var tls: Handshake = .notBegun
+    /// When the probe last sent a message; nil until its first.
+    private(set) var lastSent: ContinuousClock.Instant?
+    /// Runs before the probe's first message is sent.
+    var onFirstSend: (() -> Void)?
     private var reader: DatabaseReader<Dialogue>
     private let run: ProbeRun
     private let connection: ProbeConnection
@@ -63,7 +67,12 @@ final class DatabaseConversation<Dialogue: DatabaseDialogue> {
         }
     }
 
-    private func send(_ bytes: [UInt8]) { if !bytes.isEmpty { connection.send(bytes) } }
+    private func send(_ bytes: [UInt8]) {
+        guard !bytes.isEmpty else { return }
+        lastSent = .now
+        if let onFirstSend = onFirstSend.take() { onFirstSend() }
+        connection.send(bytes)
+    }
 }
 
 extension TLSOptions {

@@ -1,40 +1,37 @@
 import ClusterHealth
 import ProbeRuntime
 
-/// Reads the greeting of MySQL or MariaDB, and optionally logs in without a password and quits. Only a login that succeeds is no error to
-/// the server.
+/// Logs in to MySQL or MariaDB without a password, and quits.
 ///
 /// Source: MySQL's source code documentation, "Connection Phase".
 struct MySQLDialogue: DatabaseDialogue {
-    /// How far the login has come.
-    private(set) var login: Login = .notBegun
-    private let plan: Plan
+    private(set) var isGreeted: Bool = false
+    /// Nil until the dialogue has finished.
+    private(set) var response: Response?
+    private let mayUseTLS: Bool
     private var capabilities: UInt32 = 0
     /// The server's default method of authentication. Naming it saves a round trip.
     private var method: [UInt8] = []
     /// The number of this side's next packet.
     private var sequence: UInt8 = 0
     private var switches: Int = 0
-    /// Whether the login is in plain text although the server offers TLS.
-    private var declinesTLS: Bool = false
 
-    enum Plan: Equatable {
-        case logIn(mayUseTLS: Bool)
-        case readGreeting(note: String)
-    }
-
-    enum Login: Equatable {
-        case notBegun
-        /// The server has turned the prober's address away instead of greeting it.
-        case barred
-        /// The login has no response yet, or has met an error that may pass.
-        case unfinished
-        case needsTLS
-        /// The server greets one client more than its limit, and turns that client away after it has accepted the account.
-        case full
-        /// The account is missing or unusable.
-        case refused
+    /// How the server has ended the login, or what it has sent instead of a greeting.
+    enum Response: Equatable {
         case accepted
+        case refused(LoginObstacle, error: String)
+        case failed(DatabaseVerdict)
+
+        var verdict: DatabaseVerdict {
+            switch self {
+            case .accepted: .up()
+            case .refused(.missingAccount, let error):
+                .up(note: "the account \(Target.Database.user) is missing or refused: \(error). Create it as in docs/databases.md")
+            case .refused(.blocked, let error):
+                .up(note: "the server has blocked this address: \(error). Run 'mysqladmin flush-hosts' there")
+            case .failed(let verdict): verdict
+            }
+        }
     }
 
     private enum Capability {
@@ -50,22 +47,15 @@ struct MySQLDialogue: DatabaseDialogue {
         static let unknownHostName: Int = 1042
         static let shutdown: Int = 1053
         static let hostBlocked: Int = 1129
-        static let hostNotAllowed: Int = 1130
-        static let insecureTransport: Int = 3159
+        static let offlineMode: Int = 3032
         /// The account is unknown, has a password or an unusable method, has expired, or is locked.
         static let ofAccount: [Int] = [1044, 1045, 1130, 1251, 1275, 1524, 1698, 1820, 1862, 3118, 3955, 4150, 4151]
     }
 
-    static let missingAccount: String =
-        "the account \(Target.Database.user) is missing or refused, so the server counts each probe as an error, and may block this "
-        + "address. Create the account as in docs/databases.md, and then restart the nodes one at a time"
-    private static let blocked: String =
-        "the server has blocked this address (1129). Create the account \(Target.Database.user) as in docs/databases.md, and then run "
-        + "'mysqladmin flush-hosts' on the server"
     private static let maximumSwitches: Int = 3
     private static let maximumMethodBytes: Int = 64
 
-    init(_ plan: Plan) { self.plan = plan }
+    init(mayUseTLS: Bool) { self.mayUseTLS = mayUseTLS }
 
     func connected() -> DatabaseStep { .wait }
 
@@ -75,81 +65,65 @@ struct MySQLDialogue: DatabaseDialogue {
         guard input.count >= 4 else { return nil }
         let length: Int = Self.number(input.prefix(3))
         let number: UInt8 = input[input.startIndex + 3]
-        guard (1..<DatabaseReader<Self>.maximumBytes).contains(length), login != .notBegun || number == 0 else { return foreign(input) }
+        guard (1..<DatabaseReader<Self>.maximumBytes).contains(length), isGreeted || number == 0 else { return foreign(input) }
         guard input.count >= 4 + length else { return nil }
         let body: ArraySlice<UInt8> = input.dropFirst(4).prefix(length)
         (input, sequence) = (input.dropFirst(4 + length), number &+ 1)
-        return login == .notBegun ? greeted(body) : responded(body)
+        return isGreeted ? responded(body) : greeted(body)
     }
 
     private mutating func greeted(_ body: ArraySlice<UInt8>) -> DatabaseStep {
-        if body.first == 0xFF { return .finish(turnedAway(ServerError(body))) }
+        if body.first == 0xFF { return finish(classify(ServerError(body))) }
         // After the protocol's version and the server's version: the connection's ID, a part of the challenge, and a filler.
         let rest: ArraySlice<UInt8> = body.dropFirst().drop { $0 != 0 }.dropFirst(1 + 4 + 8 + 1)
         guard body.first == 10, rest.count >= 2 else { return foreign(body) }
         let offered = UInt32(Self.number(rest.prefix(2)) | Self.number(rest.dropFirst(5).prefix(2)) << 16)
-        switch plan {
-        case .readGreeting(let note): return .finish(.up(note: note))
-        case .logIn where offered & Capability.protocol41 == 0: return .finish(.up())
-        case .logIn(let mayUseTLS):
-            let challengeBytes: Int = max(13, Int(rest.dropFirst(7).first ?? 0) - 8)
-            method = Array(rest.dropFirst(18 + challengeBytes).prefix(Self.maximumMethodBytes).prefix { $0 != 0 })
-            capabilities = offered & (Capability.wanted | (mayUseTLS ? Capability.tls : 0))
-            declinesTLS = offered & Capability.tls != 0 && !mayUseTLS
-            login = .unfinished
-            return capabilities & Capability.tls == 0 ? .send(loginPacket()) : .startTLS(after: packet(loginHead))
-        }
-    }
-
-    private mutating func turnedAway(_ error: ServerError) -> DatabaseVerdict {
-        switch error.code {
-        case Code.hostBlocked, Code.hostNotAllowed:
-            login = .barred
-            let noAccount: String = "no account allows this address (1130). Create \(Target.Database.user) as in docs/databases.md"
-            return .up(note: error.code == Code.hostBlocked ? Self.blocked : noAccount)
-        case Code.unknownHostName: return .up(note: "the server refuses only this prober: \(error.text)")
-        case Code.tooManyConnections: return .down(DatabaseProblem.isFull, detail: error.text)
-        case Code.shutdown: return .down(DatabaseProblem.stops, detail: error.text)
-        default: return .down(DatabaseProblem.fails, detail: error.text)
-        }
+        guard offered & Capability.protocol41 != 0 else { return finish(.failed(.up())) }
+        let challengeBytes: Int = max(13, Int(rest.dropFirst(7).first ?? 0) - 8)
+        method = Array(rest.dropFirst(18 + challengeBytes).prefix(Self.maximumMethodBytes).prefix { $0 != 0 })
+        capabilities = offered & (Capability.wanted | (mayUseTLS ? Capability.tls : 0))
+        isGreeted = true
+        return capabilities & Capability.tls == 0 ? .send(loginPacket()) : .startTLS(after: packet(loginHead))
     }
 
     private mutating func responded(_ body: ArraySlice<UInt8>) -> DatabaseStep {
         switch body.first {
         case 0x00:
-            (login, sequence) = (.accepted, 0)
+            response = .accepted
+            sequence = 0
             return .finish(.up(), goodbye: packet([0x01]))
-        case 0xFF: return .finish(rejected(ServerError(body)))
-        // The server switches to another method. All of them take an empty response as an empty password.
+        case 0xFF: return finish(classify(ServerError(body)))
+        // The server switches to another method, and MariaDB picks any of its methods for an unknown user. An empty response is an empty
+        // password. But ed25519 counts a response as a broken handshake unless it has the length of a signature.
         case 0xFE where switches < Self.maximumSwitches:
             switches += 1
-            return .send(packet([]))
+            return .send(packet(body.dropFirst().starts(with: "client_ed25519".utf8) ? [UInt8](repeating: 0, count: 64) : []))
         // `caching_sha2_password` announces its success first.
         case 0x01 where body.last == 0x03: return .wait
-        default:
-            login = .refused
-            return .finish(.up(note: Self.missingAccount))
+        default: return finish(.refused(.missingAccount, error: "the server asks for a password"))
         }
     }
 
-    private mutating func rejected(_ error: ServerError) -> DatabaseVerdict {
+    private func classify(_ error: ServerError) -> Response {
         switch error.code {
-        case Code.tooManyConnections:
-            login = .full
-            return .down(DatabaseProblem.isFull, detail: error.text)
-        case _ where Code.ofAccount.contains(error.code):
-            // An account that requires TLS is refused like a missing one.
-            login = declinesTLS ? .needsTLS : .refused
-            return .up(note: Self.missingAccount)
-        default:
-            if error.code == Code.insecureTransport { login = .needsTLS }
-            return .up(note: "the login failed: \(error.text)")
+        case Code.tooManyConnections: .failed(.down(DatabaseProblem.isFull, detail: error.text))
+        case Code.shutdown: .failed(.down(DatabaseProblem.stops, detail: error.text))
+        case Code.offlineMode: .failed(.down(DatabaseProblem.isOffline, detail: error.text))
+        case Code.hostBlocked: .refused(.blocked, error: error.text)
+        case _ where Code.ofAccount.contains(error.code): .refused(.missingAccount, error: error.text)
+        case Code.unknownHostName: .failed(.up(note: "the server refuses only this prober: \(error.text)"))
+        default: .failed(isGreeted ? .up(note: "the login failed: \(error.text)") : .down(DatabaseProblem.fails, detail: error.text))
         }
     }
 
-    private func foreign(_ bytes: ArraySlice<UInt8>) -> DatabaseStep {
+    private mutating func foreign(_ bytes: ArraySlice<UInt8>) -> DatabaseStep {
         let got: String = "got \(ProbeResult.quote(bytes))"
-        return .finish(login == .notBegun ? .down(TargetProblem(reason: "no MySQL"), detail: got) : .up(note: "the login failed: \(got)"))
+        return finish(.failed(isGreeted ? .up(note: "the login failed: \(got)") : .down(TargetProblem(reason: "no MySQL"), detail: got)))
+    }
+
+    private mutating func finish(_ response: Response) -> DatabaseStep {
+        self.response = response
+        return .finish(response.verdict)
     }
 
     /// The capabilities, the largest packet, the character set `utf8mb4`, and a filler. On its own, this is the request for TLS.

@@ -13,6 +13,10 @@ struct PostgresDialogue: DatabaseDialogue {
     private static let terminate: [UInt8] = [UInt8(ascii: "X")] + framed([])
     /// The server's functions that report the connection limit of one role or one database. Unlike the message, they are not translated.
     private static let ownLimits: [String] = ["InitializeSessionUserId", "CheckMyDatabase"]
+    /// How PgBouncer and Pgpool say that they have no server. Their codes are generic.
+    private static let withoutBackend: [String] = [
+        "server login has been failing", "pgbouncer cannot connect to server", "all backend nodes are down",
+    ]
 
     init(asksForTLS: Bool) { awaitsTLSOffer = asksForTLS }
 
@@ -52,6 +56,11 @@ struct PostgresDialogue: DatabaseDialogue {
         func field(_ type: Unicode.Scalar) -> ArraySlice<UInt8> { fields.first { $0.first == UInt8(ascii: type) }?.dropFirst() ?? [] }
         func text(_ type: Unicode.Scalar) -> String { String(decoding: field(type), as: UTF8.self) }
         let quote: String = DatabaseVerdict.quote(field("M"))
+        // PgBouncer has a pool for each user, so a cause that names the probes' user says nothing about other clients.
+        for type: Unicode.Scalar in ["M", "D"] where !text(type).contains(Target.Database.user) {
+            guard withoutBackend.contains(where: { text(type).contains($0) }) else { continue }
+            return .down(DatabaseProblem.lacksBackend, detail: DatabaseVerdict.quote(field(type)))
+        }
         if let problem = problem(code: text("C"), message: text("M"), routine: text("R")) { return .down(problem, detail: quote) }
         return .up(note: "the server refuses only this prober: \(quote); see docs/databases.md")
     }

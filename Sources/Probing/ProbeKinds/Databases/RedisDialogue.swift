@@ -5,7 +5,7 @@ struct RedisDialogue: DatabaseDialogue {
     /// The beginnings of the errors that all clients get.
     private static let problems: KeyValuePairs<String, TargetProblem> = [
         "-LOADING": DatabaseProblem.starts, "-BUSY": DatabaseProblem.isBusy, "-MASTERDOWN": DatabaseProblem.lacksMaster,
-        "-ERR max number of clients": DatabaseProblem.isFull,
+        "-ERR max number of clients": DatabaseProblem.isFull, "-MISCONF": DatabaseProblem.cannotSave,
     ]
     /// How much of a line decides. The error of the protected mode has more than 1,000 bytes.
     private static let decisiveBytes: Int = 128

@@ -11,6 +11,7 @@ public struct ProbeResult: Sendable {
     public internal(set) var isVisit: Bool = false
     /// Whether the failure is one that browsers overlook, such as a damaged end of a compressed body.
     var isBlemish: Bool = false
+    public var loginObstacle: LoginObstacle?
     /// Why the probe did not succeed, or a note on a success: one line of bounded length, without secrets. It may quote the target.
     public var detail: String
     public var duration: Duration

@@ -2,14 +2,34 @@ import EventLoops
 import Glibc
 public import NameResolution
 
+/// How a connection ends, from its first packet on.
+public enum ConnectionEnding: Sendable {
+    /// `SocketCloser` decides.
+    case usual
+    /// Closing the socket sends a reset, unless both sides have ended the connection before.
+    case reset
+    /// The reset takes the place of the handshake's last ACK, so the server's program never sees the connection.
+    case knock
+}
+
 extension ProbeRun {
     /// Opens a TCP connection to the first of the addresses that accepts.
     public func connect(
-        to addresses: [NetworkAddress], port: UInt16, source: NetworkAddress? = nil, then: @escaping (ProbeConnection) -> Void
+        to addresses: [NetworkAddress], port: UInt16, source: NetworkAddress? = nil, ending: ConnectionEnding = .usual,
+        then: @escaping (ProbeConnection) -> Void
     ) {
         begin("connect")
         dialled = speaksToProxy ? nil : addresses.first
-        Dialer(run: self, addresses: addresses, port: port, source: source, then: then).dialNext()
+        Dialer(run: self, addresses: addresses, port: port, source: source, ending: ending, then: then).dialNext()
+    }
+
+    /// Checks that one of the addresses listens on a port, without completing a connection.
+    public func knock(at addresses: [NetworkAddress], port: UInt16, source: NetworkAddress? = nil, then: @escaping () -> Void) {
+        connect(to: addresses, port: port, source: source, ending: .knock) { connection in
+            // A run that has succeeded might close its connection with a FIN, which would complete the handshake.
+            connection.close()
+            then()
+        }
     }
 }
 
@@ -19,6 +39,7 @@ final class Dialer {
     private var waiting: ArraySlice<NetworkAddress>
     private let port: UInt16
     private let source: NetworkAddress?
+    private let ending: ConnectionEnding
     private let then: (ProbeConnection) -> Void
     private var attempts: [ProbeSocket] = []
     private var failure: (error: SocketError, address: NetworkAddress?)?
@@ -30,11 +51,15 @@ final class Dialer {
     private static let secondAttemptDelay: Int64 = 600 * MonotonicClock.millisecond
     private static let shortTimeout: Int64 = 2_000 * MonotonicClock.millisecond
 
-    init(run: ProbeRun, addresses: [NetworkAddress], port: UInt16, source: NetworkAddress?, then: @escaping (ProbeConnection) -> Void) {
+    init(
+        run: ProbeRun, addresses: [NetworkAddress], port: UInt16, source: NetworkAddress?, ending: ConnectionEnding,
+        then: @escaping (ProbeConnection) -> Void
+    ) {
         self.run = run
         waiting = addresses[...]
         self.port = port
         self.source = source
+        self.ending = ending
         self.then = then
     }
 
@@ -55,6 +80,9 @@ final class Dialer {
         do throws(SocketError) {
             let socket = try ProbeSocket(for: run, to: address, type: SOCK_STREAM)
             opened = socket
+            if ending != .usual { socket.resetAtClose() }
+            // Linux then delays the last ACK by 200 ms. Source: `tcp_rcv_synsent_state_process` in net/ipv4/tcp_input.c.
+            if ending == .knock { socket.setOption(IPPROTO_TCP, TCP_QUICKACK, to: 0) }
             try socket.connect(port: port, source: source, isStream: true)
             attempts.append(socket)
             socket.onEvents = { self.decided(socket, $0) }

@@ -47,6 +47,12 @@ final class ProbeSocket {
         return unsafe setsockopt(descriptor, Int32(level), name, &value, socklen_t(MemoryLayout<Int32>.size)) == 0
     }
 
+    /// Makes the kernel reset the connection when the socket is closed, also if the process is killed.
+    func resetAtClose() {
+        var abort: linger = linger(l_onoff: 1, l_linger: 0)
+        unsafe setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &abort, socklen_t(MemoryLayout<linger>.size))
+    }
+
     /// Begins to connect, and reports to `onEvents` from then on. Streams are edge-triggered.
     func connect(port: UInt16, source: NetworkAddress?, isStream: Bool) throws(SocketError) {
         guard let address else { throw SocketError(EAFNOSUPPORT) }

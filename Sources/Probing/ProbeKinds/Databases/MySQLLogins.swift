@@ -1,0 +1,113 @@
+import ProbeRuntime
+
+/// Decides when this process logs in to one MySQL or MariaDB server, and what its probes report in between.
+///
+/// The server blocks an address after 100 handshakes that break off. So each connection logs in, and waits for the response even after its
+/// probe has timed out. The plugin `connection_control` holds each failed login a second longer than the last one, and a held login takes
+/// one of the server's connections. So only one login is in flight, and logins pause while the server holds them.
+struct MySQLLogins {
+    typealias Instant = ContinuousClock.Instant
+
+    /// Without the account, nothing resets the server's count of errors. So the failed handshakes must stay below 100 for good.
+    var tls: TLSAttempts = TLSAttempts(mostSkipped: Int.max / 8)
+    private(set) var obstacle: LoginObstacle?
+    /// How far the login in flight has come, or else the latest login. Nil before the first.
+    private(set) var stage: Stage?
+    /// When the login in flight began, and the longest timeout among its probes. Nil while no login is in flight.
+    private var flight: (began: Instant, timeout: Duration)?
+    /// How many logins in a row have failed slowly.
+    private var slowLogins: Int = 0
+    private var pausedUntil: Instant?
+    /// What the server's latest response means.
+    private var verdict: DatabaseVerdict = .up()
+    /// When the server last greeted or responded.
+    private var heardAt: Instant?
+
+    enum Stage: Equatable {
+        case connecting
+        case connected
+        case greeted(at: Instant)
+    }
+
+    enum Plan: Equatable {
+        case logIn
+        /// The probe takes the result of the login in flight.
+        case join
+        /// The probe only checks that the port is open, and then reports `lastVerdict`.
+        case knock
+    }
+
+    /// The shortest time for which `connection_control` holds a login.
+    private static let shortestHold: Duration = .seconds(1)
+    /// A short stall of the server can slow down this many logins, so they cause no pause.
+    private static let toleratedSlowLogins: Int = 2
+    /// A pause is this many times as long as the hold before it. So a full server's last connection is mostly free for its administrator.
+    private static let pausePerHold: Int = 30
+    /// The least time that a login waits for the greeting. A greeting that is already on its way would become a broken handshake.
+    private static let shortestWaitForGreeting: Duration = .seconds(5)
+    /// How long a login waits for its response, and how much longer after each slow login.
+    private static let waitForResponse: Duration = .seconds(30)
+    private static let verdictLifetime: Duration = .seconds(600)
+
+    /// Whether the server is healthy and no login is in flight, so that a new value can replace this one.
+    var isBlank: Bool {
+        let hasTrouble: Bool = slowLogins > 0 || obstacle != nil || verdict != .up() || stage == .connecting || stage == .connected
+        return flight == nil && !hasTrouble && tls == MySQLLogins().tls
+    }
+
+    /// Decides what a new probe does. After `Plan.logIn`, the caller must call `ended`.
+    mutating func plan(timeout: Duration, at now: Instant) -> Plan {
+        if let pausedUntil, now < pausedUntil { return .knock }
+        guard let current = flight else {
+            flight = (now, max(timeout, Self.shortestWaitForGreeting))
+            stage = .connecting
+            return .logIn
+        }
+        if case .greeted(let time) = stage, now - time >= Self.shortestHold { return .knock }
+        flight = (current.began, max(current.timeout, timeout))
+        return .join
+    }
+
+    mutating func connected() { if stage == .connecting { stage = .connected } }
+
+    mutating func greeted(at now: Instant) {
+        stage = .greeted(at: now)
+        heardAt = now
+        if obstacle == .blocked { obstacle = nil }
+    }
+
+    /// How much longer the login in flight may wait. It needs a limit, because the server may be gone without having closed the connection.
+    func timeLeft(at now: Instant) -> Duration {
+        if case .greeted(let time) = stage { return time + Self.waitForResponse * (slowLogins + 1) - now }
+        return flight.map { $0.began + $0.timeout - now } ?? .zero
+    }
+
+    /// Records the end of the login in flight.
+    ///
+    /// - Parameters:
+    ///   - response: nil if the server has not responded.
+    ///   - hold: how long ago the probe sent its last message, or zero if it has sent none.
+    mutating func ended(with response: MySQLDialogue.Response?, after hold: Duration, at now: Instant) {
+        flight = nil
+        if let response {
+            verdict = response.verdict
+            heardAt = now
+        }
+        if case .refused(let cause, _) = response { obstacle = cause }
+        // The plugin neither holds nor forgets anything for a connection that the server has not greeted.
+        guard case .greeted = stage else { return }
+        if response == .accepted { obstacle = nil }
+        slowLogins = response != .accepted && hold >= Self.shortestHold ? slowLogins + 1 : 0
+        guard slowLogins > Self.toleratedSlowLogins else { return }
+        // Count no more than the plugin would hold by default, so that a long stall does not cause a far longer pause.
+        pausedUntil = now + min(hold, Self.shortestHold * slowLogins) * Self.pausePerHold
+    }
+
+    /// Records that the server's port is closed. A server that restarts has forgotten the failed logins, so the pause ends.
+    mutating func foundClosed() { pausedUntil = nil }
+
+    /// The verdict for a probe that has reached the server, but has no response of its own. Nil if the last verdict is too old.
+    func lastVerdict(at now: Instant) -> DatabaseVerdict? {
+        heardAt.map { now - $0 <= Self.verdictLifetime } == false ? nil : verdict
+    }
+}
