@@ -22,8 +22,9 @@ package enum HeldListCheck {
             let files: WatchFiles = WatchFiles(patterns: configuration.watch.files, modules: modules)
             let reading: LoadedTargets = try files.read()
             let targetSet: TargetSet = state.view.targetSet
-            if let list = reading.list(of: own, in: targetSet)?.digest {
-                var known: KnownContents = KnownContents(storagePath: configuration.storagePath)
+            let list: ListDigest = reading.list(of: own, in: targetSet).digest
+            var known: KnownContents = KnownContents(storagePath: configuration.storagePath)
+            if !known.withholds(list, from: reading, of: own, in: targetSet, isProtected: true) {
                 guard targetSet.isStale(list, of: own),
                     !targetSet.supersedes(list, formerReadings: known.record(reading, as: list, accepted: targetSet.files[own]), of: own)
                 else { return nil }

@@ -46,7 +46,9 @@ extension WatchCommand {
             let targets: [Target] = state.view.targetSet.listedTargets
             let export: ListExport = ListExport(targets, modules: settings?.listModules ?? ListModules(evidentFrom: targets))
             if let name = export.inexact.first {
-                WatchCommand.warn("a file cannot describe \(export.inexact.count) of the targets exactly, such as \(name)")
+                WatchCommand.warn(
+                    "a file cannot describe \(export.inexact.count) of the targets exactly, such as \(name). "
+                        + "To make this file the active list, run 'quorum-exporter watch apply' with it")
             }
             let text: String = isJSON || output?.lowercased().hasSuffix(".json") == true ? export.json : export.yaml
             guard let output, output != "-" else {

@@ -3,6 +3,7 @@ import DocumentFiles
 import FileErrors
 import FoundationEssentials
 import Glibc
+public import RaftCore
 import Remarks
 
 /// Records which lists the recent contents of a node's target files have produced. An unchanged file can produce another list when the
@@ -18,6 +19,8 @@ public struct KnownContents: Equatable, Sendable {
         let content: Data
         let checksum: UInt64
         let sha256: Data?
+        /// True for the newest reading if the node keeps that reading from the cluster.
+        var isWithheld: Bool?
 
         var list: ListDigest { ListDigest(checksum: checksum, sha256: sha256.map { Array($0) }) }
     }
@@ -39,6 +42,16 @@ public struct KnownContents: Equatable, Sendable {
         }
     }
 
+    /// Whether the node must not report the list, although the cluster would take it for an edit. That is so for the template of `init`,
+    /// which would remove all targets. With `--watch.protect`, it is also so for each edit that follows, until the files are the active list
+    /// again. The cluster cannot hold these edits back, because it has never heard of the template.
+    public func withholds(_ list: ListDigest, from reading: LoadedTargets, of node: NodeID, in targetSet: TargetSet, isProtected: Bool)
+        -> Bool
+    {
+        guard targetSet.files[node]?.differs(from: list) == true, targetSet.list?.digest.differs(from: list) == true else { return false }
+        return (reading.isTemplate || (isProtected && readings.last?.isWithheld == true)) && !targetSet.listedTargets.isEmpty
+    }
+
     /// Records which list the files' current content has produced. If nothing is recorded yet, this may read the files again, which blocks
     /// on the disk.
     ///
@@ -46,8 +59,12 @@ public struct KnownContents: Equatable, Sendable {
     ///   - reading: the files' current content.
     ///   - list: the digest of the list that the node reports for `reading`.
     ///   - accepted: the digest of the list that the cluster last accepted from these files.
+    ///   - isWithheld: the result of `withholds`.
     /// - Returns: the other lists that the same content has given.
-    public mutating func record(_ reading: LoadedTargets, as list: ListDigest, accepted: ListDigest?) -> [ListDigest] {
+    public mutating func record(_ reading: LoadedTargets, as list: ListDigest, accepted: ListDigest?, isWithheld: Bool = false)
+        -> [ListDigest]
+    {
+        if !readings.isEmpty { readings[readings.count - 1].isWithheld = nil }
         let content: Data = Data(reading.content)
         if readings.isEmpty, let accepted, accepted.differs(from: list), let former = reading.likeliestFormerList() {
             add(former, of: content)
@@ -57,6 +74,7 @@ public struct KnownContents: Equatable, Sendable {
             for former in readings where former.content == last.content { add(former.list, of: content) }
         }
         add(list, of: content)
+        if isWithheld { readings[readings.count - 1].isWithheld = true }
         let older: [Reading] = readings.dropLast(Self.recentReadings).filter { accepted?.differs(from: $0.list) == false }
         readings = Array(older.suffix(Self.recentReadings) + readings.suffix(Self.recentReadings))
         return readings.filter { $0.content == content && $0.list != list }.map(\.list)

@@ -30,15 +30,13 @@ public struct LoadedTargets: Equatable, Sendable {
     /// The digests of the lists that the files can stand for.
     public var digests: [ListDigest] { [list, unmasked].compactMap { $0?.digest } }
 
-    /// The list that a node with these files reports to the cluster. Nil if it must report none, because the template would replace its
-    /// targets.
+    /// The list that a node with these files reports to the cluster.
     ///
     /// A store of version 1.5 can hold this list unmasked. Masking renames targets, so it waits for an edit or for `watch apply`. Until then
     /// the node reports the unmasked list, so that its files count as unchanged, and their next edit is not taken for stale.
-    public func list(of node: NodeID, in targetSet: TargetSet) -> TargetList? {
+    public func list(of node: NodeID, in targetSet: TargetSet) -> TargetList {
         let active: ListDigest? = targetSet.list?.digest
         let accepted: ListDigest? = targetSet.files[node]
-        if isTemplate, accepted?.differs(from: list.digest) == true, !targetSet.listedTargets.isEmpty { return nil }
         guard let unmasked, active?.differs(from: list.digest) == true else { return list }
         return [active, accepted].contains { $0?.differs(from: unmasked.digest) == false } ? unmasked : list
     }

@@ -8,7 +8,7 @@ extension TargetList {
         guard targets.contains(where: \.publishesASecret) else { return nil }
         let names: [String: String] = maskedNames()
         // Look a label's value up among the names first, so that `quorum_depends_on` still names the parent.
-        func masked(_ text: String) -> String { names[text] ?? MaskedName(text)?.text() ?? text }
+        func masked(_ text: String) -> String { names[text] ?? text.published }
         return TargetList(
             targets.map { written in
                 var target: Target = written
@@ -39,4 +39,9 @@ extension TargetList {
 extension Target {
     /// Whether the target's name, or a label other than a check, has an unmasked secret.
     public var publishesASecret: Bool { MaskedName(name) != nil || labels.contains { MaskedName($0.value) != nil && $0.check == nil } }
+}
+
+extension String {
+    /// A target's name or a label's value, with its secrets masked as `MaskedName` does it.
+    public var published: String { MaskedName(self)?.text() ?? self }
 }

@@ -2,6 +2,7 @@ package import ClusterHealth
 import RaftCore
 import Redaction
 import StatusDocuments
+import WatchList
 
 extension Documents {
     /// The planned maintenance within the scope; nil if nothing is planned.
@@ -24,13 +25,12 @@ extension Documents {
             item.title = view.membership?.member(id)?.name ?? id.description
             item.member = item.title
         case .target(let name):
-            let masked: String = MaskedName(name)?.text() ?? name
-            let published: String = view.targetSet.targets.first(where: plan.covers)?.name ?? masked
+            let published: String = view.targetSet.targets.first(where: plan.covers)?.name ?? name.published
             item.title = titleCache.titles(of: view.targetSet).title(of: published)
             item.target = published
         case .labels(let labels):
             item.title = Self.title(of: labels)
-            item.labels = LabelsDocument(labels.map { ($0.name, MaskedName($0.value)?.text() ?? $0.value) })
+            item.labels = LabelsDocument(labels.map { ($0.name, $0.value.published) })
         }
         return item
     }

@@ -2,6 +2,7 @@ package import ClusterHealth
 import RaftCore
 import Redaction
 package import StatusDocuments
+import WatchList
 
 extension Documents {
     /// Summarises the targets of a scope. Returns nil if the cluster has never had targets.
@@ -96,12 +97,15 @@ extension Documents {
         guard targetSet.hasHadTargets else { return nil }
         let titles: TargetTitles = titleCache.titles(of: targetSet)
         return targetSet.events.map { event in
+            // An old event can be from a list whose secrets were not masked.
+            let names: [String] = event.names.map(\.published)
             var item: TargetEventDocument = TargetEventDocument(
-                event: event.kind.label, count: Int(event.count), names: event.names, labels: document(event.labels),
+                event: event.kind.label, count: Int(event.count), names: names,
+                labels: LabelsDocument(event.labels.map { ($0.name, $0.value.published) }),
                 reason: event.problem?.label, at: timestamp(event.wallTime))
             if event.removed > 0 { item.removed = Int(event.removed) }
-            let titled: [String] = event.names.map(titles.title(of:))
-            if titled != event.names { item.titles = titled }
+            let titled: [String] = event.names.map { titles.title(of: $0).published }
+            if titled != names { item.titles = titled }
             let causes: [TargetEventDocument.Cause] = event.causes.map {
                 TargetEventDocument.Cause(reason: $0.reason, count: Int($0.count))
             }

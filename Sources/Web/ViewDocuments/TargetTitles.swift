@@ -46,8 +46,10 @@ package struct TargetTitles: Sendable {
     /// scheme or a suffix such as `#icmp`.
     package func positions(meantBy text: String) -> [Int] {
         if let exact = position(named: text) { return [exact] }
-        // Also try the names with their secrets masked, because the links in alerts use that form.
-        let masked: [Int] = text.contains("=") ? targets.indices.filter { Redaction.text(targets[$0].name) == text } : []
+        // Also try the names with their secrets masked, because alerts and events link to them in that form.
+        let masked: [Int] =
+            text.contains("=")
+            ? targets.indices.filter { [Redaction.text(targets[$0].name), targets[$0].name.published].contains(text) } : []
         guard masked.isEmpty else { return masked }
         let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
         guard titled.isEmpty else { return titled }

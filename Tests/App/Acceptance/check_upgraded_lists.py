@@ -82,7 +82,7 @@ def test_a_name_with_a_token_stays_until_the_list_changes(cleanup, tmp_path, bin
     write(cluster, [group], "ac")
     wait_for_agreement(cluster)
     [name] = cluster.targets()
-    assert "hush" not in name and "hush" not in published(cluster)[cluster.leader(), "/metrics"]
+    assert [outlet for outlet, text in published(cluster).items() if "hush" in text] == []
 
     if change == "member":
         group["targets"] = [site.url("fresh")]

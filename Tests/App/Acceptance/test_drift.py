@@ -93,7 +93,7 @@ def test_status_names_the_alertmanager_that_differs_and_the_cluster_warns_of_its
 def test_the_cluster_warns_of_a_certificate_and_a_held_list(cluster, webhook):
     webhook.wait_for("firing", "QuorumCertificateEnds", "a")
     (cluster.directory / "active.yml").write_text("- {targets: ['127.0.0.1:1'], labels: {module: tcp_connect}}")
-    (cluster.directory / "stale.yml").write_text("# The template.")
+    (cluster.directory / "stale.yml").write_text("[]")
     cluster.succeed("watch", "apply", "active.yml")
     cluster.kill("b")
     cluster.start("b", "--watch.file=stale.yml", "--watch.protect")

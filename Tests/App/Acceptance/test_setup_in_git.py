@@ -135,7 +135,8 @@ def test_a_check_names_absent_secrets_and_with_them_the_machines_that_would_chan
     ("targets.yml", "quorum_probers: a", "quorum_probers: z", r"\bz\b"),
     ("targets.yml", "quorum_probers: a", "quorum_jsn: a", "quorum_jsn"),
     ("targets.yml", "targets:", "target:", "targets.yml:1"),
-    ("targets.yml", "- {", "# - {", "the list is empty"),
+    ("targets.yml", "- {", "# - {", "the file holds nothing"),
+    ("targets.yml", "- {", "[] # - {", "the list is empty"),
     ("setup.yml", "\n  watch.file: []", "", "a reads a target file of its own"),
 ])
 def test_a_check_without_secrets_stops_an_error(checkout, file, old, new, message):

@@ -107,13 +107,13 @@ def test_a_variable_in_a_module_gets_advice_without_its_value(binary, tmp_path, 
 
 def test_a_running_node_names_what_has_no_effect(start_cluster, tmp_path):
     (address,) = free_addresses(1)
-    labels = {"member": "db1", "team": "db", "module": "http_2xx", "quorum_slow_above": "10s", "quorum_titel": "Orders"}
+    labels = {"member": "db1", "team": "db", "module": "http_2xx", "quorum_slow_above": "10s", "quorum_public": "maybe"}
     (tmp_path / "t.json").write_text(json.dumps([{"targets": [address], "labels": labels}]))
     in_half_a_year = [{"months": [str((datetime.now(UTC).month + 5) % 12 + 1)], "days_of_month": ["1"]}]
     windows = [{"reason": team, "labels": {"team": team}, "time_intervals": in_half_a_year} for team in ["db", "bd"]]
     (tmp_path / "w.yml").write_text(json.dumps({"windows": windows}))
     cluster = start_cluster("--watch.file=t.json", "--maintenance.file=w.yml", names="a")
-    about_list = ["did you mean quorum_title?", "a probe fails after 5s"]
+    about_list = ["quorum_public is ignored", "a probe fails after 5s"]
 
     def is_told():
         assert all(words in cluster.log() for words in [*about_list, "which is for targets with team=bd"])

@@ -146,6 +146,11 @@ def test_a_file_without_a_list_removes_no_target(tmp_path, start_cluster, flags)
     assert "holds nothing" in finding(cluster, "list_refused")
     file.write_text(TEMPLATE)
     assert "would remove 60 targets" in finding(cluster, "list_held")
+    if not flags:
+        cluster.kill("a")
+        file.write_text(TEMPLATE + ONE_MORE)
+        cluster.start("a")
+        assert "would remove 60 targets" in finding(cluster, "list_held")
     file.unlink()
     assert "watch export --output" in finding(cluster, "list_refused")
     assert len(cluster.targets()) == 60

@@ -6,6 +6,7 @@ import RaftCore
 import Redaction
 import StatusDocuments
 import ViewDocuments
+import WatchList
 
 /// Serves the merged timeline.
 struct TimelineRoute: Sendable {
@@ -47,6 +48,8 @@ struct TimelineRoute: Sendable {
         var document: TimelineDocument = Timeline(pages).document(isOfOneSubject: query.subject != nil) {
             Redaction.text(titles.title(of: $0))
         }
+        // An old event can be from a list whose secrets were not masked.
+        for position in document.events.indices { document.events[position].names = document.events[position].names.map(\.published) }
         if withResponses, !keepsResponses { document.note = "This node runs without --events.responses, so it keeps no new responses." }
         if query.names(in: view.targetSet)?.isEmpty == true { document.note = "No target has these labels now." }
         if let advice, document.events.allSatisfy({ $0.names.isEmpty }) { document.note = advice }

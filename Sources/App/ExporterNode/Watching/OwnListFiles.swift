@@ -32,7 +32,7 @@ final class OwnListFiles: Sendable {
         var newest: Result<LoadedTargets, WatchMistakes>?
         /// The digest of the list that `settle` has last chosen for `reading`. Nil if it has chosen none yet.
         var settled: ListDigest?
-        var isTemplateHeld: Bool = false
+        var withheld: TargetList?
         var content: Content?
     }
 
@@ -49,8 +49,8 @@ final class OwnListFiles: Sendable {
 
     var paths: [String] { state.withLock(\.paths) }
     var isReadOnly: Bool { state.withLock(\.isReadOnly) }
-    /// Whether the files are held back because they are only the template, and would remove all targets.
-    var isTemplateHeld: Bool { state.withLock(\.isTemplateHeld) }
+    /// The files' list while the node does not report it (`KnownContents.withholds`).
+    var withheld: TargetList? { state.withLock(\.withheld) }
 
     /// Whether the files differ from the active list, or have an error. Nil before the first read.
     ///
@@ -112,17 +112,21 @@ final class OwnListFiles: Sendable {
     /// - Throws: if the digest of the content cannot be stored. The list is used anyway.
     func settle(of node: NodeID, in targetSet: TargetSet) throws {
         guard let reading = state.withLock(\.reading) else { return }
-        let list: TargetList? = reading.list(of: node, in: targetSet)
-        let settled: ListDigest? = state.withLock { state in
-            state.isTemplateHeld = list == nil
-            return exchange(&state.settled, with: list?.digest)
-        }
-        guard let list, list.digest != settled else { return }
+        let list: TargetList = reading.list(of: node, in: targetSet)
         try known.withLock { known in
+            let isWithheld: Bool = known.withholds(list.digest, from: reading, of: node, in: targetSet, isProtected: isProtected)
+            let isSettled: Bool = state.withLock { $0.settled == list.digest && ($0.withheld != nil) == isWithheld }
+            guard !isSettled else { return }
             let before: KnownContents = known
-            let former: [ListDigest] = known.record(reading, as: list.digest, accepted: targetSet.files[node])
+            let former: [ListDigest] = known.record(reading, as: list.digest, accepted: targetSet.files[node], isWithheld: isWithheld)
             // Publish the list last, so that its digest is written to disk before the list is offered to the cluster.
-            defer { state.withLock { $0.content = (list, former) } }
+            defer {
+                state.withLock { state in
+                    state.settled = list.digest
+                    state.withheld = isWithheld ? list : nil
+                    state.content = isWithheld ? nil : (list, former)
+                }
+            }
             if let storagePath, known != before { try known.write(storagePath: storagePath) }
         }
     }

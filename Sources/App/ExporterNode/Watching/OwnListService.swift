@@ -61,7 +61,7 @@ extension NodeDriver {
 
     /// Whether the node holds back its target files. Nil until the node has caught up and has read the files.
     func holdsList(of files: OwnListFiles) -> Bool? {
-        if files.isTemplateHeld { return true }
+        if files.withheld != nil { return true }
         guard files.isProtected else { return false }
         return snapshot.caughtUp && node.hasOwnList ? node.heldList != nil : nil
     }
@@ -69,7 +69,7 @@ extension NodeDriver {
     private var heldList: TargetList? { node.heldList }
 
     nonisolated func heldDocument(of files: OwnListFiles) async -> HeldListDocument? {
-        var held: TargetList? = files.isTemplateHeld ? TargetList([]) : nil
+        var held: TargetList? = files.withheld
         if held == nil, files.isProtected { held = await heldList }
         guard let held else { return nil }
         return HeldListDocument(

@@ -31,7 +31,7 @@ public struct Target: Equatable, Sendable {
     public enum Probe: UInt8, Equatable, Sendable, CaseIterable {
         /// Succeeds if a TCP connection is accepted.
         case tcp = 1
-        /// By default, succeeds if an HTTP request gets a response with status 2xx, or a redirect.
+        /// By default, succeeds if an HTTP request gets a response with status 2xx, after it has followed redirects.
         case http = 2
         /// Succeeds if an ICMP echo request gets a reply.
         case icmp = 3
