@@ -190,7 +190,8 @@ extension Finding {
         case .mysqlAccountMissing:
             FindingRow(
                 scope: .cluster, title: "The account quorum_probe is missing or refused on \(someTargets).",
-                advice: "The server may log each probe, and is not shown down when it is full. For each prober's ADDRESS, run there: "
+                advice: "The server may log each probe, and is not shown down when it is full. With the plugin connection_control, the "
+                    + "target is often unknown. For each prober's ADDRESS, run there: "
                     + "CREATE USER quorum_probe@'ADDRESS' PASSWORD EXPIRE NEVER;", postedFrom: FeatureLevel.keptPlans, lingeringSeconds: 60)
         case .connectionTableSmall:
             FindingRow(

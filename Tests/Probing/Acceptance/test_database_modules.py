@@ -59,7 +59,9 @@ def mysql(client):
     ("mysql_ping", mysql, "up")])
 def test_the_handshake_does_not_decide(module, dialogue, verdict, instead, cleanup, binary):
     server = BrokenTLS(cleanup, dialogue, instead)
-    result = subprocess.run([binary, "probe", server.address, f"--module={module}", f"--timeout={60 if instead else 6}s"],
+    # MySQL's login waits 10 s for a stalled handshake, and then does without TLS.
+    timeout = 60 if instead or module == "mysql_ping" else 6
+    result = subprocess.run([binary, "probe", server.address, f"--module={module}", f"--timeout={timeout}s"],
                             capture_output=True, text=True, timeout=150)
     assert verdict in result.stdout.splitlines(), result.stdout
     assert server.sessions[0]

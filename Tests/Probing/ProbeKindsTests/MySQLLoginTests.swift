@@ -117,6 +117,25 @@ struct MySQLLoginTests {
         #expect(world.verdict == .up())
     }
 
+    @Test func `a node that restarts beside a full, hardened server does not take its greeting for a response`() {
+        var world = World()
+        world.isHardened = true
+        world.response = Self.full
+        world.failures = 100
+        world.run(seconds: 120)
+        #expect(world.verdict == nil)
+        world.run(seconds: 600)
+        #expect(world.verdict == Self.full.verdict)
+    }
+
+    @Test func `a server that only greets does not stay up`() {
+        var world = World()
+        world.run(seconds: 5)
+        world.delay = Self.day
+        world.run(seconds: 601)
+        #expect(world.verdict == nil)
+    }
+
     @Test func `a verdict is repeated for ten minutes, and no longer`() {
         var logins = MySQLLogins()
         let now = ContinuousClock.now

@@ -18,10 +18,8 @@ struct MySQLLogins {
     /// How many logins in a row have failed slowly.
     private var slowLogins: Int = 0
     private var pausedUntil: Instant?
-    /// What the server's latest response means.
-    private var verdict: DatabaseVerdict = .up()
-    /// When the server last greeted or responded.
-    private var heardAt: Instant?
+    /// What the server's latest response means, and when it came. A greeting does not count, because a full server greets too.
+    private var latest: (verdict: DatabaseVerdict, at: Instant)?
 
     enum Stage: Equatable {
         case connecting
@@ -51,9 +49,13 @@ struct MySQLLogins {
 
     /// Whether the server is healthy and no login is in flight, so that a new value can replace this one.
     var isBlank: Bool {
-        let hasTrouble: Bool = slowLogins > 0 || obstacle != nil || verdict != .up() || stage == .connecting || stage == .connected
+        let wasUp: Bool = latest.map { $0.verdict == .up() } ?? true
+        let hasTrouble: Bool = slowLogins > 0 || obstacle != nil || !wasUp || stage == .connecting || stage == .connected
         return flight == nil && !hasTrouble && tls == MySQLLogins().tls
     }
+
+    /// Whether the server has greeted the login in flight, and may be holding it.
+    var isHeld: Bool { if flight != nil, case .greeted = stage { true } else { false } }
 
     /// Decides what a new probe does. After `Plan.logIn`, the caller must call `ended`.
     mutating func plan(timeout: Duration, at now: Instant) -> Plan {
@@ -72,7 +74,6 @@ struct MySQLLogins {
 
     mutating func greeted(at now: Instant) {
         stage = .greeted(at: now)
-        heardAt = now
         if obstacle == .blocked { obstacle = nil }
     }
 
@@ -89,10 +90,7 @@ struct MySQLLogins {
     ///   - hold: how long ago the probe sent its last message, or zero if it has sent none.
     mutating func ended(with response: MySQLDialogue.Response?, after hold: Duration, at now: Instant) {
         flight = nil
-        if let response {
-            verdict = response.verdict
-            heardAt = now
-        }
+        if let response { latest = (response.verdict, now) }
         if case .refused(let cause, _) = response { obstacle = cause }
         // The plugin neither holds nor forgets anything for a connection that the server has not greeted.
         guard case .greeted = stage else { return }
@@ -106,8 +104,8 @@ struct MySQLLogins {
     /// Records that the server's port is closed. A server that restarts has forgotten the failed logins, so the pause ends.
     mutating func foundClosed() { pausedUntil = nil }
 
-    /// The verdict for a probe that has reached the server, but has no response of its own. Nil if the last verdict is too old.
+    /// The verdict for a probe that has reached the server, but has no response of its own. Nil without a recent response.
     func lastVerdict(at now: Instant) -> DatabaseVerdict? {
-        heardAt.map { now - $0 <= Self.verdictLifetime } == false ? nil : verdict
+        latest.flatMap { now - $0.at <= Self.verdictLifetime ? $0.verdict : nil }
     }
 }
