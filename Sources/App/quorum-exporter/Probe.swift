@@ -68,12 +68,16 @@ struct Probe: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let report: ProbeReport = if let target { try await probe(target) } else { try listed.probe(as: ProbeReport.self) }
+        guard let target else { return try show(listed.probe(as: ProbeReport.self)) }
+        try await probe(target)
+    }
+
+    private func show(_ report: ProbeReport) throws {
         try output.write(report.document, or: (TextColumns.lines(report.rows) + [""] + report.conclusion).map(\.printable))
         guard report.document.result == "success" else { throw ExitCode.failure }
     }
 
-    private func probe(_ address: String) async throws -> ProbeReport {
+    private func probe(_ address: String) async throws {
         let modules = try readModules()
         var target: Target = try makeTarget(address, ListModules(definedInFile: modules.definedNames))
         target.labels = try checks()
@@ -92,8 +96,11 @@ struct Probe: AsyncParsableCommand {
         settings.keepsErrorResponses = true
         let probes: OneOffProbes = OneOffProbes(settings)
         let result = await probes.run(target, modules: modules)
+        let shown: Result<Void, any Error> = Result { try show(ProbeReport(result, of: target)) }
+        // A login ends by itself within half a minute. Without this wait, a loop of these commands would pile up held connections.
+        while MySQLServer.holdsALogin { try await Task.sleep(for: .milliseconds(50)) }
         probes.stop()
-        return ProbeReport(result, of: target)
+        try shown.get()
     }
 
     private func readModules() throws -> ModuleSet {

@@ -5,7 +5,7 @@ import Synchronization
 
 /// Carries out the decisions of `MySQLLogins` for one address and port. All targets and all requests to `/probe` share its state, because
 /// the server counts their errors together.
-struct MySQLServer: Hashable, Sendable {
+public struct MySQLServer: Hashable, Sendable {
     let address: NetworkAddress
     let port: UInt16
 
@@ -25,6 +25,9 @@ struct MySQLServer: Hashable, Sendable {
     private static let entries: Mutex<[MySQLServer: Entry]> = Mutex([:])
     /// This is more than a cluster has targets, but `/probe` can name any number of servers.
     private static let maximumEntries: Int = 65_536
+
+    /// Whether a server holds a login of this process. The login would keep its connection on the server even if this process exited.
+    public static var holdsALogin: Bool { entries.withLock { $0.values.contains(where: \.logins.isHeld) } }
 
     /// - Parameter name: the server's name for TLS.
     func probe(_ run: ProbeRun, name: String) {
