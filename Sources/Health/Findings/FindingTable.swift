@@ -300,7 +300,7 @@ extension Finding {
             FindingRow(
                 scope: .cluster, title: "The metrics show a secret in the name or a label of \(someTargets).",
                 advice: "The next change of the target list masks it. Give the target the label member, and replace the secret in a "
-                    + "second edit, so that the target keeps its history.")
+                    + "second edit, so that the target keeps its history.", postedFrom: FeatureLevel.keptPlans)
         case .proberUnknown:
             FindingRow(
                 scope: .cluster,
