@@ -6,7 +6,7 @@ public import NameResolution
 public enum ConnectionEnding: Sendable {
     /// `SocketCloser` decides.
     case usual
-    /// Closing the socket sends a reset, unless both sides have ended the connection before.
+    /// Closing the socket sends a reset, unless `ProbeConnection.awaitsLastBytes` is set.
     case reset
     /// The reset takes the place of the handshake's last ACK, so the server's program never sees the connection.
     case knock
@@ -80,7 +80,7 @@ final class Dialer {
         do throws(SocketError) {
             let socket = try ProbeSocket(for: run, to: address, type: SOCK_STREAM)
             opened = socket
-            if ending != .usual { socket.resetAtClose() }
+            if ending != .usual { socket.setResetAtClose(true) }
             // Linux then delays the last ACK by 200 ms. Source: `tcp_rcv_synsent_state_process` in net/ipv4/tcp_input.c.
             if ending == .knock { socket.setOption(IPPROTO_TCP, TCP_QUICKACK, to: 0) }
             try socket.connect(port: port, source: source, isStream: true)

@@ -266,7 +266,10 @@ public final class ProbeConnection {
         }
         let usedTLS: Bool = !layers.isEmpty
         (onData, onEnd, onHandshake, onLoss, layers) = (nil, nil, nil, nil, [])
-        if awaitsLastBytes { return isDrained ? .orderly : .orderlyAfterLastBytes }
+        if awaitsLastBytes {
+            socket.setResetAtClose(false)
+            return isDrained ? .orderly : .orderlyAfterLastBytes
+        }
         guard run.isScheduledSuccess, let server = socket.server, !awaitsResponse, outgoing.isEmpty else { return .orderly }
         let environment: ProbeEnvironment = run.worker.environment
         if isResetExpected {

@@ -47,9 +47,9 @@ final class ProbeSocket {
         return unsafe setsockopt(descriptor, Int32(level), name, &value, socklen_t(MemoryLayout<Int32>.size)) == 0
     }
 
-    /// Makes the kernel reset the connection when the socket is closed, also if the process is killed.
-    func resetAtClose() {
-        var abort: linger = linger(l_onoff: 1, l_linger: 0)
+    /// Sets whether the kernel resets the connection when the socket is closed, also if the process is killed.
+    func setResetAtClose(_ isOn: Bool) {
+        var abort: linger = linger(l_onoff: isOn ? 1 : 0, l_linger: 0)
         unsafe setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &abort, socklen_t(MemoryLayout<linger>.size))
     }
 
