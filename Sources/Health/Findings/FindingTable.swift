@@ -184,14 +184,14 @@ extension Finding {
                 settlingSeconds: 60, lingeringSeconds: 60)
         case .mysqlBlocked:
             FindingRow(
-                scope: .cluster, title: "MySQL on \(someTargets) has blocked the address of a prober.",
+                scope: .cluster, title: "The address of a prober is blocked by MySQL on \(someTargets).",
                 advice: "All clients at that address are refused. On the server, run 'mysqladmin flush-hosts'.",
                 postedFrom: FeatureLevel.keptPlans, holdSeconds: 60, lingeringSeconds: 60)
         case .mysqlAccountMissing:
             FindingRow(
                 scope: .cluster, title: "The account quorum_probe is missing or refused on \(someTargets).",
-                advice: "The server may log each probe, and is not shown down when it is full. With the plugin connection_control, the "
-                    + "target is often unknown. For each prober's ADDRESS, run there: "
+                advice: "The server may log each probe, and is not shown down when it is full or in offline mode. With the plugin "
+                    + "connection_control, the target is often unknown. For each prober's IP ADDRESS, run there: "
                     + "CREATE USER quorum_probe@'ADDRESS' PASSWORD EXPIRE NEVER;", postedFrom: FeatureLevel.keptPlans, lingeringSeconds: 60)
         case .connectionTableSmall:
             FindingRow(

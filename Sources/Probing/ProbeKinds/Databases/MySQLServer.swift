@@ -85,7 +85,7 @@ public struct MySQLServer: Hashable, Sendable {
         switch withEntry({ $0.logins.lastVerdict(at: .now) }) {
         case .up(let note): run.succeed(note: note.isEmpty ? delay : "\(delay); at the last one: \(note)")
         case .down(let problem, let detail): run.fail(problem, "\(delay); at the last one: \(detail)")
-        case nil: run.giveUp("a MySQL server delays logins, so this prober has no recent response; see docs/databases.md")
+        case nil: run.giveUp("a MySQL server delays logins, as connection_control does without the account in docs/databases.md")
         }
     }
 }
