@@ -92,13 +92,18 @@ extension WatchCommand {
             var state: SavedState? = first
             while let known = state, SystemCalls.monotonicSeconds() < deadline {
                 let targetSet: TargetSet = known.view.targetSet
-                if let active = targetSet.list?.digest, known.memberID.flatMap({ targetSet.files[$0] })?.differs(from: active) == false {
-                    return
-                }
+                let accepted: ListDigest? = known.memberID.flatMap { targetSet.files[$0] }
+                if let active = targetSet.list?.digest, accepted?.differs(from: active) == false, try !isHeld() { return }
                 usleep(500_000)
                 state = try SavedState(of: try options.node(), within: limit.timeout)
             }
             WatchCommand.warn("the cluster has not accepted the file yet, so an edit may be held. 'quorum-exporter status' says why")
+        }
+
+        /// Whether the node still holds back the file's former content. After the template, the cluster's data do not show that.
+        private func isHeld() throws -> Bool {
+            let outcome: HTTPOutcome = HTTPFetch.all([try options.node().request("/api/v1/status")], within: limit.timeout)[0]
+            return DocumentReader.document(StatusDocument.self, outcome)?.targetListHeld != nil
         }
     }
 }
