@@ -151,7 +151,7 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     cluster.wait_for({"db1": "maintenance", "web": "maintenance"})
     assert "stays planned" in cluster.succeed("maintenance", "off", "web")
     cluster.wait_for({"db1": "maintenance", "web": "up"})
-    assert "is cancelled" in cluster.succeed("maintenance", "off", "web")
+    assert "is cancelled" in cluster.succeed("maintenance", "off", "--planned", "web")
     wait_for(lambda: planned(cluster), [])
     said = cluster.succeed("maintenance", "on", "--label=team=new", f"--at={later:%H:%M}", "--for=1h", "--reason=r")
     assert "warning: no target" in said

@@ -10,8 +10,9 @@ from programs import eventually, free_addresses
 def test_applying_the_nodes_own_file_changes_nothing(start_cluster, tmp_path, binary, flags):
     (address,) = free_addresses(1)
     (tmp_path / "modules.yml").write_text("modules: {http_2xx: {prober: http}, ssh_banner: {prober: tcp}}")
+    hostname = "__param_hostname: a.test" if flags else ""
     groups = f"""
-        - {{targets: ["{address}"], labels: {{__watch_interval__: 2s, __watch_timeout__: 1s, __param_hostname: a.test}}}}
+        - {{targets: ["{address}"], labels: {{__watch_interval__: 2s, __watch_timeout__: 1s, {hostname}}}}}
         - {{targets: ["{address}"], labels: {{module: ssh_banner}}}}
     """
     (tmp_path / "targets.yml").write_text(groups)

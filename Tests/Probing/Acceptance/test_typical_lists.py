@@ -26,7 +26,7 @@ def test_each_entry_is_probed_as_it_is_meant(network, cleanup, start_cluster, tm
         serve(cleanup, http.server.ThreadingHTTPServer(("127.0.0.1", port), Handler))
     (network.directory / "hosts").write_text("127.0.0.1 localhost xn--bcher-kva.test\n")
     (tmp_path / "list.yml").write_text(LIST, encoding="utf-8")
-    (tmp_path / "retired.yml").write_text("#- targets: [old.test]\n")
+    (tmp_path / "retired.yml").write_text("#- targets: [old.test]\n[]\n")
     node = start_cluster("--watch.file=*.yml", "--watch.interval=1s", names="a", launcher=lambda name: network.launcher)
     up = ["127.0.0.2", "::1", "http://bücher.test:8200/", "127.0.0.1:8200", "127.0.0.1:8500"]
     node.wait_for(dict.fromkeys(up, "up") | dict.fromkeys(["127.0.0.1:8200#ssh_banner", "127.0.0.1:8500#http_2xx"], "down"))
