@@ -156,7 +156,7 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     said = cluster.succeed("maintenance", "on", "--label=team=new", f"--at={later:%H:%M}", "--for=1h", "--reason=r")
     assert "warning: no target" in said
     wait_for(lambda: planned(cluster), ["targets with team=new"])
-    assert "is cancelled" in cluster.succeed("maintenance", "off", "--label", "team=new")
+    assert "is cancelled" in cluster.succeed("maintenance", "off", "--planned", "--label", "team=new")
     assert [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))] == ["db1"]
 
     # Cancelling a plan ends nothing.
