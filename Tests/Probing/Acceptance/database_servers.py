@@ -97,8 +97,10 @@ class Server:
 
         def is_full():
             clients.append(self.occupy())
-            time.sleep(1)
-            assert re.search("(?i)too many|max number|are reserved", self.attempt())
+            # A probe in flight takes a connection for a moment, so one refusal does not show that the server stays full.
+            for pause in 1, 0.3, 0.3:
+                time.sleep(pause)
+                assert re.search("(?i)too many|max number|are reserved", self.attempt())
         eventually(is_full, seconds=120, pause=0)
         return clients
 
