@@ -267,7 +267,7 @@ def test_the_findings_lead_from_a_block_to_an_account_without_a_restart(kind, si
     node = Cluster(cleanup, tmp_path, binary, write_list(tmp_path, {"db": server}, __watch_interval__="1s", __watch_timeout__="20s"),
                    "--alert.warnings", "--alert.for=1s", f"--alert.alertmanager={alertmanager.url}", names="a")
     text = wait_for_findings(alertmanager, "mysql_blocked")
-    assert "on db has" in text and "'mysqladmin flush-hosts'" in text
+    assert "blocked by MySQL on db" in text and "'mysqladmin flush-hosts'" in text
     node.wait_for({"db": "up"})
 
     server.lift_block()
