@@ -38,7 +38,7 @@ extension AlertSender {
         let reasons: [String] = counts.sorted { $0.count > $1.count }.prefix(3).map { "\(Words.reason($0.reason)) (\($0.count))" }
         let some: [String] = alerts.prefix(5).compactMap { $0.annotations.value(of: "title") }
         return alert(
-            .mostServersDown, ["incident": mass.incident.alertLabel, "severity": mass.isCritical ? "critical" : "warning"],
+            DueAlert(mass),
             texts: [
                 "summary": "\(down == all ? "All" : "\(down) of") \(all) targets of cluster \(title) are down",
                 "description": """

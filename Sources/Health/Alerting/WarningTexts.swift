@@ -99,7 +99,8 @@ extension OwnProbes {
         // Round up, so that the shown median stays above the limit.
         let unit: Int64 = median < .seconds(1) ? 1 : 100
         let milliseconds: Int64 = (median.wholeNanoseconds - 1) / (unit * 1_000_000) * unit + unit
-        return "median \(Self.text(milliseconds: milliseconds)), above \(Self.text(milliseconds: limit.wholeNanoseconds / 1_000_000))"
+        let threshold: String = WarningFigures.text(milliseconds: limit.wholeNanoseconds / 1_000_000)
+        return "median \(WarningFigures.text(milliseconds: milliseconds)), above \(threshold)"
     }
 
     private var failures: String? {
@@ -111,14 +112,8 @@ extension OwnProbes {
     private func expiry(of title: String, at now: WallTime) -> String? {
         guard let one = certificates?.expiring(by: thresholds, at: now) else { return nil }
         let left: Int64 = one.expiry - now.milliseconds / 1_000
-        let server: String = one.host.map { "\($0), to which \(title) redirects," } ?? title
         let when: String = left > 0 ? "expires in \(Self.text(seconds: left))" : "expired \(Self.text(seconds: -left)) ago"
-        return "\(one.isCA ? "A CA" : "The") certificate of \(server) \(when)"
-    }
-
-    private static func text(milliseconds: Int64) -> String {
-        guard milliseconds >= 1_000 else { return "\(milliseconds) ms" }
-        return milliseconds % 1_000 == 0 ? "\(milliseconds / 1_000) s" : "\(Double(milliseconds) / 1_000) s"
+        return "\(one.subject(of: title)) \(when)"
     }
 
     static func text(seconds: Int64) -> String {

@@ -81,6 +81,13 @@ extension DueAlert {
             title: title, cause: cause, summary: Self.summary(title, at: target.address, cause: cause))
     }
 
+    /// Creates `QuorumMostServersDown`. It has the label `incident`, so that it shares a notification with the alerts of those targets.
+    public init(_ mass: MassFailure) {
+        self.init(
+            name: "QuorumMostServersDown", severity: mass.isCritical ? "critical" : "warning",
+            own: [Target.Label(name: "incident", value: Self.label(mass.incident))], summary: "most targets are down")
+    }
+
     /// Creates `QuorumProbersMissing`. It has no label `member`, so that the alerts about one site share a notification.
     init(_ loss: ProberLoss, titles: [String]) {
         self.init(
@@ -90,12 +97,13 @@ extension DueAlert {
 
     /// Creates the alert of a warning. The target's `quorum_` labels are left out, because editing one would change the alert's labels, and
     /// so begin a new alert. Their values from the start of the warning cannot be used either, because the view does not keep them.
-    public init(_ warning: DueList.Warning) {
+    public init(_ warning: DueList.Warning, figures: WarningFigures? = nil) {
         let severity: String = warning.target.severity
+        let summary: String = figures?.summary(ofKind: warning.row.kind, title: warning.title) ?? warning.row.summary(of: warning.title)
         self.init(
             name: warning.row.alert, severity: ["info", "none"].contains(severity) ? severity : "warning", member: warning.target.name,
             listed: warning.target.labels.filter { !$0.isSetting }, title: warning.title,
-            summary: warning.row.summary(of: warning.title) + (warning.parent.map { " " + $0 } ?? ""), posting: warning.row.posting)
+            summary: summary + (warning.parent.map { " " + $0 } ?? ""), posting: warning.row.posting)
         if warning.row.standsInForPage, severity != "critical" {
             listed.append(Target.Label(name: Self.outageSeverityLabel, value: severity))
         }

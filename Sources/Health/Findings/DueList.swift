@@ -85,12 +85,19 @@ public struct DueList: Sendable {
         warnings = Self.warnings(view, overview, open, titles: titles, pages: pages)
     }
 
-    /// - Parameter view: the view from which this list was made.
-    public func alerts(in view: ClusterHealthView) -> [DueAlert] {
+    /// - Parameters:
+    ///   - view: the view from which this list was made.
+    ///   - figures: for the summaries of the warnings, sorted by target.
+    public func alerts(in view: ClusterHealthView, figures: [WarningFigures] = []) -> [DueAlert] {
         let outages: [DueAlert] =
             members.map { DueAlert(member: $0.member.name, $0.outage, isBack: $0.isBack) }
             + targets.map { DueAlert(view.targetSet.targets[$0.item.position], $0.title, $0.item.details, $0.page) }
-        return outages + losses + (unwatched.map { [$0] } ?? []) + warnings.map(DueAlert.init)
+        let ofCluster: [DueAlert] = losses + [unwatched, view.uptime?.massFailure.map(DueAlert.init)].compactMap(\.self)
+        let ofWarnings: [DueAlert] = warnings.map { warning in
+            let known: Int? = figures.position(of: view.targetSet.rows[warning.position].id, by: \.target)
+            return DueAlert(warning, figures: known.map { figures[$0] })
+        }
+        return outages + ofCluster + ofWarnings
     }
 
     private static func warnings(

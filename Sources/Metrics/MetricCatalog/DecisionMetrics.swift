@@ -11,6 +11,8 @@ public struct DecisionFacts: Equatable, Sendable {
     /// Whether the cluster's own alerts include the warnings.
     public var sendsWarnings: Bool = false
     public var dueFindings: [Finding] = []
+    /// For each target that has a warning and that the leader has probed, sorted by target.
+    public var warningFigures: [WarningFigures] = []
     /// The URL of the leader's status page.
     public var url: String = ""
 
@@ -72,7 +74,7 @@ extension ScrapedView {
             facts.targetTitles.count == targetSet.targets.count ? facts.targetTitles : targetSet.targets.indices.map(title)
         let due: DueList = DueList(
             view, TargetSetOverview(targetSet, at: time), openOutages, titles: titles, isProbed: { facts.isProbed(targetSet.rows[$0].id) })
-        return due.alerts(in: view) + facts.decisions.dueFindings.compactMap(DueAlert.init)
+        return due.alerts(in: view, figures: facts.decisions.warningFigures) + facts.decisions.dueFindings.compactMap(DueAlert.init)
     }
 
     /// The cluster time in whole seconds, because some time series databases round values with many digits.

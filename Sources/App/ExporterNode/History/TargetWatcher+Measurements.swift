@@ -1,5 +1,6 @@
 import Alerting
 import ClusterHealth
+import Findings
 import MetricCatalog
 import NodeReplica
 package import ProbeRuntime
@@ -49,6 +50,18 @@ extension TargetWatcher {
             return OwnProbes(
                 recent: measurements.recent(of: id), certificates: measurements.certificates(of: id), thresholds: thresholds(target),
                 cause: measurements.result(of: id)?.presentCause, fallback: measurements.survey(of: id)?.summary)
+        }
+    }
+
+    /// The figures of the targets that have a warning, and of which this node has finished a probe. Sorted by target.
+    func warningFigures(of targetSet: TargetSet) -> [WarningFigures] {
+        guard let measurements else { return [] }
+        let now: WallTime = SystemClock.wall()
+        return targetSet.warnings.targets.compactMap { item in
+            guard measurements.result(of: item.target) != nil, let position = targetSet.position(of: item.target) else { return nil }
+            return WarningFigures(
+                of: item.target, thresholds: settings.thresholds(targetSet.targets[position]),
+                certificates: measurements.certificates(of: item.target), at: now)
         }
     }
 

@@ -129,6 +129,7 @@ struct WebRoutes: Sendable {
         let alerting: AlertingFacts? = facts.deliveries?.facts
         (view.decisions.delivers, view.decisions.sendsWarnings) = (alerting?.delivers ?? false, facts.sendsWarnings ?? false)
         view.decisions.dueFindings = facts.findings.tracker.due
+        view.decisions.warningFigures = facts.watcher.warningFigures(of: snapshot.view.targetSet)
         view.isProbed = facts.watcher.isProbed(in: snapshot.view.targetSet)
         return view
     }
