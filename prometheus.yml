@@ -6,16 +6,13 @@
 #   - `cluster` is a target label, so that one job may scrape several clusters.
 
 global:
-  # 5 s shows a change while you watch it. Up to 30 s, a notification still arrives within 90 seconds. For slower scrapes, see the head of
-  # rules/quorum.rules.yml.
+  # 5 s shows a change while you watch it. The rules need 60 s or less.
   scrape_interval: 5s
   scrape_timeout: 4s
 
-# The full rules, so that the demo shows every alert. For your own cluster, the usual choice is the essential rules: change the one line
-# below `rule_files` to name rules/essential.yml. "Which alerts to use" in rules/README.md compares the two.
 # QuorumWatchdog always fires, so give it a route before you name an Alertmanager below.
 rule_files:
-  - rules/*.rules.yml
+  - rules/quorum.rules.yml
 
 scrape_configs:
   - job_name: quorum

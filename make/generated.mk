@@ -2,8 +2,8 @@
 
 .PHONY: docs dashboard kubernetes protobuf scenarios screenshots
 
-# Writes the text between the markers in docs/options.md, docs/metrics.md, docs/commands.md and docs/alerts.md.
-# Also lists the directories of the sources in .dockerignore.
+# Writes the text between the markers in docs/options.md, docs/metrics.md, docs/commands.md and docs/alerts.md, and the findings'
+# rules in rules/quorum.rules.yml. Also lists the directories of the sources in .dockerignore.
 ## generates the references of options, metrics, commands and alerts
 docs: test-bundle $(PYTHON_READY)
 	QUORUM_WRITE_DOCS=1 $(RUN_TESTS) '(OptionDocumentationTests|MetricDocumentationTests)'

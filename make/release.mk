@@ -71,9 +71,9 @@ test-upgrade: test-rolling-upgrade test-mixed-versions
 test-rolling-upgrade: $(CHECK_READY) quick-lab former-program
 	$(DEBUG)/quorum-lab upgrade "$(FORMER_PROGRAM)" $(TESTED)
 
-test-mixed-versions: $(CHECK_READY) former-program
-	FORMER_BINARY="$(FORMER_PROGRAM)" $(CHECK) Tests/Consensus/Acceptance/check_membership.py \
-		Tests/App/Acceptance/check_{spanning_outage,former_defaults,upgraded_lists}.py
+test-mixed-versions: $(CHECK_READY) former-program former-source
+	FORMER_BINARY="$(FORMER_PROGRAM)" FORMER_RULES="$(FORMER_FOLDER)/rules" $(CHECK) Tests/Consensus/Acceptance/check_membership.py \
+		Tests/App/Acceptance/check_{spanning_outage,former_defaults,former_rules,upgraded_lists}.py
 
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 

@@ -92,11 +92,11 @@ c-ares-tools: test-tools
 test-c-ares: c-ares-tools test-bundle $(PYTHON_READY)
 	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON)
 
-# Prometheus notifies within 90 s: about targets, and about nodes at three scrape intervals.
+# Prometheus notifies within two minutes: about targets, and about nodes at three scrape intervals.
 ## follows deaths through the rules to a receiver, with the bundled times
 test-rule-notifications: test-tools test-bundle
 	Tests/Metrics/Notifications/watched-servers --interval 30
-	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
+	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithinTwoMinutes
 
 # Three unoptimised nodes with 10,000 targets would overload two cores.
 ## checks the cluster's own notification about 10,000 dead targets

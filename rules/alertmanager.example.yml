@@ -20,7 +20,7 @@ route:
     - matchers: [alertname=~"QuorumServerDown|QuorumMostServersDown", reason=~"silent|unreachable|refused|closed|"]
       receiver: pager
       group_by: [cluster, job, quorum_cluster_id, incident]
-      # Not a multiple of the rules' 5 s, so that an update does not leave while only some alerts of an evaluation have arrived.
+      # Between two evaluations of the rules, so that a notification does not leave while only some of their alerts have arrived.
       group_wait: 7s
       group_interval: 1m
       repeat_interval: 4h
@@ -46,9 +46,6 @@ route:
     - matchers: [alertname="QuorumServerWaiting", severity="warning"]
       receiver: tickets
       routes: *owners
-    # QuorumNodeDown has said it already, or the voter is in maintenance.
-    - matchers: [alertname="QuorumAtRisk"]
-      receiver: nobody
     # It only inhibits the heartbeat. QuorumReceiverFailing tells people.
     - matchers: [alertname="QuorumPagesAtRisk"]
       receiver: nobody
@@ -111,7 +108,7 @@ inhibit_rules:
   - source_matchers: [alertname="QuorumPagesAtRisk"]
     target_matchers: [alertname="QuorumLeaderAlive"]
     equal: [quorum_cluster_id]
-  # The rules keep quiet about mere consequences. These cover warnings that began before their cause was known.
+  # The leader keeps quiet about mere consequences. These cover warnings that began before their cause was known.
   - source_matchers: [alertname=~"QuorumNoLeader|QuorumViewStale|QuorumNoView|QuorumAllTargetsGone|QuorumMixedClusters"]
     target_matchers: [alertname=~"Quorum.+", alertname!~"QuorumServerDown|QuorumServerWaiting|QuorumMostServersDown", severity="warning"]
     equal: [cluster, job]
@@ -134,10 +131,3 @@ inhibit_rules:
   - source_matchers: [alertname="QuorumFinding", kind="targets_unknown"]
     target_matchers: [alertname="QuorumServersNotProbed"]
     equal: [cluster, job]
-  - source_matchers: [alertname="QuorumFinding", kind="link_broken"]
-    target_matchers: [alertname=~"QuorumNoSpare|QuorumMemberBehind|QuorumNodeNotReady", sender=""]
-    equal: [cluster, job]
-  # The rules end no alert early. When the cluster begins to post a finding that they have sent, as after an upgrade, theirs is enough.
-  - source_matchers: [alertname=~"Quorum.+", alertname!~"Quorum(Server|Most).+", severity="warning", sender=""]
-    target_matchers: [alertname=~"Quorum.+", alertname!~"Quorum(Server|Most).+", severity="warning", sender="cluster"]
-    equal: [cluster, job, alertname, member, finding, source, alertmanager]

@@ -1,8 +1,8 @@
 # The disks hang. Leaders come and go, and none serves a view.
-rule_files: [../essential.yml]
+rule_files: [../quorum.rules.yml]
 evaluation_interval: 15s
 tests:
-  - name: the essential rules page
+  - name: no leader serves a view
     interval: 15s
     input_series:
       - {series: 'up{job="quorum", instance="a"}', values: 1x11}

@@ -9,7 +9,7 @@ struct RouteAddition {
     private let targetWait: String
 
     static let path: String = "alertmanager/addition.yml"
-    private static let unheard: [String] = ["QuorumAtRisk", "QuorumPagesAtRisk", "QuorumWatchdog", "QuorumLeaderAlive"]
+    private static let unheard: [String] = ["QuorumPagesAtRisk", "QuorumWatchdog", "QuorumLeaderAlive"]
 
     init(from generated: AlertmanagerRoutes) throws(SetupError) {
         let whole: YAMLValue = Self.withoutQuotes(try YAMLValue.read(Array(generated.toMerge.utf8), path: "the generated routes"))

@@ -6,7 +6,8 @@ extension SetupGenerator {
 
     mutating func prometheusFiles() throws -> [SetupFile] {
         var files: [SetupFile] = [
-            SetupFile("prometheus.yml", prometheusConfiguration, mode: 0o644), SetupFile("quorum.rules.yml", rules, mode: 0o644),
+            SetupFile("prometheus.yml", prometheusConfiguration, mode: 0o644),
+            SetupFile("quorum.rules.yml", Bundled.rules, mode: 0o644),
             SetupFile("quorum-cluster.json", Bundled.clusterDashboard, mode: 0o644),
             SetupFile("quorum-targets.json", Bundled.targetsDashboard, mode: 0o644),
         ].map { $0.moved(into: "prometheus") }
@@ -20,14 +21,6 @@ extension SetupGenerator {
     var scrapingUser: String? {
         let users: [String] = webFile?["basic_auth_users"]?.entries.map(\.key) ?? []
         return users.first { $0 == "prometheus" } ?? users.first
-    }
-
-    /// The bundled Prometheus rules. For Docker, the systemd commands in their annotations are replaced here, because no metric tells the
-    /// rules that a node runs in Docker.
-    private var rules: String {
-        guard plan.usesDocker else { return Bundled.rules }
-        return Bundled.rules.replacing("`journalctl -u quorum-exporter`", with: "`docker logs \(ComposeFile.nodeContainer)`")
-            .replacing("`systemctl restart quorum-exporter`", with: "`docker restart \(ComposeFile.nodeContainer)`")
     }
 
     private var webFile: YAMLValue? { plan.machines.lazy.compactMap { webFiles[$0.name] }.first }
@@ -50,7 +43,7 @@ extension SetupGenerator {
 
             scrape_configs:
               - job_name: quorum
-                # The rules need 30s or less.
+                # The rules need 60s or less.
                 scrape_interval: 15s\(access.map { "\n    " + $0 }.joined())
                 static_configs:
                   - targets: \(yamlList(plan.machines.map(scrapeAddress)))

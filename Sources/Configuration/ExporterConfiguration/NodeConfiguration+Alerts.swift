@@ -78,7 +78,7 @@ extension OptionTable {
         help: "File with TLS and authentication for the Alertmanagers, in Prometheus's HTTP client format.", parse: ValueParsers.path)
     fileprivate static let alertFor: ConfigurationOption<Duration> = ConfigurationOption(
         "alert.for", "DURATION", default: "30s",
-        help: "How long a target or a member is down before its alert fires. The full rules ignore it, and wait 30 s. "
+        help: "How long a target or a member is down before its alert fires. "
             + "A target can have its own value in the label `quorum_alert_for`.",
         parse: ValueParsers.duration(.zero, OwnHolds.longest))
     fileprivate static let alertStoppedFor: ConfigurationOption<Duration> = ConfigurationOption(

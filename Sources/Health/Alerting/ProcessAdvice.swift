@@ -1,5 +1,4 @@
 /// The commands that say why a member's process does not run: those of Kubernetes, Docker or systemd.
-/// `QuorumNodeDown` in `rules/quorum.rules.yml` has the same words.
 struct ProcessAdvice {
     let whetherItExited: String
     let whyItDoesNotRun: String

@@ -62,8 +62,8 @@ public enum FindingKind: String, CaseIterable, Sendable {
 }
 
 extension Finding {
-    /// The finding's texts, times and alert, by its kind. If a kind has an alert of its own, the row's hold and labels must match that
-    /// alert's rule in `rules/quorum.rules.yml`.
+    /// The finding's texts, times and alert, by its kind. `make docs` writes the rule of each kind that has an alert of its own
+    /// into `rules/quorum.rules.yml`.
     public var row: FindingRow {
         switch kind {
         // Members

@@ -1,5 +1,4 @@
-/// The texts for one value of the label `reason`. `WordsTests` checks that the rules, the status page and the dashboards use the same
-/// texts.
+/// The texts for one value of the label `reason`. `WordsTests` checks that the status page and the dashboards use the same texts.
 public struct CauseRow: Sendable {
     public let reason: String
     /// The short form, for lists and tables.

@@ -5,7 +5,7 @@ public enum LogLag: Sendable {
     /// An estimate that any node can make, from the last index that the member has applied and the view's index.
     case estimated(applied: UInt64, of: UInt64)
 
-    /// The lag beyond which a member is behind. `rules/quorum.rules.yml` uses the same limit.
+    /// The lag beyond which a member is behind.
     private static let tolerated: Duration = .seconds(60)
     /// The assumed time between two log entries. Even an idle cluster writes one or two entries a second. The value is shorter than that
     /// interval, so the estimated lag errs on the low side.

@@ -1,4 +1,4 @@
-/// The alert and the texts of one kind of warning about a target. `WordsTests` checks that the rules and the dashboards use the same texts.
+/// The alert and the texts of one kind of warning about a target. `WordsTests` checks that the rules and the dashboards have each kind.
 public struct WarningRow: Sendable {
     /// The kind of warning. For a warning that the probers vote on, this is the value of the label `kind`.
     public let kind: String

@@ -22,8 +22,6 @@ public struct TargetFacts: Equatable, Sendable {
     let certificateExpiry: WallTime?
     /// The target's warnings. Empty during maintenance.
     fileprivate(set) var warnings: TargetWarnings = []
-    /// The target's title; nil if it equals the name.
-    fileprivate(set) var title: String?
 
     fileprivate init(
         _ target: Target, _ row: TargetRow, isBlind: Bool, isFlapping: Bool, _ maintenance: TargetsState.Maintenance?,
@@ -105,9 +103,6 @@ public struct TargetsState: Equatable, Sendable {
                     isMaintained ? maintained[nextMaintained] : nil,
                     certificateExpiry: hasCertificate ? certificates[nextCertificate].expiry : nil, resumedAt: resumedAt))
             if !isMaintained, let item = targetSet.warnings.item(of: row.id) { targets[targets.count - 1].warnings = item.kinds }
-            if position < facts.targetTitles.count, facts.targetTitles[position] != target.name {
-                targets[targets.count - 1].title = facts.targetTitles[position]
-            }
         }
         return targets
     }

@@ -61,20 +61,6 @@ extension Catalog {
                 }
             }),
         .gauge(
-            "quorum_target_labels_checksum",
-            help: "Hash of a target's labels and title, which the series also has as label_NAME and quorum_display_name",
-            .noMembers,
-            targets: .samples { facts, labels, samples in
-                // Export the checksum only for targets that can have an alert.
-                let mayHaveCertificate =
-                    facts.target.address.hasPrefix("https://") || !facts.target.module.isEmpty || facts.certificateExpiry != nil
-                guard facts.problem != nil || facts.isFlapping || mayHaveCertificate || !facts.warnings.isEmpty else { return }
-                let title: [(String, String)] = facts.title.map { [("quorum_display_name", $0)] } ?? []
-                // The prefix keeps the labels apart from those that Prometheus gives to the node.
-                let prefixed = Labels(facts.target.labels.map { ("label_" + $0.name, $0.value) } + title)
-                samples.append(Sample(labels.adding(prefixed), .unsigned(facts.labelsChecksum)))
-            }),
-        .gauge(
             "quorum_target_routing_checksum",
             help: "Hash of a target's labels other than quorum_*; only while it is down, is flapping or has a warning", .noMembers,
             targets: .value { $0.problem != nil || $0.isFlapping || !$0.warnings.isEmpty ? $0.routingChecksum : nil }),
@@ -91,17 +77,13 @@ extension ScrapedView {
 }
 
 extension TargetFacts {
-    fileprivate var labelsChecksum: UInt64 { Self.checksum(of: target.labels, title: title) }
-    fileprivate var routingChecksum: UInt64 { Self.checksum(of: target.labels.filter { !$0.isSetting }, title: nil) }
-
-    /// Hashes the labels and the title to 32 bits, which a sample can hold exactly.
-    private static func checksum(of labels: [Target.Label], title: String?) -> UInt64 {
+    /// Hashes the labels that Alertmanager can route by to 32 bits, which a sample can hold exactly.
+    fileprivate var routingChecksum: UInt64 {
         var checksum = WordChecksum(purpose: 0x6c61_6265_6c73)
-        for label in labels {
+        for label in target.labels where !label.isSetting {
             checksum.add(Array(label.name.utf8))
             checksum.add(Array(label.value.utf8))
         }
-        if let title { checksum.add(Array(title.utf8)) }
         return checksum.value >> 32
     }
 }

@@ -100,10 +100,9 @@ extension Prober {
         /// - Parameter count: how many targets need such an extra probe.
         mutating func planRecheck(among count: Int, wallOffset: Int64, at now: MonotonicInstant) {
             if rhythm.isLong { recheckAt = rhythm.requested(after: now, among: count, wallOffset: wallOffset) }
-            planLookups(at: now)
+            announcedAt = now
+            owesSearch = true
         }
-
-        mutating func planLookups(at now: MonotonicInstant) { (announcedAt, owesSearch) = (now, true) }
 
         mutating func record(_ problem: TargetProblem?, at now: MonotonicInstant) {
             if history.stage == .unprobed { silentSince = began }

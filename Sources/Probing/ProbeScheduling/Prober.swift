@@ -159,8 +159,6 @@ public struct Prober: Sendable {
         for position in positions where lastWishes.rechecks.position(of: ids[position]) == nil {
             targets[position].planRecheck(among: seldom, wallOffset: wallOffset, at: now)
         }
-        let added: [TargetID] = wishes.lookups.filter { lastWishes.lookups.position(of: $0) == nil }
-        for position in added.compactMap({ ids.position(of: $0) }) { targets[position].planLookups(at: now) }
         lastWishes = wishes
         var waiting: DueQueue = queue
         waiting.bringForward { position, due in hastened(due, of: position, at: now) }

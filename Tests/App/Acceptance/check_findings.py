@@ -178,7 +178,7 @@ def test_a_cluster_whose_disks_all_hang_pages_while_it_is_scraped(cleanup, tmp_p
     assert [series["value"][1] for series in prometheus.ask("query", query="up")] == ["1"] * 3
 
 
-def test_two_voters_warn_once_through_either_rule_file_and_can_be_silenced(network, cleanup, tmp_path, binary):
+def test_two_voters_warn_once_through_the_rules_and_can_be_silenced(network, cleanup, tmp_path, binary):
     """One cluster has a learner, and the other has lost its third member. The finding takes five minutes, despite the short hold."""
     clusters = {}
     for name, change in ("learner", "demote"), ("shrunk", "remove"):
@@ -188,21 +188,17 @@ def test_two_voters_warn_once_through_either_rule_file_and_can_be_silenced(netwo
     del clusters["shrunk"].web["c"]
     alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", None)
     groups = [{"targets": list(cluster.web.values()), "labels": {"cluster": name}} for name, cluster in clusters.items()]
-    servers = []
-    for file in "essential.yml", "quorum.rules.yml":
-        (tmp_path / file).mkdir()
-        servers.append(Prometheus(cleanup, tmp_path / file, json.dumps({
-            "global": {"scrape_interval": "15s", "evaluation_interval": "15s", "external_labels": {"rules": file}},
-            "rule_files": [f"rules/{file}"], "scrape_configs": [{"job_name": "quorum", "static_configs": groups}],
-            "alerting": {"alertmanagers": [{"static_configs": [{"targets": [alertmanager.address]}]}]}})))
+    server = Prometheus(cleanup, tmp_path, json.dumps({
+        "global": {"scrape_interval": "15s"}, "rule_files": ["rules/quorum.rules.yml"],
+        "scrape_configs": [{"job_name": "quorum", "static_configs": groups}],
+        "alerting": {"alertmanagers": [{"static_configs": [{"targets": [alertmanager.address]}]}]}}))
 
     def expect(*states):
         assert [alert["status"]["state"] for alert in alertmanager.alerts("QuorumFinding")] == list(states)
-    eventually(lambda: expect(*["active"] * 4), seconds=480, pause=2)
-    for server in servers:
-        found = [one["metric"] for one in server.ask("query", query='ALERTS{alertname!="QuorumWatchdog"}')]
-        assert sorted((one["cluster"], one.get("kind"), one["severity"]) for one in found) == [
-            (name, "two_voters", "warning") for name in clusters], found
+    eventually(lambda: expect(*["active"] * 2), seconds=480, pause=2)
+    found = [one["metric"] for one in server.ask("query", query='ALERTS{alertname!="QuorumWatchdog"}')]
+    assert sorted((one["cluster"], one.get("kind"), one["severity"]) for one in found) == [
+        (name, "two_voters", "warning") for name in clusters], found
     assert all("only two voters" in alert["annotations"]["summary"] for alert in alertmanager.alerts("QuorumFinding"))
     for name, advice in ("learner", "members promote c"), ("shrunk", "Start a third node"):
         status = " ".join(clusters[name].succeed("status").split())
@@ -210,4 +206,4 @@ def test_two_voters_warn_once_through_either_rule_file_and_can_be_silenced(netwo
 
     (silence,) = re.findall(r"amtool silence add .*two_voters.*", (ROOT / "docs/runbooks.md").read_text())
     subprocess.run([*shlex.split(silence), f"--alertmanager.url={alertmanager.url}", "--author=test"], check=True, timeout=150)
-    eventually(lambda: expect(*["suppressed"] * 4))
+    eventually(lambda: expect(*["suppressed"] * 2))

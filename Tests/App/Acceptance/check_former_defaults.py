@@ -6,12 +6,11 @@ import time
 from collections import Counter
 from http.server import ThreadingHTTPServer
 
-import pytest
 from alertmanagers import Alertmanager, Target, Webhook
 from programs import HOST, Cluster, Prometheus, eventually, serve
 from test_default_warnings import TICKETS
 
-# Longer than the rules need for a finding or a page: the essential rules evaluate warnings once a minute.
+# Longer than the rules need for a finding or a page: they evaluate warnings once a minute.
 QUIET_SECONDS = 80
 # These warnings are true on a machine that lacks CPU time.
 BUSY = {"QuorumServerSlow", "QuorumProberImpaired", "QuorumUnwatched"}
@@ -25,8 +24,7 @@ class Redirects(Webhook.Handler):
         self.end_headers()
 
 
-@pytest.mark.parametrize("rules", ["essential.yml", "quorum.rules.yml"])
-def test_mixed_defaults_notify_nobody_and_real_trouble_arrives_once(cleanup, tmp_path, binary, rules):
+def test_mixed_defaults_notify_nobody_and_real_trouble_arrives_once(cleanup, tmp_path, binary):
     webhook = Webhook(cleanup)
     alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook, TICKETS, receivers=["tickets", "pager"])
     site = "http://{}:{}".format(*serve(cleanup, ThreadingHTTPServer((HOST, 0), Redirects)).server_address)
@@ -41,7 +39,7 @@ def test_mixed_defaults_notify_nobody_and_real_trouble_arrives_once(cleanup, tmp
     states = dict.fromkeys([*addresses, "excused"], "up")
     cluster.wait_for(states)
     Prometheus(cleanup, tmp_path, json.dumps({
-        "global": {"scrape_interval": "5s", "evaluation_interval": "5s"}, "rule_files": [f"rules/{rules}"],
+        "global": {"scrape_interval": "5s", "evaluation_interval": "5s"}, "rule_files": ["rules/quorum.rules.yml"],
         "scrape_configs": [{"job_name": "quorum", "static_configs": [{"targets": [*cluster.web.values()], "labels": {"cluster": "demo"}}]}],
         "alerting": {"alertmanagers": [{"static_configs": [{"targets": [alertmanager.address]}]}]}}))
 

@@ -1,6 +1,7 @@
-"""Each alert of the sources and the rule files, and each kind of finding, has a runbook and a row in docs/alerts.md."""
+"""Each alert of the sources and the rule file has a runbook and a row in docs/alerts.md. Each kind of finding has those, and a rule."""
 
 import re
+import textwrap
 from dataclasses import dataclass
 from functools import cache
 
@@ -8,6 +9,7 @@ import yaml
 from manual import expect_generated, table
 from programs import ROOT
 
+RULES = "rules/quorum.rules.yml"
 SHARED = "QuorumFinding"
 NONE = "–"
 HOLD = "`--alert.for`"
@@ -16,13 +18,12 @@ CONDITIONS = {
     "QuorumAlertSettingsDiffer": "The nodes have different alert settings, or the leader posts no alerts.",
     "QuorumAlertmanagerFailing": "An Alertmanager does not accept a node's alerts.",
     "QuorumAlertsUnconfirmed": "A node cannot confirm that an Alertmanager keeps its alerts.",
-    "QuorumAllTargetsGone": "Prometheus reaches no node of the cluster.",
-    "QuorumAtRisk": "A voter is not up, and the cluster would lose its quorum if one more failed.",
+    "QuorumAllTargetsGone": "Prometheus reaches no node of the cluster, or has no scrape job for it.",
     "QuorumCertificateEnds": "A certificate or CA of a member expires soon, or has expired.",
     "QuorumFinding": "The monitoring itself has a problem.",
     "QuorumLeaderAlive": "Always, for a dead man's switch.",
     "QuorumLeaderFlapping": "The leader changes more often than restarts explain.",
-    "QuorumLeaderTooOld": "The leader's version is too old for the essential rules.",
+    "QuorumLeaderTooOld": "The leader's version is too old for the rules.",
     "QuorumLogLinesDropped": "A node has dropped log lines in the last 15 minutes.",
     "QuorumMaintenanceFileRefused": "A node's maintenance file has an error.",
     "QuorumMaintenanceFilesDiffer": "The nodes have different maintenance files.",
@@ -36,7 +37,6 @@ CONDITIONS = {
     "QuorumMostServersDown": "At least three targets are down, and they are at least 55 % of the targets.",
     "QuorumNoLeader": "The cluster has lost its quorum.",
     "QuorumNoSpare": "No voter is down, but the loss of one could end the quorum.",
-    "QuorumNoTargets": "Prometheus has no scrape targets for the cluster.",
     "QuorumNoView": "The cluster has a leader, but Prometheus does not get its view.",
     "QuorumNodeDown": "A member is down.",
     "QuorumNodeNotReady": "A node runs, but has not caught up with the cluster.",
@@ -50,6 +50,7 @@ CONDITIONS = {
     "QuorumReceiverFailing": "Alertmanager's notifications to a receiver fail or hang.",
     "QuorumReloadFailed": "A node could not reload its configuration.",
     "QuorumReplicaDiverged": "A node's copy of the cluster's state has differed from the others in the last day.",
+    "QuorumReservedLabel": "The scrape job sets a label that hides the outages from the rules.",
     "QuorumResolverFailing": "A node's DNS resolver fails.",
     "QuorumServerCertificateEnds": "A target's certificate expires soon, or has expired.",
     "QuorumServerDown": "A target is down.",
@@ -74,10 +75,8 @@ CONDITIONS = {
 }
 # The delays of rules that have no `for`, because their expression or the leader does the waiting.
 WITHOUT_FOR = {
-    "essential.yml": {"QuorumNodeDown": HOLD, "QuorumServerDown": HOLD, "QuorumServerWaiting": "5 min"},
-    "quorum.rules.yml": {
-        "QuorumNodeDown": "30 s", "QuorumServerDown": "30 s", "QuorumMostServersDown": "30 s", "QuorumServerWaiting": "5 min",
-        "QuorumNoLeader": "35 s", "QuorumViewStale": "35 s"},
+    "QuorumNodeDown": HOLD, "QuorumServerDown": HOLD, "QuorumMostServersDown": HOLD, "QuorumServerWaiting": "5 min",
+    "QuorumProbersMissing": "150 s", "QuorumServersUnwatched": "3 min",
 }
 # The cluster's delays, from `PageRule`, `WarningRules`, `Delivery`, `CounterHistory` and `ReceiverFindings`.
 POSTED_AFTER = {
@@ -93,6 +92,7 @@ class Kind:
     name: str
     alert: str | None
     seconds: int
+    scope: str
 
     @property
     def heading(self) -> str:
@@ -117,14 +117,14 @@ def kinds() -> list[Kind]:
         row += "".join(text for text in functions if row.lstrip().startswith(text.partition("(")[0] + "(")) + defaults
         alert = re.search(r'\balert: (?:"(\w+)"|nil)', row)
         seconds = max(int(re.search(rf"{key}: ([\d_]+)", row)[1]) for key in ("holdSeconds", "settlingSeconds"))
-        found.append(Kind(name or case, alert[1] if alert else SHARED, seconds))
+        found.append(Kind(name or case, alert[1] if alert else SHARED, seconds, re.search(r"scope: \.(\w+)", row)[1]))
     assert rows == {}
     return sorted(found, key=lambda kind: kind.name)
 
 
 @cache
-def rules(file: str) -> dict[str, dict]:
-    groups = yaml.safe_load((ROOT / "rules" / file).read_text())["groups"]
+def rules() -> dict[str, dict]:
+    groups = yaml.safe_load((ROOT / RULES).read_text())["groups"]
     return {rule["alert"]: rule for group in groups for rule in group["rules"] if "alert" in rule}
 
 
@@ -139,7 +139,7 @@ def posted() -> dict[str, str]:
 
 
 def alerts() -> list[str]:
-    return sorted({*rules("essential.yml"), *rules("quorum.rules.yml"), *posted()})
+    return sorted({*rules(), *posted()})
 
 
 @cache
@@ -156,21 +156,39 @@ def duration(seconds: int) -> str:
     return f"{seconds} s"
 
 
-def rule_delay(file: str, alert: str) -> str:
-    rule = rules(file).get(alert)
-    if rule is None:
-        return f"as `{SHARED}`" if any(kind.alert == alert for kind in kinds()) else NONE
-    count, unit = re.fullmatch(r"(\d+)([smh])", rule.get("for", "0s")).groups()
-    delay = duration(int(count) * {"s": 1, "m": 60, "h": 3600}[unit])
-    if alert == SHARED:
-        return "[by kind](#findings)" + (f", plus {delay}" if "for" in rule else "")
-    return delay if "for" in rule else WITHOUT_FOR[file].get(alert, delay)
+def rule_delay(alert: str) -> str:
+    if alert not in rules():
+        return NONE
+    if any(kind.alert == alert for kind in kinds()):
+        return posted()[alert].removesuffix(" †")
+    count, unit = re.fullmatch(r"(\d+)([smh])", rules()[alert].get("for", "0s")).groups()
+    return WITHOUT_FOR.get(alert) or duration(int(count) * {"s": 1, "m": 60, "h": 3600}[unit])
+
+
+def finding_rules() -> str:
+    """A rule for each kind with an alert of its own, after the rule for all other kinds."""
+    own = sorted((kind for kind in kinds() if kind.alert not in (None, SHARED)), key=lambda kind: kind.alert)
+    others = [line.replace(" ", "|") for line in textwrap.wrap(" ".join(sorted(kind.name for kind in own)), 115)]
+    lines = [
+        f"- alert: {SHARED}", "  expr: |", "    topk by (cluster, job, finding) (1, quorum:findings:due{",
+        ",\n".join(f'      kind!~"{line}"' for line in others) + "})",
+        '  labels: &finding {severity: warning, quorum_summary: "", quorum_url: ""}',
+        '  annotations: {<<: *cluster, runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ $labels.kind }}"}']
+    for kind in own:
+        annotations = f'annotations: {{<<: *cluster, runbook_url: "{{{{ $labels.quorum_url }}}}/runbooks#{kind.alert.lower()}"}}'
+        lines += [f"- alert: {kind.alert}", f'  expr: topk by (cluster, job, finding) (1, quorum:findings:due{{kind="{kind.name}"}})']
+        # As in the cluster's own alert, a label names the subject. The leader has set `member` already.
+        if kind.scope in ("cluster", "member"):
+            lines.append(f"  <<: {{labels: *finding, {annotations}}}")
+        else:
+            lines += [f'  labels: {{<<: *finding, {kind.scope}: "{{{{ $labels.subject }}}}"}}', f"  {annotations}"]
+    return textwrap.indent("\n".join(lines) + "\n", 6 * " ")
 
 
 def severity(alert: str) -> str:
     """Of a target without the label. The senders must agree."""
-    labels = [rules(file)[alert].get("labels", {}).get("severity") for file in WITHOUT_FOR if alert in rules(file)]
-    found = {re.findall(r"critical|warning|none", label)[-1] for label in labels if label}
+    of_leader = "warning" if f'"{alert}"' in source("WarningRow") else "critical"
+    found = {rules()[alert]["labels"].get("severity", of_leader)} if alert in rules() else set()
     for case in re.findall(rf'case (\w+) = "{alert}"', source("Alert")):
         found |= set(re.findall(rf'\.{case},\s+\["severity": "(\w+)"', source("AlertSender")))
     (one,) = found
@@ -179,8 +197,9 @@ def severity(alert: str) -> str:
 
 def test_the_table_of_findings_is_read_with_its_defaults_and_functions() -> None:
     assert {
-        Kind("advice", None, 300), Kind("history_replaced", SHARED, 0), Kind("memory_low", SHARED, 600), Kind("ipv6_lost", SHARED, 300),
-        Kind("list_refused", "QuorumWatchListRefused", 300), Kind("modules_differ", "QuorumModulesDiffer", 900)} <= set(kinds())
+        Kind("advice", None, 300, "member"), Kind("history_replaced", SHARED, 0, "member"), Kind("memory_low", SHARED, 600, "member"),
+        Kind("ipv6_lost", SHARED, 300, "cluster"), Kind("list_refused", "QuorumWatchListRefused", 300, "member"),
+        Kind("modules_differ", "QuorumModulesDiffer", 900, "cluster")} <= set(kinds())
 
 
 def test_every_alert_and_every_kind_has_a_runbook() -> None:
@@ -189,20 +208,17 @@ def test_every_alert_and_every_kind_has_a_runbook() -> None:
     assert {heading for heading, text in runbooks().items() if text.startswith("**")} >= headings
 
 
-def test_the_runbook_of_the_shared_alert_leads_to_every_kind() -> None:
-    """The essential rules send every kind as QuorumFinding, and link to that section."""
-    listed = dict(re.findall(r"(?m)^- `(\w+)`: (\w+)$", runbooks()[SHARED]))
-    assert listed == {kind.name: kind.heading for kind in kinds() if kind.heading != kind.name}
+def test_the_rules_have_every_kind() -> None:
+    expect_generated(RULES, "findings", finding_rules())
 
 
 def test_the_page_has_every_alert() -> None:
     assert set(CONDITIONS) == set(alerts())
     rows = [
         (f"[`{alert}`]({f'runbooks.md#{alert.lower()}' if alert in runbooks() else 'alerting.md'})", severity(alert),
-         rule_delay("essential.yml", alert), rule_delay("quorum.rules.yml", alert), posted().get(alert, NONE),
-         CONDITIONS[alert])
+         rule_delay(alert), posted().get(alert, NONE), CONDITIONS[alert])
         for alert in alerts()]
-    heads = ("alert", "severity", "essential rules", "full rules", "cluster", "condition")
+    heads = ("alert", "severity", "rules", "cluster", "condition")
     expect_generated("docs/alerts.md", "alerts", table(heads, rows))
 
 

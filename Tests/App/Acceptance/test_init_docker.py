@@ -1,5 +1,6 @@
 """What `init --docker` writes. `make test-docker` runs those files."""
 
+import re
 import stat
 import subprocess
 
@@ -27,8 +28,7 @@ def test_each_machine_gets_its_files_and_the_steps_are_dockers(binary, tmp_path)
     assert (setup / "b/compose.yaml").read_text() == COMPOSE
     modes = [stat.S_IMODE((setup / path).stat().st_mode) for path in ["b", "b/etc", "b/etc/prometheus/alertmanager-tls"]]
     assert modes == [0o700, 0o700, 0o755]
-    rules = (setup / "prometheus/quorum.rules.yml").read_text()
-    assert "docker restart quorum-node" in rules and "systemctl" not in rules and "journalctl" not in rules
+    assert not re.search("systemctl|journalctl", (setup / "prometheus/quorum.rules.yml").read_text())
     assert "up to date" in succeed(tmp_path, binary, "init", "--update")
     assert "No machine would change" in succeed(tmp_path, binary, "init", "--update", "--check")
 

@@ -16,7 +16,7 @@ RELEASED: dict[str, list[str]] = {
         "Compose", "Kubernetes", "kube-prometheus-stack and the Prometheus Operator", "Security of the pods", "Updating", "Five nodes",
         "Backup", "Recovering from a backup", "Rare cases", "A lost volume", "Recovering from a surviving pod", "Other names in Kubernetes",
         "What is tested"],
-    "limits": ["The essential rules"],
+    "limits": ["The rules"],
     "operating": ["Adding a machine", "Certificates", "When a disk fails"],
     "probes": [],
     "recovery": [],

@@ -1,4 +1,4 @@
-"""The README's scrape job and the essential rules, with default times: three real nodes, Prometheus, Alertmanager and a receiver."""
+"""The README's scrape job and the rules, with default times: three real nodes, Prometheus, Alertmanager and a receiver."""
 
 import gzip
 import json

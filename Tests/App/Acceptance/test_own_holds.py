@@ -82,20 +82,19 @@ def test_the_clusters_alerts_follow_the_hold_through_restarts_and_edits(cleanup:
     expect_pages(webhook, *site.holds)
 
 
-def test_the_essential_the_short_and_the_full_rules_agree(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
+def test_the_bundled_and_the_short_rules_agree(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
     site = Site(cleanup, tmp_path, shop="0s", printer="1h", usual="", invalid="0")
     cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=list.json", "--watch.interval=1s", "--alert.for=30m")
     (tmp_path / "short.yml").write_text(re.search(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/own-alerts.md").read_text())[1])
     job = {"job_name": "quorum", "scrape_interval": "5s", "static_configs": [{"targets": list(cluster.web.values())}]}
-    essential, short, full = (Webhook(cleanup) for _ in range(3))
-    for webhook, rules in (essential, "rules/essential.yml"), (short, "../short.yml"), (full, "rules/quorum.rules.yml"):
+    bundled, short = Webhook(cleanup), Webhook(cleanup)
+    for webhook, rules in (bundled, "rules/quorum.rules.yml"), (short, "../short.yml"):
         manager = Alertmanager(cleanup, tmp_path / Path(rules).stem, webhook)
         alerting = {"alertmanagers": [{"static_configs": [{"targets": [manager.address]}]}]}
         Prometheus(cleanup, manager.directory, json.dumps({"rule_files": [rules], "scrape_configs": [job], "alerting": alerting}))
 
     def expect(*names: str) -> None:
-        expect_pages(full, *names, "usual", "invalid")  # Without a valid label, the full rules wait only for their own 30 s.
-        expect_pages(essential, *names)
+        expect_pages(bundled, *names)
         expect_pages(short, *names)
 
     expect("shop")

@@ -37,23 +37,23 @@ import Testing
         let home = try Scratch()
         try home.file(
             "prometheus.yml",
-            "rule_files:\n  - rules/*.rules.yml\ntargets: [\"127.0.0.1:10310\", \"127.0.0.1:10320\", \"127.0.0.1:10330\"]\n")
+            "rule_files:\n  - rules/quorum.rules.yml\ntargets: [\"127.0.0.1:10310\", \"127.0.0.1:10320\", \"127.0.0.1:10330\"]\n")
         // The second member's port is the bundled first member's third: nothing may be replaced twice.
         let plan = try plan(basePort: 10_320, searched: [home.path])
         #expect(plan.note == "with \(home.path)/prometheus.yml and the ports of this demo")
         #expect(plan.configurationPath == scratch.path + "/prometheus.yml")
         #expect(
-            scratch.text("prometheus.yml") == "rule_files:\n  - \(home.path)/rules/*.rules.yml\n"
+            scratch.text("prometheus.yml") == "rule_files:\n  - \(home.path)/rules/quorum.rules.yml\n"
                 + "targets: [\"127.0.0.1:10320\", \"127.0.0.1:10330\", \"127.0.0.1:10340\"]\n")
     }
 
     @Test func `with an Alertmanager a copy says where alerts go`() throws {
         let home = try Scratch()
-        try home.file("prometheus.yml", "rule_files:\n  - rules/*.rules.yml\n# alerting:\ntargets: [\"127.0.0.1:10310\"]\n")
+        try home.file("prometheus.yml", "rule_files:\n  - rules/quorum.rules.yml\n# alerting:\ntargets: [\"127.0.0.1:10310\"]\n")
         let plan = try plan(searched: [home.path], alertmanagerPort: 9_093)
         #expect(plan.configurationPath == scratch.path + "/prometheus.yml" && plan.note == "with \(home.path)/prometheus.yml")
         #expect(
-            scratch.text("prometheus.yml") == "rule_files:\n  - \(home.path)/rules/*.rules.yml\n# alerting:\n"
+            scratch.text("prometheus.yml") == "rule_files:\n  - \(home.path)/rules/quorum.rules.yml\n# alerting:\n"
                 + "targets: [\"127.0.0.1:10310\"]\n\n"
                 + "alerting: {alertmanagers: [{static_configs: [{targets: [\"127.0.0.1:9093\"]}]}]}\n")
         let own = "targets: [\"127.0.0.1:10310\"]\nalerting: {}\n"

@@ -117,7 +117,7 @@ extension EndToEnd {
             let leader = try #require(pid_t(hint))
             #expect(kill(leader, SIGKILL) == 0)
             let name = try await terminal.shows(/Press Enter to start (\w) again/)
-            try await terminal.shows("notification: Member \(name) of cluster demo is down", within: .seconds(150))
+            try await terminal.shows("notification: Cluster demo: member \(name) is down", within: .seconds(150))
             let path = "/api/v1/query?query=ALERTS%7Balertstate=%22firing%22%7D"
             let firing = try await offload { try HTTPClient.request(port: port, path: path, timeout: .hangLimit) }
             #expect(firing.text.contains(#""alertname":"QuorumNodeDown""#))

@@ -166,14 +166,13 @@ extension PrometheusServer {
             ])
     }
 
-    /// Five seconds of the rules' time are about half a second here. An hour stays one.
+    /// Fifteen seconds of the rules' time are about one second here. An hour stays one.
     private static func hurriedRules() throws -> String {
         try Bundled.text(
             "rules/quorum.rules.yml",
             [
-                ("interval: 5s", "interval: 1s"), (">= 0 < 30", ">= 0 < 3"), ("35s", "3s"), ("[2m]", "[12s]"), ("[3m]", "[12s]"),
-                ("[15m]", "[45s]"), ("for: 90s", "for: 5s"), ("for: 1m", "for: 6s"), ("for: 2m", "for: 8s"), ("for: 3m", "for: 9s"),
-                ("for: 5m", "for: 15s"), ("for: 10m", "for: 15s"),
+                ("interval: 15s", "interval: 1s"), ("interval: 30s", "interval: 2s"), ("interval: 1m", "interval: 4s"), ("[75s]", "[5s]"),
+                ("[55s] offset 20s", "[4s] offset 1s"), ("for: 20s", "for: 5s"),
             ])
     }
 
@@ -190,7 +189,7 @@ extension PrometheusServer {
             """
         }
         return """
-            rule_files: [rules/*.rules.yml]
+            rule_files: [rules/quorum.rules.yml]
             alerting:
               alertmanagers:
                 - static_configs:

@@ -17,8 +17,8 @@ extension EndToEnd {
                 defer { prometheus.stop() }
                 let leader = try await cluster.leader()
                 let others = cluster.nodes(except: leader)
-                let (victim, survivor) = (others[0], others[1])
-                try await prometheus.waitForValue("job:quorum_log:standstill == 0", within: .hangLimit)
+                let victim = others[0]
+                try await prometheus.waitForValue("count(idelta(quorum_raft_applied_index[5m]) > 0) == 3", within: .hangLimit)
                 try await alertmanager.wait(for: 1, at: "/watchdog", within: .hangLimit)
                 #expect(try alertmanager.received("/pager").isEmpty)
 
@@ -28,7 +28,7 @@ extension EndToEnd {
 
                 leader.kill()
                 let lost = try await alertmanager.wait(for: 2, at: "/pager", within: .hangLimit)
-                try expectLost(lost, gone: [leader, victim], left: survivor)
+                try expectLost(lost, gone: [leader, victim])
                 try await expectRunbook(lost)
 
                 for node in [leader, victim] { try node.start() }
@@ -43,7 +43,7 @@ extension EndToEnd {
             try await withWatchedTrio { cluster, watch in
                 let prometheus = try await PrometheusServer(cluster)
                 defer { prometheus.stop() }
-                try await prometheus.waitForValue("count(member:quorum_member_state:code == 1) == 3", within: .hangLimit)
+                try await prometheus.waitForValue("count(quorum_member_up == 1) == 3", within: .hangLimit)
                 let began = Date().timeIntervalSince1970
 
                 // The leader dies: its own alert comes through a change of leader.
@@ -71,15 +71,15 @@ extension EndToEnd {
             }
         }
 
-        /// `make test-rule-notifications`: the rules as they are, at three scrape intervals at once. It takes six minutes.
+        /// `make test-rule-notifications`: the rules as they are, at three scrape intervals at once. It takes eight minutes.
         @Test(
             .needs("/usr/bin/curl", "prometheus", "prometheus-alertmanager", "/usr/bin/python3"),
             .enabled(
                 if: ProcessInfo.processInfo.environment["QUORUM_MEASURE_NOTIFICATIONS"] != nil,
                 "only `make test-rule-notifications` runs it"))
-        func aNotificationArrivesWithin90Seconds() async throws {
+        func aNotificationArrivesWithinTwoMinutes() async throws {
             let intervals = [5, 15, 30]
-            let limit = Duration.seconds(90)
+            let limit = Duration.seconds(120)
             try await withWatchedTrio { cluster, _ in
                 let alertmanager = try await AlertmanagerServer(in: cluster.folder)
                 defer { alertmanager.stop() }
@@ -87,7 +87,8 @@ extension EndToEnd {
                     cluster, .scraping(everySeconds: intervals), alertmanagerPort: alertmanager.port)
                 defer { prometheus.stop() }
                 // The slowest job needs two scrapes to know that all is well.
-                try await prometheus.waitForValue("count(job:quorum_log:standstill == 0) == \(intervals.count)", within: .seconds(120))
+                try await prometheus.waitForValue(
+                    "count(idelta(quorum_raft_applied_index[5m]) > 0) == \(3 * intervals.count)", within: .seconds(120))
                 #expect(try alertmanager.received("/pager").isEmpty)
 
                 let victim = try await cluster.leader()
@@ -96,12 +97,12 @@ extension EndToEnd {
                 for notification in down { try expectDown(notification, victim) }
 
                 try victim.start()
-                try await alertmanager.wait(for: 2 * intervals.count, at: "/pager", withEnds: true, within: .seconds(90))
+                try await alertmanager.wait(for: 2 * intervals.count, at: "/pager", withEnds: true, within: .seconds(180))
                 let survivor = cluster.nodes(except: victim)[0]
                 let gone = cluster.nodes(except: survivor)
                 for node in gone { node.kill() }
                 let lost = try await measure("the quorum is lost", alertmanager, after: down.count, intervals, within: limit)
-                for notification in lost { try expectLost(notification, gone: gone, left: survivor) }
+                for notification in lost { try expectLost(notification, gone: gone) }
 
                 // Time for everything that follows from it.
                 await pause(for: .seconds(60))
@@ -109,11 +110,7 @@ extension EndToEnd {
 
                 survivor.kill()
                 let all = try await measure("all nodes are dead", alertmanager, after: 2 * intervals.count, intervals, within: limit)
-                for notification in all {
-                    #expect(notification.names == ["QuorumAllTargetsGone"])
-                    // No node can serve the runbook. Prometheus can still show the errors.
-                    #expect(notification.body.alerts?.first?.annotations["runbook_url"]?.hasSuffix("/targets") == true)
-                }
+                for notification in all { #expect(notification.names == ["QuorumAllTargetsGone"]) }
                 #expect(try alertmanager.received("/tickets").isEmpty)
             }
         }
@@ -137,28 +134,16 @@ extension EndToEnd {
             let alert = try #require(notification.body.alerts?.first)
             #expect(alert.labels["member"] == victim.name)
             let cluster = alert.labels["cluster"] ?? ""
-            #expect(
-                alert.annotations["summary"]
-                    == "Member \(victim.name) of cluster \(cluster) is down: connection refused")
-            #expect(
-                alert.annotations["description"] == """
-                    Member \(victim.name) of cluster \(cluster) is down: connection refused.
-                    Its address is \(victim.clusterAddress).
-                    The failure tolerance is 0: if one more voter fails, the quorum is lost.
-                    If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
-                    `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
-                    """)
+            #expect(alert.annotations["summary"] == "Cluster \(cluster): member \(victim.name) is down: connection refused")
         }
 
-        private func expectLost(_ notification: AlertmanagerServer.Notification, gone: [HarnessNode], left: HarnessNode) throws {
+        private func expectLost(_ notification: AlertmanagerServer.Notification, gone: [HarnessNode]) throws {
             #expect(notification.names == ["QuorumNoLeader"])
             let alert = try #require(notification.body.alerts?.first)
             let cluster = alert.labels["cluster"] ?? ""
-            #expect(alert.annotations["summary"] == "Cluster \(cluster) has lost its quorum: 1 of 3 nodes responds")
-            let description = try #require(alert.annotations["description"])
-            for node in gone { #expect(description.contains("\(node.name) at 127.0.0.1:\(node.webPort)")) }
-            #expect(description.contains("\nResponding: \(left.name) at 127.0.0.1:\(left.webPort).\n"))
-            #expect(description.contains("\nStart either of them: the cluster then goes on by itself."), "\(description)")
+            #expect(alert.annotations["summary"] == "Cluster \(cluster) has lost its quorum")
+            let silent = try #require(alert.annotations["description"]?.split(separator: "\nNo response: ").last).split(separator: " ")
+            #expect(silent.map(String.init) == gone.map { "127.0.0.1:\($0.webPort)" }.sorted())
         }
 
         /// The link in a notification opens a page that has the alert's section.

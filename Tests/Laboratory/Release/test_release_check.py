@@ -107,7 +107,7 @@ def test_a_file_counts_only_for_the_suites_that_read_it(path: str, readers: str)
     assert readers_of(path) == {*readers.split(), "test-all"}
 
 
-@pytest.mark.parametrize("path", ["packaging/new-script", "Tests/App/Deployment/new_helper.py", "rules/essential.yml", "make/docker.mk"])
+@pytest.mark.parametrize("path", ["packaging/new-script", "Tests/App/Deployment/new_helper.py", "rules/quorum.rules.yml", "make/docker.mk"])
 def test_a_file_that_no_rule_names_counts_for_all_suites(path: str) -> None:
     assert readers_of(path) == set(SUITES)
 

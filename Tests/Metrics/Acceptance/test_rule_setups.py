@@ -5,11 +5,10 @@ import re
 import subprocess
 
 import pytest
-from programs import ROOT, bundled
+from programs import bundled
 
 STEP, END = 15, 600
-ESSENTIAL = "rules/essential.yml"
-FULL = "rules/quorum.rules.yml"
+RULES = "rules/quorum.rules.yml"
 OUTAGES = ["QuorumNodeDown", "QuorumServerDown"]
 # Prometheus applies `metric_relabel_configs` to all series but `up`.
 relabelling = pytest.mark.parametrize(("of_up", "of_others"), [({}, {"env": "prod"}), ({"env": "prod"}, {})], ids=["adds", "drops"])
@@ -37,23 +36,23 @@ def firing(count, matchers, start, end):
 
 
 def with_label(alert, label):
-    """The essential rules with one more label in the list that this alert has."""
+    """The rules with one more label in the list that this alert has."""
     pattern = rf"(?s)(- alert: {alert}\n(?:(?!- alert).)*?labels: (?:&\w+ )?\{{)"
-    text, count = re.subn(pattern, rf"\1{label}, ", bundled(ESSENTIAL, {}))
+    text, count = re.subn(pattern, rf"\1{label}, ", bundled(RULES, {}))
     assert count == 1, f"{alert} has no labels of its own"
     return text
 
 
 def restarted(second):
-    """The essential rules, which write no ALERTS of outages before this second. A test supplies those of the former process."""
+    """The rules, which write no ALERTS of outages before this second. A test supplies those of the former process."""
     pattern = r"(?s)(- alert: Quorum(?:Node|Server)Down\n.*?)(\n        labels:)"
-    return re.sub(pattern, rf"\1 and on () vector(time()) >= {second}\2", bundled(ESSENTIAL, {}))
+    return re.sub(pattern, rf"\1 and on () vector(time()) >= {second}\2", bundled(RULES, {}))
 
 
 @pytest.fixture
 def evaluate(tmp_path):
     def run(inputs, checks, rules=None):
-        (tmp_path / "rules.yml").write_text(rules or bundled(ESSENTIAL, {}))
+        (tmp_path / "rules.yml").write_text(rules or bundled(RULES, {}))
         test = {"interval": f"{STEP}s", "input_series": inputs, "promql_expr_test": checks}
         (tmp_path / "test.yml").write_text(json.dumps({"rule_files": ["rules.yml"], "evaluation_interval": f"{STEP}s", "tests": [test]}))
         result = subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=tmp_path, capture_output=True, text=True)
@@ -63,7 +62,7 @@ def evaluate(tmp_path):
 
 @pytest.mark.parametrize("alert", [*OUTAGES, "QuorumProbersMissing", "QuorumServersUnwatched", "QuorumNoLeader", "QuorumNoView"])
 def test_a_label_added_to_a_critical_alert_reaches_no_other(evaluate, alert):
-    inputs = [due(name) for name in re.findall(r"- alert: (\w+)", bundled(ESSENTIAL, {}))]
+    inputs = [due(name) for name in re.findall(r"- alert: (\w+)", bundled(RULES, {}))]
     inputs += [series("up"), series("quorum_raft_applied_index"), series("up", job="other"), series("quorum_raft_has_leader", job="other")]
     checks = firing(1, 'pager="x"', 240, 255) + firing(1, f'pager="x",alertname="{alert}"', 240, 255)
     evaluate(inputs, checks, with_label(alert, "pager: x"))
@@ -139,65 +138,13 @@ def test_a_leader_that_dies_while_prometheus_restarts_has_no_view_when_it_leaves
 @pytest.mark.parametrize("delay", [0, 30, 59])
 def test_a_lost_quorum_pages_once_behind_slow_federation(evaluate, delay, posts_itself):
     """Both scrape once a minute, and a sample arrives `delay` after its time. promtool has no late samples, so the windows shrink."""
-    rules = re.sub(r"\bup\[(\d+)s\]", lambda window: f"up[{int(window[1]) - delay}s]", bundled(ESSENTIAL, {}))
+    rules = re.sub(r"\bup\[(\d+)s\]", lambda window: f"up[{int(window[1]) - delay}s]", bundled(RULES, {}))
     values = {"up": 1, "quorum_raft_applied_index": lambda second: min(second, 120), "quorum_alerts_delivering": int(posts_itself),
               "quorum_raft_has_leader": lambda second: int(second <= 120)}
     inputs = [series(name, value, every=60) for name, value in values.items()]
     inputs += [series("up", lambda second: int(second <= 120), every=60, instance=name) for name in "bc"]
     alert = 'alertname="QuorumNoLeader"'
     evaluate(inputs, firing(0, alert, 0, 180) + firing(int(not posts_itself), alert, 210, 600), rules)
-
-
-def outage(alert, start, clock=int, **more):
-    """What the full rules read about a member or a target that went down at the second `start`. `clock` is the leader's wall time."""
-    labels = {"member": "db", "role": "target" if alert == "QuorumServerDown" else ""} | more
-    verdict = series("quorum_member_down_info", start=start, reason="refused", **labels)
-    state = series("quorum_member_state", start=start, state="down", **labels)
-    return [verdict, state, series("quorum_member_state_since_timestamp_seconds", clock(start), **labels)]
-
-
-def view(clock=int, **more):
-    return [series("quorum_view_term", **more), series("quorum_round_timestamp_seconds", clock, **more)]
-
-
-@pytest.mark.parametrize("alert", OUTAGES)
-@pytest.mark.parametrize("step", [60, 3600])
-def test_a_clock_that_steps_back_during_the_hold_does_not_delay_the_page(evaluate, alert, step):
-    def clock(second):
-        return 9000 + second - (step if second > 120 else 0)
-    checks = firing(0, 'member="db"', 0, 135) + firing(1, 'member="db"', 150, 300)
-    evaluate(view(clock) + outage(alert, 120, clock), checks, bundled(FULL, {}))
-
-
-@pytest.mark.parametrize("alert", OUTAGES)
-def test_a_verdict_that_arrives_before_its_time_waits_for_its_hold(evaluate, alert):
-    """Remote write has several shards, so the time of the former verdict is still the latest."""
-    *verdict, _ = outage(alert, 120)
-    since = series("quorum_member_state_since_timestamp_seconds", lambda second: 120 if second > 120 else 1, member="db",
-                   role="target" if alert == "QuorumServerDown" else "")
-    evaluate([*view(), *verdict, since], firing(0, 'member="db"', 0, 150) + firing(1, 'member="db"', 150, 300), bundled(FULL, {}))
-
-
-def test_a_targets_own_hold_outlasts_a_new_leader_whose_scrape_arrives_in_parts(evaluate):
-    inputs = [series("quorum_build_info"), *view(end=120), *outage("QuorumServerDown", 30, end=120),
-              series("quorum_page_own_hold", start=30, end=120, member="db"), *view(start=180, instance="b"),
-              series("quorum_member_down_info", start=180, instance="b", member="db", role="target", reason="refused"),
-              series("quorum_member_state_since_timestamp_seconds", 30, start=180, instance="b", member="db", role="target"),
-              series("quorum_page_own_hold", start=195, end=300, instance="b", member="db")]
-    # The hold ends at 300 s.
-    evaluate(inputs, firing(0, 'member="db"', 0, 300) + firing(1, 'member="db"', 330, 400), bundled(FULL, {}))
-
-
-@pytest.mark.parametrize(("flapping", "reaching", "words"), [
-    (1, 2, "it is flapping, and responds again"), (1, 0, "connection refused"), (0, 2, "connection refused")])
-def test_the_full_rules_say_that_a_flapping_member_responds(evaluate, flapping, reaching, words):
-    rule = re.search(r"(?s)      - record: member:quorum_member_down:reason\n.*?\n\n", bundled(FULL, {}))[0]
-    inputs = [series("member:quorum_member_down_info:newest", member="c", reason="refused"), series("instance:quorum_view:newest"),
-              series("member:quorum_member_flapping:newest", flapping, member="c"),
-              series("quorum_member_observers_reaching", reaching, member="c")]
-    check = {"expr": "count by (words) (member:quorum_member_down:reason)", "eval_time": "1m",
-             "exp_samples": [{"labels": f'{{words="{words}"}}', "value": 1}]}
-    evaluate(inputs, [check], f"groups:\n  - name: one\n    rules:\n{rule}")
 
 
 def test_type_and_unit_labels_change_no_alert(evaluate):
@@ -208,7 +155,7 @@ def test_type_and_unit_labels_change_no_alert(evaluate):
               series("quorum_raft_applied_index", lambda second: min(second, 300), **gauge),
               series("quorum_raft_has_leader", lambda second: int(not 300 <= second < 420), **gauge)]
     evaluate(inputs, firing(0, 'severity="critical"', 0, 300) + firing(1, 'alertname="QuorumNoLeader"', 360, 420)
-             + firing(0, 'alertname="QuorumNoLeader"', 420, 600) + firing(1, 'alertname="QuorumNoView"', 570, 600))
+             + firing(0, 'alertname="QuorumNoLeader"', 420, 600) + firing(1, 'alertname="QuorumViewStale"', 570, 600))
 
 
 @relabelling
@@ -235,18 +182,6 @@ def test_a_useless_view_pages_behind_a_job_that_relabels(evaluate, of_up, of_oth
     evaluate(inputs, firing(0, 'severity="critical"', 0, 300) + firing(1, f'alertname="{alert}"', 450, 600))
 
 
-@pytest.mark.parametrize(("started", "down", "node"), [({"a": 30, "b": 20, "c": 10}, "c", "b"), ({}, "ab", "c")])
-@pytest.mark.parametrize(("record", "path"), [("quorum:runbooks:info", "/runbooks"), ("job:quorum_page:info", "")])
-def test_the_full_rules_link_to_the_oldest_node_or_without_start_times_to_any_that_responds(evaluate, record, path, started, down, node):
-    inputs = [series("process_start_time_seconds", second, instance=name) for name, second in started.items()]
-    for name in "abc":
-        inputs += [series("up", int(name not in down), instance=name), series("quorum_raft_has_leader", instance=name),
-                   series("quorum_web_info", instance=name, url=f"http://{name}")]
-    check = {"expr": f"count by (url) ({record})", "eval_time": "30s",
-             "exp_samples": [{"labels": f'{{url="http://{node}{path}"}}', "value": 1}]}
-    evaluate(inputs, [check], bundled(FULL, {}))
-
-
 @pytest.mark.parametrize("alert", OUTAGES)
 def test_the_manuals_remedy_drops_a_label_that_a_ruler_adds(evaluate, alert):
     (remedy,) = re.findall(r"`(ruler_cluster: .*?)`", bundled("docs/prometheus.md", {}))
@@ -258,9 +193,9 @@ def test_the_manuals_remedy_drops_a_label_that_a_ruler_adds(evaluate, alert):
 @pytest.mark.parametrize(("job", "alert"), [("quorum", "QuorumNoLeader"), ("misspelt", "QuorumAllTargetsGone")])
 def test_the_manuals_command_narrows_up_to_one_job_and_a_wrong_name_pages(evaluate, tmp_path, job, alert):
     (command,) = re.findall(r"(?s)```sh\n(.*?)```", bundled("docs/prometheus.md", {'job="quorum"': f'job="{job}"'}))
-    (tmp_path / "essential.yml").write_text(bundled(ESSENTIAL, {}))
+    (tmp_path / "quorum.rules.yml").write_text(bundled(RULES, {}))
     subprocess.run(["sh", "-ec", 2 * command], cwd=tmp_path, check=True)
-    rules = (tmp_path / "essential.yml").read_text()
+    rules = (tmp_path / "quorum.rules.yml").read_text()
     assert not re.search(r"\bup\b(?!\{job)", re.sub(r"(?m)^ *#.*", "", rules))
     inputs = [series("up"), series("quorum_build_info"), series("quorum_cluster_info"),
               series("quorum_raft_applied_index", lambda second: min(second, 120)),
@@ -268,10 +203,9 @@ def test_the_manuals_command_narrows_up_to_one_job_and_a_wrong_name_pages(evalua
     evaluate(inputs, firing(1, 'severity="critical"', 300, 600) + firing(1, f'alertname="{alert}"', 165, 600), rules)
 
 
-@pytest.mark.parametrize(("name", "words"), [
-    ("essential.yml", "`sample_limit`"), ("quorum.rules.yml", "`sample_limit`"), ("quorum.rules.yml", "distinct `instance`")])
-def test_a_missing_view_names_the_errors_of_a_scrape_job(name, words):
-    assert words in re.search(r"(?s)- alert: QuorumNoView\n.*?description:(.*?)runbook_url", (ROOT / "rules" / name).read_text())[1]
+@pytest.mark.parametrize("words", ["`sample_limit`", "distinct `instance`"])
+def test_a_missing_view_names_the_errors_of_a_scrape_job(words):
+    assert words in re.search(r"(?s)- alert: QuorumNoView\n.*?description:(.*?)runbook_url", bundled(RULES, {}))[1]
 
 
 def test_the_guide_routes_the_watchdog_before_prometheus_loads_it(tmp_path):

@@ -27,7 +27,7 @@ struct Query {
     let text: String
 
     /// Labels that targets have, or that recording and histograms add.
-    static let targetLabels: Set = ["cluster", "job", "instance", "le", "__name__"]
+    static let targetLabels: Set = ["cluster", "job", "instance", "pod", "le", "__name__"]
 
     private var withoutStrings: String { text.replacing(#/"(?:[^"\\]|\\.)*"/#, with: "\"\"") }
 
@@ -59,6 +59,8 @@ struct Query {
         mistakes += records.filter { !known.contains($0) }.map { "no rule records \($0)" }
         for (name, labels) in matched {
             guard let entry = catalog.entry(ofSeries: name) else { continue }
+            // `QuorumReservedLabel` looks for the labels of the scrape job on this series.
+            guard name != "quorum_build_info" else { continue }
             let unknown = labels.map { String($0.trimmingPrefix(#/(exported_)+/#)) }.filter {
                 !entry.labels.contains($0) && !Query.targetLabels.contains($0)
             }

@@ -48,7 +48,7 @@ struct RulesFile {
         self.rules = rules
     }
 
-    /// A file with these rules, whose alerts say nothing: writing the texts takes most of an evaluation.
+    /// A file with these rules, whose alerts have no labels and texts.
     static func withoutTexts(_ rules: [Rule]) -> String {
         var lines = ["groups:", "  - name: quorum", "    rules:"]
         for rule in rules {

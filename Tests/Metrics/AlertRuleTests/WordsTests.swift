@@ -17,8 +17,6 @@ struct WordsTests {
         Dictionary(uniqueKeysWithValues: rows.filter { $0.phrase != $0.reason }.map { ($0.reason, $0.phrase) })
     }
 
-    private func rule(_ name: String) throws -> RulesFile.Rule { try #require(try RulesFile.ours().rules.first { $0.name == name }) }
-
     @Test func theStatusPageHasThePhrasesOfTheCauses() throws {
         let members: [String: String] = try table("reasons", in: "Sources/Web/StatusPage/Resources/details.js")
         #expect(members == phrases(CauseRow.ofMembers))
@@ -33,25 +31,7 @@ struct WordsTests {
         #expect(try table("WARNINGS", in: "grafana/source/words.py") == Dictionary(uniqueKeysWithValues: voted))
     }
 
-    @Test func theFullRulesHaveTheClausesAndTheAdviceOfTheCauses() throws {
-        let down: RulesFile.Rule = try rule("QuorumServerDown")
-        for row in CauseRow.ofTargets {
-            let branch: String = "eq $labels.reason \"\(row.reason)\" }}"
-            #expect(down.fields["summary"]?.contains(branch + row.clause + "\n") == true, "\(row.reason)")
-            let advised: String = branch + row.clause + ".\n" + (row.advice ?? "")
-            #expect(down.fields["description"]?.contains(advised) == (row.advice != nil), "\(row.reason)")
-        }
-        let members = try rule("member:quorum_member_down:reason").expression.matches(of: #/reason="(\w+)"[^}]*\},\s*"words", "([^"]+)"/#)
-        #expect(members.map { "\($0.1): \($0.2)" }.sorted() == CauseRow.ofMembers.map { "\($0.reason): \($0.clause)" }.sorted())
-    }
-
-    @Test(arguments: WarningRow.all.map(\.kind)) func bothRuleFilesHaveEachWarningInItsWords(kind: String) throws {
-        let row: WarningRow = try #require(WarningRow.of(kind: kind))
-        #expect(try Repository.text("rules/essential.yml").contains("- alert: \(row.alert)\n"))
-        let fields: [String: String] = try rule(row.alert).fields
-        let summary: String = try #require(fields["summary"])
-        let parts: [Substring] = row.summary(of: "\0").split(separator: "\0").map { $0.trimmingPrefix(" ").prefix { $0 != "," } }
-        #expect(summary.contains("quorum_summary") || parts.allSatisfy { summary.contains($0) }, "\(summary)")
-        #expect(fields["description"]?.contains(row.advice) == true)
+    @Test func theRulesHaveEachWarning() throws {
+        #expect(Set(WarningRow.all.map(\.alert)).isSubset(of: try RulesFile.ours().alerts.map(\.name)))
     }
 }

@@ -13,11 +13,18 @@ from history import Phase
 from programs import Prometheus, eventually, fetch
 from screen import GREY, NO_DATA, NO_VIEW, TARGETS, Screen
 
+
+def due(targets, *others):
+    down = [{"alertname": "QuorumServerDown", "member": f"db{number}"} for number in range(targets)]
+    return [alert | {"severity": "critical"} for alert in [*down, *others]]
+
+
+MOST = {"alertname": "QuorumMostServersDown"}
 BEFORE = Phase(65)
 HISTORIES = {
     "healthy": [BEFORE],
-    "rack down": [BEFORE, Phase(6, down=range(24))],
-    "all down": [BEFORE, Phase(6, down=range(48))],
+    "rack down": [BEFORE, Phase(6, down=range(24), due=due(24))],
+    "all down": [BEFORE, Phase(6, down=range(48), due=due(48, MOST))],
     "quorum lost": [BEFORE, Phase(6, dead="ab", leader="")],
     "all nodes gone": [BEFORE, Phase(6, dead="abc", leader="")],
     "long gone": [Phase(75, 0), Phase(65, dead="abc", leader="", alerts={"QuorumAllTargetsGone": "critical"})],
@@ -34,7 +41,7 @@ HISTORIES = {
     "nodes in a rack": [BEFORE, Phase(6, down=range(24), node_labels={"rack": "nodes"})],
     "maintenance": [BEFORE, Phase(6, down=range(24), maintenance=range(20), dead="c", states={"c": "maintenance"})],
     "every state": [BEFORE, *(Phase(9 - at, states={"c": state}) for at, state in enumerate(["suspect", "degraded", "unknown"]))],
-    "large": [Phase(6, targets=300, down=range(300), dead="c")],
+    "large": [Phase(6, targets=300, down=range(300), dead="c", due=due(300, MOST, {"alertname": "QuorumNodeDown", "member": "c"}))],
 }
 # Each is for a few panels only.
 SPECIAL = {
@@ -132,7 +139,7 @@ def show(stack, tmp_path_factory):
         backfill(prometheus, cluster, phases, end, beyond=590)
     for cluster, phases in SPECIAL.items():
         backfill(prometheus, cluster, phases, end)
-    (directory / "prometheus.yml").write_text("rule_files: [rules/*.rules.yml]")
+    (directory / "prometheus.yml").write_text("rule_files: [rules/quorum.rules.yml]")
     fetch(f"{prometheus.url}/-/reload", b"")
     past = functools.cache(functools.partial(Screen, prometheus, end))
     return lambda cluster, now=False, **more: Screen(prometheus, cluster=cluster) if now else past(cluster=cluster, **more)

@@ -50,6 +50,26 @@ struct DecisionTests {
         #expect(left.map { $0["alertname"] } == ["QuorumServerSlow", "QuorumServerCertificateEnds", "QuorumFinding"])
     }
 
+    @Test(
+        arguments: [
+            (nil, "expires soon, or has expired"), (86_400, "expires at 2026-03-02 12:00:00 UTC"),
+            (-60, "expired at 2026-03-01 11:59:00 UTC"), (90 * 86_400, "expires soon, or has expired"),
+        ] as [(Int64?, String)])
+    func `A warning's summary has the leader's threshold and the expiry that it has seen`(left: Int64?, text: String) throws {
+        let now: Int64 = 1_772_366_400
+        let certificates: ShownCertificates? = left.map {
+            ShownCertificates(earliest: .init(expiry: now + $0), mostUrgent: .init(expiry: now + $0), warningTime: now + $0 - 14 * 86_400)
+        }
+        let shop: TargetID = try #require(ExampleFacts.watchingView().view.targetSet.warnings.targets.first?.target)
+        func summaries(_ figures: [WarningFigures]) -> [String] {
+            series("quorum_alert_due") { $0.warningFigures = figures }.filter { $0["member"] == "shop" }.compactMap { $0["quorum_summary"] }
+        }
+        let figures = WarningFigures(
+            of: shop, thresholds: WarningThresholds(), certificates: certificates, at: WallTime(milliseconds: now * 1_000))
+        #expect(summaries([figures]) == ["Web shop is slower than 2 s", "The certificate of Web shop \(text)"])
+        #expect(summaries([]) == ["Web shop is slow", "The certificate of Web shop expires soon, or has expired"])
+    }
+
     @Test func `A cluster without probers alerts about that`() {
         #expect(series("quorum_alert_due", isBlind: true).contains { $0["alertname"] == "QuorumServersUnwatched" })
     }

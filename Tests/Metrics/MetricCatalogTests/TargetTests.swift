@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test func targetsThatCanAlertHaveAChecksumThatDiffersWithTheirLabels() {
-        let checksums = values(of: "quorum_target_labels_checksum")
+        let checksums = values(of: "quorum_target_routing_checksum")
         #expect(checksums.keys.sorted() == ["db2:5432", "db3:5432", "shop", "sly"])
         #expect(Set(checksums.values).count == 4)
     }

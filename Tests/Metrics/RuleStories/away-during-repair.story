@@ -1,5 +1,4 @@
 # One Prometheus of a pair is stopped for 330 s, and misses the repair. It evaluates before its first scrape.
-rules essential full
 minutes 9
 away 150 480
 cluster a b c

@@ -1,5 +1,4 @@
 # The scrape job gets the label `cluster`.
-rules essential full
 minutes 8
 cluster a b c
 at 0 cluster-label

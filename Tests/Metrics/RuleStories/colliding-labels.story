@@ -1,9 +1,7 @@
-# The nodes have a scrape label of each name that the exporter uses itself. The essential rules select by two of them.
-rules essential full
+# The nodes have a scrape label of each name that the exporter uses itself. reserved-labels.story has those that must not be set.
 minutes 8
 cluster a b c
-full: at 0 colliding-labels
-essential: at 0 colliding-labels alertname quorum_posted
+at 0 colliding-labels alertname quorum_posted
 at 0 up db web shop mail 1 2
 at 0 warnings shop slow
 at 0 labels shop exported_role=cache
@@ -19,7 +17,7 @@ at 200 revive c
 at 200 member-up c
 at 300 up db
 firing 190 ServerDown/web ServerDown/db NodeDown/c ServerSlow/shop
-full: count 190 1 ALERTS{member="db",reason="refused",address="db:22",role="",exported_role="",severity="critical"}
+count 190 4 ALERTS{alertstate="firing",severity="critical"} or ALERTS{member="shop",severity="warning"}
 count 190 2 ALERTS{exported_role=~"cache|front"}
 firing 470 ServerSlow/shop
 starts ServerDown/web ServerDown/db NodeDown/c ServerSlow/shop

@@ -1,5 +1,4 @@
 # All nodes of a job whose name says nothing stay dead.
-rules essential full
 minutes 70
 scrape 60
 cluster a

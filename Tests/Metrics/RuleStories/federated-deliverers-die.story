@@ -1,5 +1,4 @@
 # Behind federation, the last samples of dead nodes still say that they deliver. The survivor does not, so the rules page.
-rules essential
 minutes 4
 cluster a b c
 at 0 federated

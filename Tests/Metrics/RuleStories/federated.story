@@ -1,5 +1,4 @@
 # Behind federation, a series that has ended stays visible for five minutes.
-rules essential
 minutes 9
 cluster a b c
 at 0 federated

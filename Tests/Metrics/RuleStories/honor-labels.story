@@ -1,5 +1,4 @@
 # The job has honor_labels, and targets have a `job` or an `instance` of their own.
-rules essential full
 minutes 11
 cluster a b c
 at 0 honor-labels

@@ -1,5 +1,4 @@
 # A job with "quorum" in its name scrapes another exporter, and one of its targets is down.
-rules essential full
 minutes 4
 cluster a b c
 cluster x

@@ -1,5 +1,4 @@
 # The scrape job gets another name. The former job has no view from then on, which must not keep the new job's alerts firing.
-rules essential
 minutes 6
 cluster a b c
 at 0 up db web 1 2

@@ -1,5 +1,4 @@
 # A backup is restored, so the clock, the term and the index go back. Then a node dies.
-rules essential full
 minutes 8
 cluster a b c
 at 0 cluster-time 9000

@@ -1,5 +1,4 @@
 # A reinstalled machine founds a cluster of one, with a higher clock, term and index. The first cluster's outages still fire.
-rules essential full
 minutes 8
 cluster a b c
 at 0 up db web
@@ -15,5 +14,4 @@ at 0 elect c 2
 at 160 discovered c
 firing 150 NodeDown/c
 count 440 3 ALERTS{alertname=~"Quorum(NodeDown|ServerDown|MixedClusters)",alertstate="firing"}
-essential: starts NodeDown/c ServerDown/db MixedClusters
-full: starts NodeDown/c ServerDown/db MixedClusters AtRisk
+starts NodeDown/c ServerDown/db MixedClusters

@@ -1,5 +1,4 @@
 # Two clusters under one name watch the same dead target, and their clocks overtake each other. Each pages once.
-rules essential
 minutes 6
 cluster a b c
 at 0 up db web 1 2

@@ -1,5 +1,4 @@
 # The probers are not ready for a minute, which is no alert, and later for five.
-rules essential
 cluster a b c
 at 0 up db web
 at 30 blind yes

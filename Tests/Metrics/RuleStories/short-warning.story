@@ -1,5 +1,4 @@
 # A warning that lasts 45 s is no alert. One that lasts is an alert after a minute.
-rules essential
 minutes 5
 cluster a b c
 at 0 up shop web

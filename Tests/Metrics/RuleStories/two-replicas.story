@@ -1,5 +1,4 @@
 # Two Prometheus servers write into one store, which evaluates the rules. They scrape the nodes in different orders.
-rules essential full
 minutes 8
 cluster a b c
 at 0 id one

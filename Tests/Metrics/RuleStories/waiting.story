@@ -1,5 +1,4 @@
 # Two targets wait behind their gateway. Their warnings outlast a new leader and a lost quorum.
-rules essential full
 minutes 14
 cluster a b c
 at 0 history
@@ -14,7 +13,7 @@ at 620 elect c 3
 at 700 up gw db lab
 firing 320 ServerDown/gw
 count 370 1 ALERTS{alertname="QuorumServerWaiting",alertstate="firing",team="db",host="",severity="warning",quorum_outage_severity=""}
-essential: count 370 1 ALERTS{member="lab",quorum_outage_severity="warning"}
+count 370 1 ALERTS{member="lab",quorum_outage_severity="warning"}
 count 370 1 ALERTS{member="lab",severity="warning",runbook_url="http://wiki"}
 firing 830
 starts ServerDown/gw ServerWaiting/db ServerWaiting/lab NoLeader

@@ -1,7 +1,7 @@
 """What the rules and a scrape cost, and how fast the LAN profile is, beside a former release. Exits with 1 if a goal is missed.
 
 The part `details` compares the program with itself: "formerly" is then without --watch.detail-metrics.
-The rules' figures are those of the whole Prometheus. With healthy targets, most of the essential rules' figure is its own upkeep.
+The rules' figures are those of the whole Prometheus. With healthy targets, most of that is its own upkeep.
 A pass is one interval of the group with QuorumServerDown, and includes its share of the slower groups.
 """
 
@@ -126,7 +126,7 @@ def evaluate(paths: list[Path], seen: list[dict[str, float]], down: int, seconds
         places = [directory(stack) for _ in paths]
         servers = [Prometheus(stack, place, "{}", *FLAGS) for place in places]
         for prometheus, scrape in zip(servers, seen, strict=True):
-            # The essential rules look back for an hour.
+            # The rules look back for an hour.
             past = Replay(60, {series: value for series, value in scrape.items() if series.partition("{")[0] in LOOKED_BACK})
             backfill(prometheus, "bench", [past, Replay(2, scrape | {"up": 1})], int(time.time()), beyond=seconds + 480)
         for prometheus, place, path in zip(servers, places, paths, strict=True):
@@ -168,7 +168,7 @@ def passes(prometheus: Prometheus) -> tuple[int, int]:
     """How often the group with QuorumServerDown has begun, and how often it was skipped for lack of CPU."""
     text = fetch(f"{prometheus.url}/metrics")
     due, skipped = (
-        int(re.findall(rf'(?m)^prometheus_rule_group_iterations{kind}_total.*;quorum-(?:targets|essential)"}} (\d+)', text)[0])
+        int(re.findall(rf'(?m)^prometheus_rule_group_iterations{kind}_total.*;quorum-targets"}} (\d+)', text)[0])
         for kind in ["", "_missed"])
     return due - skipped, skipped
 
@@ -178,11 +178,10 @@ def rules(options: argparse.Namespace) -> Iterator[Figure]:
     for down in [0, options.targets // 5]:
         with ExitStack() as stack:
             seen = [watching(stack, binary, options.targets, down).metrics() for binary in [options.former, options.binary]]
-        for title, name in {"full": "quorum.rules.yml", "essential": "essential.yml"}.items():
-            former, own = evaluate([options.former_rules / name, ROOT / "rules" / name], seen, down, options.seconds)
-            yield f"samples that the {title} rules read, {down} targets down", former.samples, own.samples, None
-            yield f"% of a core for the {title} rules, {down} targets down", former.percent, own.percent, GOAL
-            yield f"ms of CPU for a pass of the {title} rules, {down} targets down", former.pass_cpu, own.pass_cpu, GOAL
+        former, own = evaluate([options.former_rules / "quorum.rules.yml", ROOT / "rules/quorum.rules.yml"], seen, down, options.seconds)
+        yield f"samples that the rules read, {down} targets down", former.samples, own.samples, None
+        yield f"% of a core for the rules, {down} targets down", former.percent, own.percent, GOAL
+        yield f"ms of CPU for a pass of the rules, {down} targets down", former.pass_cpu, own.pass_cpu, None
 
 
 def scrapes(options: argparse.Namespace) -> Iterator[Figure]:

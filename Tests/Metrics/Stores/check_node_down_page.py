@@ -9,6 +9,7 @@ from pathlib import Path
 
 from programs import ROOT, Prometheus, bundled, eventually, fetch, free_addresses, start
 from screen import Screen
+from stores import RULES
 
 TOOLS: str = """
 scp() { local to=${*: -1}; to=${to#root@}; cp "${@:1:$#-1}" "${to%%.*}"; }
@@ -42,7 +43,16 @@ def test_the_page_leads_to_the_alert(cleanup: ExitStack, tmp_path: Path, binary:
     packaged = (Path(shutil.which("promtool")).parents[2] / "etc/prometheus/prometheus.yml").read_text()
     (tmp_path / "prometheus.yml").write_text(re.sub(r"localhost:\d+", free_addresses(1)[0], packaged))
     fetching = "scp root@a.example:/usr/share/quorum-exporter/"
-    subprocess.run(shell(2 * job.replace("/etc/prometheus", ".").replace(fetching, f"cp {ROOT}/")), cwd=tmp_path, check=True)
+    job = job.replace("/etc/prometheus", ".").replace(fetching, f"cp {ROOT}/")
+    subprocess.run(shell(2 * job), cwd=tmp_path, check=True)
+    # A user who has loaded the file under its other name gets the new rules, once.
+    former = tmp_path / "former"
+    former.mkdir()
+    configuration = (tmp_path / "prometheus.yml").read_text().replace("quorum.rules.yml", "essential.yml")
+    (former / "prometheus.yml").write_text(configuration)
+    (former / "essential.yml").write_text("groups: []")
+    subprocess.run(shell(2 * job), cwd=former, check=True)
+    assert [(former / name).read_text() for name in ["prometheus.yml", "essential.yml"]] == [configuration, bundled(RULES, {})]
     prometheus = Prometheus(cleanup, tmp_path, (tmp_path / "prometheus.yml").read_text())
 
     def check(down: str, alerts: set[str]) -> str:

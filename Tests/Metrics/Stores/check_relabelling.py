@@ -26,7 +26,7 @@ RUNTIME_PANELS: set[str] = {"CPU", "Memory", "Open files"}
 
 
 class Job:
-    """One Prometheus has the full rules. Another has the essential rules and the short ones, whose names do not begin with "Quorum"."""
+    """A Prometheus with the bundled rules and the short ones, whose names do not begin with "Quorum"."""
 
     def __init__(self, stack: ExitStack, directory: Path, cluster: Cluster, relabelling: list[dict[str, object]]) -> None:
         self.name: str = directory.name
@@ -35,27 +35,24 @@ class Job:
         short.write_text(re.search(r"(?s)```yaml\n(.*?)```", bundled("docs/own-alerts.md", {}))[1])
         nodes = [{"targets": [address], "labels": {"cluster": "demo", "zone": name}} for name, address in cluster.web.items()]
         job = {"job_name": "quorum", "scrape_interval": f"{INTERVAL}s", "static_configs": nodes, "metric_relabel_configs": relabelling}
-        self.servers: dict[str, Prometheus] = {}
-        for rules, files in {"essential": [RULES["essential"], str(short)], "full": [RULES["full"]]}.items():
-            (directory / rules).mkdir()
-            self.servers[rules] = Prometheus(stack, directory / rules, json.dumps({"rule_files": files, "scrape_configs": [job]}))
+        self.server: Prometheus = Prometheus(stack, directory, json.dumps({"rule_files": [RULES, str(short)], "scrape_configs": [job]}))
 
-    def expect(self, rules: str, pages: set[str]) -> None:
+    def expect(self, pages: set[str]) -> None:
         """Waits until exactly these critical alerts have fired since the start, and no other one is pending."""
         def check() -> None:
             fired = 'last_over_time(ALERTS{severity="critical",alertstate="firing"}[1h])'
             for query in [fired, fired + ' or ALERTS{severity="critical"}']:
-                found = self.servers[rules].ask("query", query=query)
-                assert {one["metric"]["alertname"] for one in found} == pages, (self.name, rules)
+                found = self.server.ask("query", query=query)
+                assert {one["metric"]["alertname"] for one in found} == pages, self.name
         eventually(check, PATIENCE, pause=2)
 
-    def annotations(self, rules: str, alert: str) -> dict[str, str]:
-        alerts = json.loads(fetch(f"{self.servers[rules].url}/api/v1/alerts"))["data"]["alerts"]
+    def annotations(self, alert: str) -> dict[str, str]:
+        alerts = json.loads(fetch(f"{self.server.url}/api/v1/alerts"))["data"]["alerts"]
         (found,) = (one["annotations"] for one in alerts if one["labels"]["alertname"] == alert)
         return found
 
     def screen(self, dashboard: Path) -> Screen:
-        return Screen(self.servers["essential"], None, 60, INTERVAL, dashboard, hurried=True)
+        return Screen(self.server, None, 60, INTERVAL, dashboard, hurried=True)
 
 
 def expect_dashboards(jobs: dict[str, Job], tiles: dict[Path, dict[str, tuple[object, str]]]) -> None:
@@ -81,12 +78,11 @@ def test_each_outage_pages_or_an_alert_names_the_relabelling(cleanup: ExitStack,
     def expect(short: set[str], shipped: set[str]) -> None:
         for name, job in jobs.items():
             hidden = {"QuorumNoLeader"} if name in {"sets-cluster", "sets-job"} else set()
-            job.expect("essential", short | (shipped - hidden) | signs.get(name, set()))
-            job.expect("full", shipped)
+            job.expect(short | (shipped - hidden) | signs.get(name, set()))
 
     expect(set(), set())
     for name in HARMFUL:
-        assert "`metric_relabel_configs`" in jobs[name].annotations("essential", gone)["description"]
+        assert "`metric_relabel_configs`" in jobs[name].annotations(gone)["description"]
         assert jobs[name].screen(DASHBOARD)["Leader"].value == "no view"
     expect_dashboards(jobs, {DASHBOARD: {"Members down": ("none", "green")}, TARGETS: {"Down": (0, "green")}})
 
@@ -102,6 +98,5 @@ def test_each_outage_pages_or_an_alert_names_the_relabelling(cleanup: ExitStack,
     expect_dashboards(jobs, {DASHBOARD: {"Failure tolerance": ("quorum lost", "red")}, TARGETS: {}})
     for name in HARMLESS:
         assert jobs[name].screen(DASHBOARD).green() == jobs[name].screen(TARGETS).green() == set(), name
-        for rules in RULES:
-            assert "QuorumNoLeader" in fetch(jobs[name].annotations(rules, "QuorumNoLeader")["runbook_url"]), (name, rules)
-    assert [line for log in tmp_path.glob("*/*/*.log") for line in re.findall(".*Evaluating rule failed.*", log.read_text())] == []
+        assert "QuorumNoLeader" in fetch(jobs[name].annotations("QuorumNoLeader")["runbook_url"]), name
+    assert [line for log in tmp_path.glob("*/*.log") for line in re.findall(".*Evaluating rule failed.*", log.read_text())] == []

@@ -12,7 +12,6 @@ from programs import Cluster, Prometheus, eventually, start
 from screen import TARGETS, Screen
 from stores import INTERVAL, PATIENCE, start_stores
 
-# Only the full rules have it.
 MOST: str = "QuorumMostServersDown"
 
 
@@ -36,8 +35,7 @@ class Night:
         for name in self.stores:
             eventually(functools.partial(self.check_story, name), deadline - time.monotonic())
         for name in self.stores:
-            if name.endswith("essential") or name == "direct-full":
-                eventually(functools.partial(self.check_dashboards, name), deadline - time.monotonic(), pause=3)
+            eventually(functools.partial(self.check_dashboards, name), deadline - time.monotonic(), pause=3)
 
     def check_story(self, store: str) -> None:
         told, last = defaultdict(list), {}
@@ -46,8 +44,7 @@ class Night:
             if labels["store"] == store and last.get(alert["fingerprint"]) != alert["status"]:
                 last[alert["fingerprint"]] = alert["status"]
                 told[f"{labels['alertname']} {labels.get('member', '')}".strip()].append(alert["status"])
-        has_summary = store.endswith("full")
-        assert told == {alert: story for alert, story in self.story.items() if has_summary or alert != MOST}, store
+        assert told == self.story, store
 
     def check_recorded(self, store: str, members: set[str]) -> None:
         series = self.stores[store].ask("query", query='ALERTS{alertname=~"QuorumNodeDown|QuorumServerDown"}')
@@ -81,7 +78,7 @@ def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, bin
     night = Night(cleanup, tmp_path, binary)
     cluster, rack = night.cluster, ("QuorumServerDown db1", "QuorumServerDown db2")
     night.expect()
-    for store, count in {"direct-full": 8, "federation-full": 3}.items():
+    for store, count in {"direct": 8, "federation": 3}.items():
         assert len(night.stores[store].ask("query", query='{member="web1"}')) == count
 
     follower = min(set("abc") - {eventually(cluster.leader)})
@@ -98,7 +95,7 @@ def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, bin
     night.expect(resolved=(f"QuorumNodeDown {follower}", rack[1]))
 
     # vmalert notifies before it records that an alert has ended: docs/prometheus.md, "Other stores".
-    eventually(functools.partial(night.check_recorded, "victoria-essential", {"db1"}))
+    eventually(functools.partial(night.check_recorded, "victoria", {"db1"}))
     for store in night.stores.values():
         store.process.terminate()
     time.sleep(60)

@@ -16,7 +16,7 @@ ROUTES: dict[str, str] = HURRIED | {
     "group_by: [cluster": "group_by: [store, cluster",
     '# - {matchers: [team="db"], receiver: db-pager}': '- {matchers: [env="staging"], receiver: tickets}',
 }
-# The interval of the essential QuorumNoLeader.
+# The interval of QuorumNoLeader.
 EVALUATION: int = 15
 
 
@@ -39,8 +39,7 @@ def start_stores(stack: ExitStack, directory: Path, cluster: Cluster, alertmanag
     # Behind federation a dead node's samples stay, so that is where a relabelling can delay QuorumNoLeader.
     federated = scrape_job({"job_name": "federate", "static_configs": [{"targets": [source]}], "honor_labels": True,
                             "metrics_path": "/federate", "params": {"match[]": ['{job=~"quorum-.+"}']}})
-    return {f"{way}-{rules}": start(f"{way}-{rules}", [path], jobs)
-            for way, jobs in {"direct": direct, "federation": federated}.items() for rules, path in RULES.items()}
+    return {way: start(way, [RULES], jobs) for way, jobs in {"direct": direct, "federation": federated}.items()}
 
 
 def test_a_page_takes_its_targets_route_and_a_lost_quorum_pages_as_early(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
@@ -68,15 +67,15 @@ def test_a_page_takes_its_targets_route_and_a_lost_quorum_pages_as_early(cleanup
 
     def check_pages() -> None:
         for store in stores:
-            # The full rules never give a target the nodes' team.
-            inherited = {name: value for name, value in OF_JOB.items() if name != "team" or store.endswith("essential")}
-            assert pages(store, "mapped") == [("bare", "pager", inherited), ("labelled", "tickets", OF_TARGET)], store
-        assert [receiver for _, receiver, _ in pages("direct-essential", "plain")] == ["pager", "pager"]
+            assert pages(store, "mapped") == [("bare", "pager", OF_JOB), ("labelled", "tickets", OF_TARGET)], store
+            # Without the relabelling, the rules restore the common names, which `app` is not.
+            restored = OF_TARGET | {"app": OF_JOB["app"]} | {f"exported_{name}": value for name, value in OF_TARGET.items()}
+            assert pages(store, "plain") == [("bare", "pager", OF_JOB), ("labelled", "tickets", restored)], store
 
     for target in targets.values():
         target.kill()
     eventually(check_pages, PATIENCE)
-    screen = Screen(stores["direct-essential"], None, 300, INTERVAL, TARGETS, cluster="mapped")
+    screen = Screen(stores["direct"], None, 300, INTERVAL, TARGETS, cluster="mapped")
     assert {row["Target"]: row["env"] for row in screen.rows("Down now")} == {"labelled": "staging", "bare": "prod"}
 
     leader = eventually(cluster.leader)

@@ -1,4 +1,4 @@
-"""Both rule files obey the waits that real nodes export."""
+"""The rules obey the waits that real nodes export."""
 
 import json
 import time
@@ -7,7 +7,6 @@ from pathlib import Path
 
 from alertmanagers import Target
 from programs import Cluster, Prometheus, eventually
-from stores import RULES
 
 
 def test_a_dependent_target_and_a_stopped_member_page_after_their_waits(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
@@ -16,15 +15,11 @@ def test_a_dependent_target_and_a_stopped_member_page_after_their_waits(cleanup:
         [{"targets": [one.address], "labels": {"member": name, "quorum_depends_on": "gateway"}} for name, one in targets.items()]))
     cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=tcp=targets.json", "--alert.stopped-for=2m")
     cluster.wait_for(dict.fromkeys(targets, "up"))
-    stores = {}
-    for name, path in RULES.items():
-        (tmp_path / name).mkdir()
-        stores[name] = Prometheus(cleanup, tmp_path / name, cluster.prometheus_configuration({"rules/*.rules.yml": path}))
+    prometheus = Prometheus(cleanup, tmp_path, cluster.prometheus_configuration({}))
 
     def check(members: set[str]) -> None:
-        for name, store in stores.items():
-            fired = store.ask("query", query='last_over_time(ALERTS{alertstate="firing",severity="critical"}[1h])')
-            assert sorted(one["metric"].get("member", "") for one in fired) == sorted(members), name
+        fired = prometheus.ask("query", query='last_over_time(ALERTS{alertstate="firing",severity="critical"}[1h])')
+        assert sorted(one["metric"].get("member", "") for one in fired) == sorted(members)
 
     cluster.running.pop("c").terminate()
     for target in targets.values():
@@ -33,4 +28,4 @@ def test_a_dependent_target_and_a_stopped_member_page_after_their_waits(cleanup:
     time.sleep(20)
     check({"gateway"})
     targets["gateway"].start()
-    eventually(lambda: check({"gateway", "db", "c"}))
+    eventually(lambda: check({"gateway", "db", "c"}), 180)

@@ -1,4 +1,4 @@
-"""Real stores that get one cluster's samples in different ways. Each evaluates one rule file, and names itself in the label `store`."""
+"""Real stores that get one cluster's samples in different ways. Each evaluates the rules, and names itself in the label `store`."""
 
 import json
 import re
@@ -8,7 +8,7 @@ from pathlib import Path
 
 from programs import ROOT, Prometheus, eventually, fetch, free_addresses, start
 
-RULES: dict[str, str] = {"essential": "rules/essential.yml", "full": "rules/quorum.rules.yml"}
+RULES: str = "rules/quorum.rules.yml"
 INTERVAL: int = 5
 # Less than the five minutes after which an old sample vanishes by itself.
 PATIENCE: int = 200
@@ -26,7 +26,7 @@ def scrape_job(settings: dict[str, object], more: str = "") -> str:
 
 
 class VictoriaMetrics(Prometheus):
-    """It scrapes by itself, and vmalert evaluates the essential rules."""
+    """It scrapes by itself, and vmalert evaluates the rules."""
 
     def __init__(self, stack: ExitStack, directory: Path, configuration: str, alertmanager: str) -> None:
         address, alerting = free_addresses(2)
@@ -35,13 +35,13 @@ class VictoriaMetrics(Prometheus):
         self.process = start(stack, directory, "victoria", "victoria-metrics", f"-httpListenAddr={address}",
                              "-promscrape.config=scrape.yml")
         eventually(lambda: fetch(f"{self.url}/-/ready"))
-        start(stack, directory, "vmalert", "vmalert", f"-httpListenAddr={alerting}", f"-rule={ROOT / RULES['essential']}",
+        start(stack, directory, "vmalert", "vmalert", f"-httpListenAddr={alerting}", f"-rule={ROOT / RULES}",
               f"-datasource.url={self.url}", f"-remoteWrite.url={self.url}", f"-notifier.url=http://{alertmanager}",
               f"-external.label=store={directory.name}", "-rule.resendDelay=1m")
 
 
 def start_stores(stack: ExitStack, directory: Path, nodes: list[str], alertmanager: str) -> dict[str, Prometheus]:
-    """The stores by name, such as `agent-full`. Each runs in the subdirectory of that name."""
+    """The stores by name, such as `federation`. Each runs in the subdirectory of that name."""
     def place(name: str) -> Path:
         (directory / name).mkdir()
         return directory / name
@@ -56,16 +56,14 @@ def start_stores(stack: ExitStack, directory: Path, nodes: list[str], alertmanag
     federate = job("federate", [source.url.removeprefix("http://")], {}, honor_labels=True, metrics_path="/federate",
                    params={"match[]": ['{job="quorum"}']})
     stores: dict[str, Prometheus] = {}
-    for way, samples in {"direct": scrape, "agent": {}, "federation": federate}.items():
-        for rules, path in RULES.items():
-            name = f"{way}-{rules}"
-            alerting = {"global": {"external_labels": {"store": name}}, "rule_files": [path],
-                        "alerting": {"alertmanagers": [{"static_configs": [{"targets": [alertmanager]}]}]}}
-            stores[name] = Prometheus(stack, place(name), json.dumps(samples | alerting), "--web.enable-remote-write-receiver")
+    for name, samples in {"direct": scrape, "remote-write": {}, "federation": federate}.items():
+        alerting = {"global": {"external_labels": {"store": name}}, "rule_files": [RULES],
+                    "alerting": {"alertmanagers": [{"static_configs": [{"targets": [alertmanager]}]}]}}
+        stores[name] = Prometheus(stack, place(name), json.dumps(samples | alerting), "--web.enable-remote-write-receiver")
     # Several shards deliver each scrape in parts.
-    writes = [{"url": stores[f"agent-{rules}"].url + "/api/v1/write", "queue_config": {"min_shards": 4}} for rules in RULES]
+    writes = [{"url": stores["remote-write"].url + "/api/v1/write", "queue_config": {"min_shards": 4}}]
     (place("agent") / "prometheus.yml").write_text(json.dumps(scrape | {"remote_write": writes}))
     start(stack, directory / "agent", "agent", "prometheus", "--agent", "--config.file=prometheus.yml", "--storage.agent.path=data",
           f"--web.listen-address={free_addresses(1)[0]}")
-    stores["victoria-essential"] = VictoriaMetrics(stack, place("victoria-essential"), json.dumps(scrape), alertmanager)
+    stores["victoria"] = VictoriaMetrics(stack, place("victoria"), json.dumps(scrape), alertmanager)
     return stores

@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 from check_mdns import LAN, ROUTER
 from network import ip
-from programs import Cluster, Prometheus, serve
+from programs import Cluster, serve
 from scripted_dns import AAAA, NXDOMAIN, QUESTION_NAME, SERVFAIL, A, Query, record, start_name_server
 
 # The first two are on the node's own subnet, as containers are.
@@ -50,7 +50,7 @@ class Scene:
         self.fellows, self.fellows_zone = [f"fellow{number}" for number in range(situation.fellows)], None
         self.has_containers = situation.has_containers
         self.asked: set[str] = set()
-        self.limiter, self.prometheus = None, None
+        self.limiter = None
         lan = LAN(stack, directory)
         ip("link add site type bridge", f"address add {LIVE}/24 dev site", f"address add {DEAD}/24 dev site", "link set site up")
         for host in (LIVE, FAR, ROUTER):
@@ -72,11 +72,6 @@ class Scene:
         (directory / "targets.json").write_text(json.dumps(groups))
         self.node = Cluster(stack, directory, binary, "--watch.file=tcp=targets.json", f"--alert.for={situation.hold}s", names="a",
                             launcher=lambda _: launcher, hosts=[lan.machines["a"].address] if situation.uses_multicast else None)
-        if situation.has_full_rules:
-            self.prometheus = Prometheus(stack, directory, json.dumps({
-                "global": {"scrape_interval": "15s", "evaluation_interval": "15s"}, "rule_files": ["rules/quorum.rules.yml"],
-                "scrape_configs": [{"job_name": "quorum",
-                                    "static_configs": [{"targets": [self.node.web["a"]], "labels": {"cluster": "site"}}]}]}))
 
     def respond(self, query: Query) -> list[bytes]:
         self.queries.append(time.monotonic())
@@ -101,9 +96,6 @@ class Scene:
 
     def pages(self) -> set[str]:
         """The hosts whose page is due."""
-        if self.prometheus:
-            alerts = self.prometheus.ask("query", query='ALERTS{alertname="QuorumServerDown", alertstate="firing", member=~"host.*"}')
-            return {alert["metric"]["member"] for alert in alerts}
         return set(PAGE.findall(self.node.get("/metrics")))
 
     def wait_for_start(self) -> None:
@@ -160,8 +152,6 @@ class Situation:
     # Within how many seconds the targets are up again. Many missing names, and new records, wait for a search.
     return_limit: int = 12
     hold: int = 30
-    # Whether the page is that of a real Prometheus with the full rules, which have their own hold of 30 s.
-    has_full_rules: bool = False
     labels: dict = field(default_factory=dict)
     counts: tuple[int, ...] = (1, 50)
     fellows: int = 0
@@ -198,9 +188,6 @@ TABLE = {
     "one of 100 moves at an interval of 10 s": Situation(
         REFUSING, labels={"__watch_interval__": "10s"}, **BESIDE_FORMER | {"return_limit": 27}),
     "one of 100 moves late in a hold of 5 minutes": Situation(serving({}), hold=300, outage=285, **ONE_OF_100),
-    "one of 100 moves, with that hold and the full rules": Situation(REFUSING, hold=300, has_full_rules=True, **BESIDE_FORMER),
-    "names vanish, with that hold and the full rules": Situation(
-        serving({}), hold=300, has_full_rules=True, counts=(50,), limits=(1100, 920)),
     "the names fail over": Situation(REFUSING, returns=True, repair={"{}.lan": [FAR]}, counts=(500,), limits=(10_000, 8500)),
     # Such a name needs two queries for each probe also while it is healthy.
     "one family returns": Situation(serving(ONLY_IPV6), returns=True, zone=BOTH_FAMILIES, limits=(1600, 1400)),

@@ -13,7 +13,7 @@ def table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 
 def expect_generated(page: str, marker: str, expected: str) -> None:
     """Checks the text between `<!-- MARKER -->` and `<!-- /MARKER -->`. With QUORUM_WRITE_DOCS=1, writes that text instead."""
-    before, found, after = re.split(rf"(?<=<!-- {marker} -->\n)((?s:.*))(?=<!-- /{marker} -->)", (ROOT / page).read_text())
+    before, found, after = re.split(rf"(?m)(?<=<!-- {marker} -->\n)((?s:.*))(?=^[ #]*<!-- /{marker} -->)", (ROOT / page).read_text())
     if os.environ.get("QUORUM_WRITE_DOCS") == "1":
         (ROOT / page).write_text(before + expected + after)
     else:

@@ -49,14 +49,9 @@ def test_a_notification_about_many_targets_links_to_three_and_to_the_overview(cl
 
 def test_one_tap_on_a_phone_shows_why_from_where_since_when_and_how_often(cleanup, tmp_path, binary):
     site, messages = Site(cleanup, tmp_path, binary, {NAME: {}, "db1": {}, "db2": {}}, [NAME]), []
-    # The link names the node that has run longest. That is now the leader, so its death below also changes the leader.
-    for follower in set("abc") - {eventually(site.cluster.leader)}:
-        site.cluster.kill(follower)
-        site.cluster.start(follower)
-        eventually(lambda name=follower: site.cluster.get("/-/ready", name))
     alerting = f"alerting: {{alertmanagers: [{{static_configs: [{{targets: ['{start_alertmanager(cleanup, tmp_path, messages)}']}}]}}]}}"
-    (tmp_path / "faster.yml").write_text(bundled("rules/quorum.rules.yml", {"interval: 5s": "interval: 2s", "35s": "10s"}))
-    prometheus = Prometheus(cleanup, tmp_path, site.cluster.prometheus_configuration({"rules/*.rules.yml": "faster.yml"}) + alerting)
+    (tmp_path / "faster.yml").write_text(bundled("rules/quorum.rules.yml", {"interval: 15s": "interval: 2s"}))
+    prometheus = Prometheus(cleanup, tmp_path, site.cluster.prometheus_configuration({"rules/quorum.rules.yml": "faster.yml"}) + alerting)
     browser = Browser(cleanup, tmp_path)
 
     def notification():
@@ -78,7 +73,7 @@ def test_one_tap_on_a_phone_shows_why_from_where_since_when_and_how_often(cleanu
         assert len(found) == 1 and re.search(f"/status/(?!{without})", found[0]["annotations"]["page_url"])
         return found[0]
 
-    # The link moves to a node that is alive, and the alert stays the same one.
+    # The link moves to the next leader, and the alert stays the same one.
     before = eventually(alert)
     linked = re.search(r"/status/(\w)/", before["annotations"]["page_url"])[1]
     site.cluster.kill(linked)

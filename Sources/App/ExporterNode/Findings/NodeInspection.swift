@@ -19,7 +19,7 @@ struct NodeInspection: Sendable {
     /// How long after startup this node marks its findings as incomplete. The slowest detectors need this long to rediscover the problems
     /// that were known before a restart.
     private static let startMilliseconds: UInt64 = 30_000
-    /// How long a diverged replica or a replaced history stays a finding. The time is the same as in `rules/quorum.rules.yml`.
+    /// How long a diverged replica or a replaced history stays a finding.
     private static let divergenceMilliseconds: Int64 = 86_400_000
 
     var member: String { facts.member }

@@ -162,9 +162,8 @@ struct PageRule {
         guard outage.page == nil else { return nil }
         guard situation.hasData else { return .noData }
         let (elapsed, hold): (UInt64, UInt64) = (time.millisecondsSince(outage.heldSince), hold(of: outage, situation))
-        // Report the following reasons even while the hold is still running. The Prometheus rules time the hold with their own `for`, and
-        // would page unless they saw the reason before that `for` ends. Skip these reasons if the details were reconstructed (`isAssumed`),
-        // because an earlier version may already have paged for the outage.
+        // Report the following reasons even while the hold is still running, because they can delay the page beyond it. Skip these reasons
+        // if the details were reconstructed (`isAssumed`), because an earlier version may already have paged for the outage.
         if !outage.isAssumed {
             let awaitsProbes: Bool = outage.inquiry != nil && elapsed < inquiryTimeout(of: outage, hold: hold)
             let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds

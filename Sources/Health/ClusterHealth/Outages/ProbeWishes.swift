@@ -5,43 +5,24 @@ public struct ProbeWishes: Equatable, Sendable {
     /// The targets whose pages are about to become due, sorted by ID. Each is probed once more when it enters this list, because it may
     /// have been repaired since its last probe. That probe looks its names up afresh. The page does not wait for it.
     public let rechecks: [TargetID]
-    /// The other targets for which the full Prometheus rules are about to page, sorted by ID. Those rules have a hold of their own. Such a
-    /// target gets the fresh lookup too, but no extra probe.
-    public let lookups: [TargetID]
 
     /// How long before its page is due a target enters `rechecks`. This leaves time to schedule the probe, confirm its result with a second
     /// probe, report to the leader and commit a round.
     private static let leadMilliseconds: UInt64 = 12_000
-    /// The hold of `QuorumServerDown` in `rules/quorum.rules.yml`.
-    private static let rulesHoldMilliseconds: UInt64 = 30_000
 
-    public init(awaited: [WantedProbe] = [], rechecks: [TargetID] = [], lookups: [TargetID] = []) {
+    public init(awaited: [WantedProbe] = [], rechecks: [TargetID] = []) {
         self.awaited = awaited
         self.rechecks = rechecks
-        self.lookups = lookups
     }
 
     /// - Parameter holds: the holds of the last round, which the view does not keep.
     /// - Complexity: as `wantedProbes`.
     public init(of view: ClusterHealthView, holds: PageHolds) {
-        let rechecks: [TargetID] = view.targetsThatPage(within: Self.leadMilliseconds, holds: holds)
-        let window: Range<UInt64> = (Self.rulesHoldMilliseconds - Self.leadMilliseconds)..<Self.rulesHoldMilliseconds
-        let lookups: [TargetID] = view.targets(heldFor: window).filter { rechecks.position(of: $0) == nil }
-        self.init(awaited: view.wantedProbes, rechecks: rechecks, lookups: lookups)
+        self.init(awaited: view.wantedProbes, rechecks: view.targetsThatPage(within: Self.leadMilliseconds, holds: holds))
     }
 }
 
 extension ClusterHealthView {
-    fileprivate func targets(heldFor milliseconds: Range<UInt64>) -> [TargetID] {
-        guard let ledger = uptime?.targets, let time = clusterTime else { return [] }
-        return ledger.open.compactMap { index in
-            guard let details = ledger.tracks[index].details, !details.isCovered, details.wait != .maintenance,
-                milliseconds.contains(time.millisecondsSince(details.heldSince))
-            else { return nil }
-            return TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
-        }
-    }
-
     fileprivate func targetsThatPage(within milliseconds: UInt64, holds: PageHolds) -> [TargetID] {
         guard let ledger = uptime?.targets, !ledger.open.isEmpty, let time = clusterTime else { return [] }
         let later = ClusterTime(milliseconds: time.milliseconds &+ milliseconds)

@@ -13,9 +13,7 @@ from program import Program
 
 
 def rule_names(directory: Path) -> set[str]:
-    text = "\n".join(path.read_text() for path in directory.rglob("*.rules.yml"))
-    essential = {f"essential-alert {name}" for name in re.findall(r"(?m)^ *- alert: (\w+)", (directory / "essential.yml").read_text())}
-    return essential | {f"{kind} {name}" for kind, name in re.findall(r"(?m)^[ -]*(alert|record): *[\"']?([\w:]+)", text)}
+    return {f"alert {name}" for name in re.findall(r"(?m)^ *- alert: (\w+)", (directory / "quorum.rules.yml").read_text())}
 
 
 def main() -> int:

@@ -205,7 +205,7 @@ extension EndToEnd {
             "quorum_tls_certificate_warning_timestamp_seconds", "quorum_web_certificate_warning_timestamp_seconds",
             "quorum_replica_diverged_timestamp_seconds", "quorum_member_maintenance_info", "quorum_alert_warnings_enabled",
             "quorum_member_maintenance_end_timestamp_seconds", "quorum_member_certificate_expiry_timestamp_seconds",
-            "quorum_target_incident_timestamp_seconds", "quorum_target_labels_checksum", "quorum_target_routing_checksum",
+            "quorum_target_incident_timestamp_seconds", "quorum_target_routing_checksum",
             "quorum_target_warning", "quorum_prober_warning", "quorum_page_own_hold",
             "quorum_targets_with_named_probers", "quorum_targets_without_probers",
             "quorum_target_results_total", "quorum_target_phase_seconds", "quorum_target_http_status_code",

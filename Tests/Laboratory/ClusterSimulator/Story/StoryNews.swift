@@ -54,7 +54,7 @@ struct StoryNews {
         case .answerLookup(_, let outcome): "finds \(outcome)"
         case .watch(let order): "probes \(order.targetSet.rows.count) servers as prober \(order.turn) of \(order.proberCount)"
         case .requestProbes(let requests):
-            "is asked for probes of \(requests.awaited.count + requests.rechecks.count + requests.lookups.count) servers"
+            "is asked for probes of \(requests.awaited.count + requests.rechecks.count) servers"
         case .stopAnnounced: "has told the others that it stops"
         case .encodeSnapshot: "takes a snapshot"
         case .end(let failure): "ends: \(failure)"

@@ -1,6 +1,5 @@
 import Alerting
 import ClusterHealth
-import Foundation
 import StatusDocuments
 import TestSupport
 import Testing
@@ -10,15 +9,6 @@ struct BothPathsTests {
     private static let ofOutages: [Alert.Name] = [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .probersMissing]
     private static let names: [String] =
         ofOutages.map(\.rawValue) + WarningRow.all.map(\.alert) + ["QuorumProberImpaired", "QuorumMemberStatusUnknown"]
-
-    /// The timeline that compares texts kills one of three voters.
-    private static var withoutTolerance: ClusterStanding {
-        let cluster: ClusterDocument = ClusterDocument(name: "c")
-        let status: StatusDocument = StatusDocument(
-            node: MemberDocument(member: "a", id: "1", address: "", webURL: ""), cluster: cluster, version: "", role: "leader", term: 1,
-            commitIndex: 1, appliedIndex: 1, lastLogIndex: 1, failureTolerance: 0, isReady: true, isServing: true, peers: [], members: [])
-        return ClusterStanding(status, ViewDocument(cluster: cluster, leader: nil, term: 1, index: 1, roundAt: nil, members: [], links: []))
-    }
 
     /// The rules tell only the outages of targets apart.
     private static func ownLabels(of alert: Alert) -> [String] {
@@ -49,7 +39,7 @@ struct BothPathsTests {
                     rules.adopt(left)
                 }
                 let isProbed: Bool = world.nodes.contains { $0.servesView && $0.probesWithoutResult > 0 }
-                rules.evaluate(view, titles: titles, standing: Self.withoutTolerance) { _, _ in
+                rules.evaluate(view, titles: titles) { _, _ in
                     isProbed ? OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds()) : nil
                 }
             }
@@ -105,28 +95,14 @@ struct BothPathsTests {
         #expect(firing[190]?.count == 8 && firing[530]?.count == 9)
         let changed: [Alert]? = firing[190]?.filter { old in firing[530]?.contains { $0.labels == old.labels } != true }
         #expect(changed?.map(\.warning?.kind) == ["flapping"], "only a new owner makes a new alert")
-        var checks: [String] = ["    promql_expr_test:"]
-        for seconds in [190, 530] {
-            checks += [#"      - expr: ALERTS{cluster="demo"}"#, "        eval_time: \(seconds)s", "        exp_samples:"]
-            checks += (firing[seconds] ?? []).map { alert in
-                let labels = alert.labels.filter { !Self.ownLabels(of: alert).contains($0.name) }.map {
-                    #"\#($0.name)="\#($0.value)""#
-                }
-                return #"          - {value: 1, labels: 'ALERTS{alertstate="firing",\#(labels.joined(separator: ","))}'}"#
-            }
-        }
-        try withTemporaryFolder { folder in
-            let text = try Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
-            try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
-            let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
-            #expect(result.succeeded, "\(result.output)")
-        }
+        try Timeline.expectSuccess([timeline], checks: Self.labelChecks(firing, at: [190, 530]))
     }
 
     @Test(.needs("promtool")) func aSecondOutageInAMassFailureHasItsOwnStartOnBothPaths() throws {
         let lost: [String] = World.rack("r1") + World.rack("r2")
         let timeline = Timeline("again", "Most targets die, and one of them twice.", minutes: 5, World(voters: ["a"]).watching("r1", "r2"))
         {
+            $0.worlds[0].history = ClusterHealthView()
             for (seconds, state, names) in [(20, World.State.down, lost), (90, .up, ["r1-1"]), (130, .down, ["r1-1"])] {
                 $0.at(seconds) { world in
                     for name in names { world.servers.incidents[name] = 20 }
@@ -144,33 +120,17 @@ struct BothPathsTests {
             ]
             checks += [#"        exp_samples: [{value: 1, labels: '{since="\#(since)"}'}]"#]
         }
-        try withTemporaryFolder { folder in
-            let text = try Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
-            try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
-            let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
-            #expect(result.succeeded, "\(result.output)")
-        }
+        try Timeline.expectSuccess([timeline], checks: checks)
     }
 
-    /// The cluster knows settings by their prefix, and PromQL only by name.
-    @Test func theRulesKeepEverySetting() throws {
-        let paths: [String] = ["Probing/WatchList", "App/TargetAudits", "Web/ViewDocuments", "App/ExporterNode/Watching"].flatMap {
-            Repository.paths(below: "Sources/" + $0, ending: ".swift")
-        }
-        let settings: Set<Substring> = Set(try paths.flatMap { try Repository.text($0).matches(of: #/"(quorum_\w+)"/#).map(\.1) })
-            .union([Target.probersLabel[...], Dependencies.label[...], OwnHolds.label[...]])
-        let lists = try Repository.text("rules/quorum.rules.yml").matches(of: #/group_left \((\s+quorum_title[^)]+)\)/#)
-        #expect(lists.map { Set($0.1.matches(of: #/\w+/#).map(\.0)) } == [settings, settings])
-    }
-
-    @Test(.needs("promtool")) func bothHaveTheSameLabelsAndTexts() throws {
+    @Test(.needs("promtool")) func bothHaveTheSameLabels() throws {
         let reasons = ["silent", "closed", "unreachable", "name not found", "name server silent", "certificate", "no HTTP", "status 503"]
         let racks = ["r1", "r2", "r3", "r4", "r5"]
         var world = World(voters: ["a", "b", "c"])
         world.servers.set(.up, racks.flatMap(World.rack))
         world.servers.labels = ["r1-1": ["team": "db", "severity": "warning"], "r1-2": ["incident": "own", "quorum_title": "Shop"]]
         world.servers.titles = ["r1-2": "Shop", "r1-3": "r1-3:22 (ssh)"]
-        let timeline = Timeline("both", "Targets fail for all reasons, then most do.", minutes: 6, world) {
+        let timeline = Timeline("both", "Targets fail for all reasons, and a site is lost.", minutes: 6, world) {
             $0.at(20) { world in
                 for (name, reason) in zip(racks.flatMap(World.rack), reasons) {
                     world.servers.set(World.State(name: "down", up: 0, reason: reason), [name])
@@ -180,45 +140,24 @@ struct BothPathsTests {
                 world.servers.labels["r5-3"] = ["quorum_probers": "c,x"]
                 world.servers.set(.unknown, ["r5-3"])
             }
-            $0.at(140) { world in
-                world.servers.set(.down, World.rack("r4"))
-                world.servers.incidents = ["r4-1": 130, "r4-2": 130, "r4-3": 130]
-                world.servers.labels["r1-1"] = ["team": "web"]
-            }
+            $0.at(140) { $0.servers.labels["r1-1"] = ["team": "web"] }
         }
         let firing = try alerts(in: timeline)
-        #expect(firing[120]?.count == 10 && firing[300]?.count == 14)
-        func values(_ labels: [Target.Label], without: [String]) -> [String: String] {
-            Dictionary(uniqueKeysWithValues: labels.filter { !without.contains($0.name) }.map { ($0.name, $0.value) })
-        }
-        var tests: [[String: Any]] = []
-        for seconds in [120, 300] {
-            for name in [Alert.Name.serverDown, .mostServersDown, .nodeDown, .probersMissing] {
-                let expected = (firing[seconds] ?? []).filter { $0.name == name }.map { alert in
-                    let own: [String] = ["cause", "down_since", "failed_group", "failed_group_size", "failed_group_all"]
-                    var texts = values(alert.annotations, without: own + (name == .mostServersDown ? ["description"] : []))
-                    if name == .serverDown {
-                        texts["external_labels"] = ""
-                        // Only the cluster knows the present cause.
-                        texts["description"]? += "\nThis was the first cause. The status page has the present one."
-                    }
-                    return [
-                        "exp_labels": values(alert.labels, without: ["alertname"] + Self.ownLabels(of: alert)), "exp_annotations": texts,
-                    ]
-                }
-                tests.append(["eval_time": "\(seconds)s", "alertname": name.rawValue, "exp_alerts": expected])
+        #expect(firing[300]?.count == 10)
+        try Timeline.expectSuccess([timeline], checks: Self.labelChecks(firing, at: [300]))
+    }
+
+    /// Expects the rules to have the cluster's labels. The rules lack a warning's settings, and a timeline gives them no findings.
+    private static func labelChecks(_ firing: [Int: [Alert]], at moments: [Int]) -> [String] {
+        var checks: [String] = ["    promql_expr_test:"]
+        for seconds in moments {
+            checks += [#"      - expr: ALERTS{cluster="demo"}"#, "        eval_time: \(seconds)s", "        exp_samples:"]
+            checks += (firing[seconds] ?? []).filter { $0.name != nil || $0.warning != nil }.map { alert in
+                let labels = alert.labels.filter { !ownLabels(of: alert).contains($0.name) && !(alert.warning != nil && $0.isSetting) }
+                let pairs: String = labels.map { #"\#($0.name)="\#($0.value)""# }.joined(separator: ",")
+                return #"          - {value: 1, labels: 'ALERTS{alertstate="firing",\#(pairs)}'}"#
             }
         }
-        // Which of many equal reasons and targets that one names is up to Prometheus.
-        let rules = try Repository.text("rules/quorum.rules.yml")
-            .replacing(#/(?s) +description: \|-\n +\{\{ \$all .*?\n(?= +runbook_url)/#, with: "")
-        let json = String(decoding: try JSONSerialization.data(withJSONObject: tests, options: .withoutEscapingSlashes), as: UTF8.self)
-        try withTemporaryFolder { folder in
-            try rules.write(to: folder.appending(path: "rules.yml"), atomically: true, encoding: .utf8)
-            let text = try Timeline.text([timeline], rules: "rules.yml", every: 30, checks: ["    alert_rule_test: " + json])
-            try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
-            let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
-            #expect(result.succeeded, "\(result.output)")
-        }
+        return checks
     }
 }

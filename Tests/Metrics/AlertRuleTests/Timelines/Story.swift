@@ -1,7 +1,8 @@
 import ClusterHealth
+import Findings
 import Testing
 
-/// A timeline as text, for several rule files. `Tests/Metrics/RuleStories/README.md` has the format.
+/// A timeline as text. `Tests/Metrics/RuleStories/README.md` has the format.
 struct Story {
     private(set) var timeline: Timeline
     private(set) var interval: Int = 15
@@ -10,13 +11,8 @@ struct Story {
     /// Each is the words of a line.
     private var expectations: [[String]] = []
 
-    /// - Parameter rules: lines that begin with a list of rule files, as in `essential,full:`, count only for those.
-    init(_ text: String, for rules: String) throws {
-        var lines: [[String]] = text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map { $0.split(separator: " ").map(String.init) }
-        lines = lines.compactMap { words in
-            guard let first = words.first, first.hasSuffix(":") else { return words }
-            return first.dropLast().split(separator: ",").contains(rules[...]) ? Array(words.dropFirst()) : nil
-        }
+    init(_ text: String) throws {
+        let lines: [[String]] = text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map { $0.split(separator: " ").map(String.init) }
         timeline = Timeline("story", "", minutes: lines.first { $0.first == "minutes" }.flatMap { Int($0[1]) } ?? 10)
         for words in lines {
             let rest: [String] = Array(words.dropFirst())
@@ -67,17 +63,24 @@ struct Story {
         let pairs: [String: String] = Dictionary(
             words.map { $0.split(separator: "=").map(String.init) }.filter { $0.count == 2 }.map { ($0[0], $0[1]) }
         ) { $1 }
+        let findings: [Finding] = words.compactMap { key in
+            let parts: [String] = key.split(separator: ":", maxSplits: 1).map(String.init)
+            return FindingKind(rawValue: parts[0]).map { Finding($0, of: parts.dropFirst().first ?? "") }
+        }
         let changes: [String: @Sendable (inout World) -> Void] = [
             "up": { $0.servers.set(.up, words) },
             "down": {
                 $0.servers.set(World.State(name: "down", up: 0, reason: pairs["reason"] ?? "refused"), words.filter { !$0.contains("=") })
             },
+            "unknown": { $0.servers.set(.unknown, words) },
             "maintenance": { $0.servers.set(.maintenance(up: 0), words) },
             "labels": { $0.servers.labels[first] = pairs },
             "title": { $0.servers.titles[first] = words.last },
             "warnings": { $0.servers.warnings[first] = Array(words.dropFirst()) },
             "flapping": { $0.servers.flapping = Set(words) },
             "blind": { $0.servers.isBlind = first == "yes" },
+            "findings": { $0.findings = World.Findings(shown: findings, due: findings) },
+            "shown-findings": { $0.findings = World.Findings(shown: findings) },
             "member-up": { $0.set(.up, first) },
             "member-down": { $0.set(.down, first) },
             "kill": { for name in words { $0.kill(name) } },

@@ -1,4 +1,4 @@
-import Foundation
+import ClusterHealth
 import TestSupport
 import Testing
 
@@ -9,7 +9,7 @@ struct TargetLabelTests {
     @Test(.needs("promtool")) func alertsHaveTheLabelsOfTheirTargetUnderAnyLeader() throws {
         let timeline = Timeline("labels", "The leader changes, and then the owner of a target that is down.", minutes: 14, cluster) {
             $0.at(0) { world in
-                world.nodeLabels = ["rack", "team", "pod"]
+                world.nodeLabels = ["pod", "host"]
                 world.servers.labels = ["r1-1": ["team": "db", "severity": "warning"], "r2-1": ["severity": "critical", "row": "3"]]
                 world.servers.labels["r2-2"] = ["severity": "info"]
                 (world.servers.certificates, world.servers.flapping) = (["r2-1": 86_400], ["r2-2"])
@@ -31,22 +31,20 @@ struct TargetLabelTests {
         let target = down("r1-1", since: 20, incident: 10)
         try expect(
             timeline,
-            [700: others + [target + #",team="db",severity="warning""#], 800: others + [target + #",team="web",severity="critical""#]])
+            [700: others + [target + #",team="db",severity="warning""#], 830: others + [target + #",team="web",severity="critical""#]])
     }
 
-    @Test(.needs("promtool"), arguments: [false, true])
-    func aMassFailureHasOneIncidentAndOneSince(hasOlderLeader: Bool) throws {
+    @Test(.needs("promtool")) func aMassFailureHasOneIncidentAndOneSince() throws {
         let lost = World.rack("r1") + ["r2-1"]
         let timeline = Timeline("mass", "Most targets fail one by one, and none of them pages.", minutes: 3, cluster) { timeline in
-            timeline.worlds[0].servers.hasOlderLeader = hasOlderLeader
+            timeline.worlds[0].history = ClusterHealthView()
             for (position, name) in lost.enumerated() {
                 timeline.worlds[0].servers.incidents[name] = 10
                 timeline.worlds[0].servers.labels[name] = ["severity": "warning"]
                 timeline.at(10 + position) { $0.servers.set(.down, [name]) }
             }
         }
-        let start = hasOlderLeader ? 13 : 10
-        let alerts = lost.map { down($0, since: start, incident: start) } + [#"alertname="QuorumMostServersDown",incident=\#(time(start))"#]
+        let alerts = lost.map { down($0, since: 10, incident: 10) } + [#"alertname="QuorumMostServersDown",incident=\#(time(10))"#]
         try expect(timeline, [90: alerts.map { $0 + #",severity="warning""# }])
     }
 
@@ -64,11 +62,6 @@ struct TargetLabelTests {
             checks += [#"      - expr: ALERTS{cluster="demo"}"#, "        eval_time: \(second)s", "        exp_samples:"]
             checks += alerts.map { #"          - {value: 1, labels: 'ALERTS{alertstate="firing",cluster="demo",job="quorum",\#($0)}'}"# }
         }
-        try withTemporaryFolder { folder in
-            let text = try Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
-            try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
-            let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
-            #expect(result.succeeded, "\(result.output)")
-        }
+        try Timeline.expectSuccess([timeline], checks: checks)
     }
 }

@@ -8,9 +8,9 @@ struct Timeline {
     var steps: [(seconds: Int, world: Int, change: @Sendable (inout World) -> Void)] = []
     /// How often each alert starts to fire from the beginning to the end.
     var starts: [Alert: Int] = [:]
-    /// What fires at a given second, and nothing else.
+    /// What fires at a given second, and nothing else. The rules may resolve an alert later.
     var moments: [(seconds: Int, alerts: [Alert])] = []
-    /// What fires, and nothing else, soon enough after an event for a notification within 90 seconds.
+    /// What fires, and nothing else, soon after an event.
     var notifications: [(event: Int, alerts: [Alert])] = []
 
     /// An alert as its labels tell it.
@@ -31,8 +31,8 @@ struct Timeline {
         }
 
         /// The labels that are compared.
-        var labels: String {
-            let pairs = [("cluster", cluster), ("instance", instance), ("job", job), ("member", member), ("subject", name)]
+        var matchers: String {
+            let pairs = [("alertname", name), ("cluster", cluster), ("instance", instance), ("job", job), ("member", member)]
             return "{" + pairs.compactMap { key, value in value.map { "\(key)=\"\($0)\"" } }.joined(separator: ", ") + "}"
         }
     }

@@ -20,9 +20,9 @@ extension Timeline {
                 $0.revive("a")
                 $0.set(.up, "a")
             }
-            $0.fires(Alert("QuorumNodeDown", member: "a"), Alert("QuorumAtRisk"))
+            $0.fires(Alert("QuorumNodeDown", member: "a"))
             $0.notifies(of: 300, Alert("QuorumNodeDown", member: "a"))
-            $0.firing(at: 840, Alert("QuorumNodeDown", member: "a"), Alert("QuorumAtRisk"))
+            $0.firing(at: 840, Alert("QuorumNodeDown", member: "a"))
             $0.firing(at: 1_020)
         },
         Timeline(
@@ -54,7 +54,7 @@ extension Timeline {
         },
         Timeline(
             "deposed-leader-still-answers",
-            "A leader that was cut off goes on serving its last view, in which d is down. The new leader's view counts.",
+            "A leader that was cut off goes on serving its last view, in which d is down. The alert about d ends when that view does.",
             World(voters: ["a", "b", "c"], others: ["d"])
         ) {
             $0.at(300) { $0.set(.down, "d") }
@@ -65,10 +65,10 @@ extension Timeline {
                 $0.set(.down, "a")
             }
             $0.at(720) { $0.cutOff("a") }
-            $0.fires(Alert("QuorumNodeDown", member: "d"), Alert("QuorumNodeDown", member: "a"), Alert("QuorumAtRisk"))
+            $0.fires(Alert("QuorumNodeDown", member: "d"), Alert("QuorumNodeDown", member: "a"))
             $0.firing(at: 570, Alert("QuorumNodeDown", member: "d"))
-            $0.notifies(of: 600, Alert("QuorumNodeDown", member: "a"))
-            $0.firing(at: 960, Alert("QuorumNodeDown", member: "a"), Alert("QuorumAtRisk"))
+            $0.notifies(of: 600, Alert("QuorumNodeDown", member: "a"), Alert("QuorumNodeDown", member: "d"))
+            $0.firing(at: 960, Alert("QuorumNodeDown", member: "a"))
         },
         Timeline(
             "leader-not-scraped", "Only Prometheus cannot reach the leader: there is a leader, but no view to be seen.",
@@ -81,30 +81,18 @@ extension Timeline {
             $0.firing(at: 1_020)
         },
         Timeline("leader-flapping", "The leader changes every minute for ten minutes.", World(voters: ["a", "b", "c"])) { timeline in
-            for minute in 1...10 { timeline.at(240 + 60 * minute) { $0.elect(["a", "b", "c"][minute % 3], term: 1 + minute) } }
+            for minute in 1...10 {
+                timeline.at(240 + 60 * minute) {
+                    $0.elect(["a", "b", "c"][minute % 3], term: 1 + minute)
+                    $0.unplannedElections = minute
+                }
+            }
             timeline.fires(Alert("QuorumLeaderFlapping"))
             timeline.firing(at: 300)
             timeline.firing(at: 900, Alert("QuorumLeaderFlapping"))
         },
-        Timeline(
-            "rolling-restarts", "Five handovers and one dead leader are no flapping. Five elections later on are.",
-            World(voters: ["a", "b", "c"])
-        ) { timeline in
-            timeline.at(30) { $0.handovers = 0 }
-            for number in 1...6 {
-                timeline.at(240 + 30 * number) {
-                    $0.elect(["a", "b", "c"][number % 3], term: 1 + number)
-                    $0.handovers = min(number, 5)
-                }
-            }
-            for number in 1...5 { timeline.at(720 + 20 * number) { $0.elect(["a", "b", "c"][number % 3], term: 7 + number) } }
-            timeline.fires(Alert("QuorumLeaderFlapping"))
-            timeline.firing(at: 720)
-            timeline.firing(at: 1_020, Alert("QuorumLeaderFlapping"))
-        },
         Timeline("split-votes", "Two failovers are no flapping, however many terms they take. Four are.", World(voters: ["a", "b", "c"])) {
             timeline in
-            timeline.at(30) { $0.unplannedElections = 0 }
             for (number, time) in [(1, 240), (2, 270), (3, 600), (4, 630)] {
                 timeline.at(time) {
                     $0.elect(["a", "b", "c"][number % 3], term: 1 + 3 * number)
@@ -122,15 +110,15 @@ extension Timeline {
                     $0.servesView = false
                 }
             }
-            $0.at(302) {
-                $0.elect("b", term: 2)
-                // Both still count on all three.
-                $0.unreliable = -1
-            }
+            $0.at(302) { $0.elect("b", term: 2) }
             $0.at(900) { $0.cutOff("a") }
             $0.fires(Alert("QuorumTwoLeaders"))
             $0.firing(at: 840, Alert("QuorumTwoLeaders"))
             $0.firing(at: 1_020)
+        },
+        Timeline("old-leader", "The leader exports no decisions.", World(voters: ["a"])) {
+            $0.at(300) { $0.lacks = ["quorum_alert_due", "quorum_view_cluster_time_seconds"] }
+            $0.fires(Alert("QuorumLeaderTooOld"))
         },
         Timeline(
             "clocks-off", "The leader's clock is ten minutes ahead, then ten behind. Only the member that really dies is an alert.",

@@ -1,4 +1,4 @@
-/// Timelines of members that are added, removed, set aside, late or in trouble.
+/// Timelines of members that are added, removed, set aside or late.
 extension Timeline {
     static let ofMembers: [Timeline] = [
         Timeline("steady", "Nothing happens.", World(voters: ["a", "b", "c"], others: ["d"])),
@@ -50,7 +50,8 @@ extension Timeline {
             $0.at(900) { $0.change({ $0.name == "a" }) { $0.answers = true } }
             $0.fires(Alert("QuorumNodeDown", member: "c"), Alert("QuorumNodeDown", member: "d"), Alert("QuorumNoView"))
             $0.firing(at: 590, Alert("QuorumNodeDown", member: "c"), Alert("QuorumNodeDown", member: "d"))
-            $0.firing(at: 840, Alert("QuorumNodeDown", member: "c"), Alert("QuorumNoView"))
+            // Only a view can end the alert about d.
+            $0.firing(at: 840, Alert("QuorumNodeDown", member: "c"), Alert("QuorumNodeDown", member: "d"), Alert("QuorumNoView"))
             $0.firing(at: 1_200, Alert("QuorumNodeDown", member: "c"))
         },
         Timeline(
@@ -83,16 +84,10 @@ extension Timeline {
                 $0.kill("c")
                 $0.set(.maintenance(up: 0), "c", "d")
             }
-            // What else the member's silence does.
-            $0.at(330) { $0.further = ["quorum_member_raft_lag_seconds": ["c": 500], "quorum_member_flapping": ["c": 1]] }
             $0.at(900) { $0.loseLeader() }
             $0.at(920) { $0.elect("b", term: 2) }
-            $0.at(1_000) {
-                $0.revive("c")
-                $0.further = [:]
-            }
+            $0.at(1_000) { $0.revive("c") }
             $0.at(1_130) { $0.set(.up, "c", "d") }
-            $0.fires(Alert("QuorumAtRisk"))
         },
         Timeline(
             "maintenance-ends-down", "A member is still off when its maintenance ends.", World(voters: ["a", "b", "c"], others: ["d"])
@@ -134,72 +129,9 @@ extension Timeline {
             $0.notifies(of: 300, Alert("QuorumNodeDown", member: "d", cluster: nil))
             $0.notifies(of: 700, Alert("QuorumNodeDown", member: "d", cluster: nil), Alert("QuorumNoLeader", cluster: nil))
         },
-        Timeline(
-            "member-behind", "A voter is up but stores nothing for ten minutes; another is behind for a moment.",
-            World(voters: ["a", "b", "c"])
-        ) {
-            $0.at(300) { $0.further["quorum_member_raft_lag_seconds"] = ["b": 90, "c": 90] }
-            $0.at(400) { $0.further["quorum_member_raft_lag_seconds"] = ["b": 0, "c": 300] }
-            $0.at(900) { $0.further["quorum_member_raft_lag_seconds"] = ["b": 0, "c": 0] }
-            $0.fires(Alert("QuorumMemberBehind", member: "c"))
-            $0.firing(at: 840, Alert("QuorumMemberBehind", member: "c"))
-            $0.firing(at: 1_020)
-        },
-        Timeline("dead-member-lags", "The lag of a dead voter rises, which is no second alert.", World(voters: ["a", "b", "c", "d", "e"])) {
-            timeline in
-            timeline.at(300) {
-                $0.kill("c")
-                $0.set(.down, "c")
-            }
-            for minute in 0...10 { timeline.at(300 + 60 * minute) { $0.further["quorum_member_raft_lag_seconds"] = ["c": 60 * minute] } }
-            timeline.fires(Alert("QuorumNodeDown", member: "c"))
-            timeline.firing(at: 1_020, Alert("QuorumNodeDown", member: "c"))
-        },
-        Timeline(
-            "member-degraded", "The data of one member are deleted while it runs, and the disk of another one hangs.",
-            World(voters: ["a", "b", "c"], others: ["d"])
-        ) {
-            $0.at(300) { $0.set(World.State(name: "degraded", up: 1), "c", "d") }
-            $0.at(300) { $0.further["quorum_member_raft_lag_seconds"] = ["c": 300] }
-            $0.at(900) { $0.set(.up, "c", "d") }
-            $0.at(900) { $0.further["quorum_member_raft_lag_seconds"] = ["c": 0] }
-            $0.fires(Alert("QuorumMemberBehind", member: "c"), Alert("QuorumMemberDegraded", member: "d"))
-            $0.firing(at: 840, Alert("QuorumMemberBehind", member: "c"), Alert("QuorumMemberDegraded", member: "d"))
-            $0.firing(at: 1_080)
-        },
-        Timeline("member-flapping", "A member goes and comes back every few seconds.", World(voters: ["a", "b", "c"], others: ["d"])) {
-            $0.at(300) { $0.further["quorum_member_flapping"] = ["d": 1] }
-            $0.at(900) { $0.further["quorum_member_flapping"] = ["d": 0] }
-            $0.fires(Alert("QuorumMemberFlapping", member: "d"))
-            $0.firing(at: 840, Alert("QuorumMemberFlapping", member: "d"))
-            $0.firing(at: 1_020)
-        },
-        Timeline("not-ready", "A node runs, but does not catch up for ten minutes.", World(voters: ["a", "b", "c"])) {
-            $0.at(300) { $0.change({ $0.name == "c" }) { $0.further["quorum_node_ready"] = 0 } }
-            $0.at(900) { $0.change({ $0.name == "c" }) { $0.further["quorum_node_ready"] = 1 } }
-            $0.fires(Alert("QuorumNodeNotReady", node: "c"))
-            $0.firing(at: 540)
-            $0.firing(at: 840, Alert("QuorumNodeNotReady", node: "c"))
-            $0.firing(at: 1_020)
-        },
-        Timeline(
-            "small-troubles", "Certificates end, a configuration is refused, log lines are lost, and a replica differed.",
-            World(voters: ["a", "b", "c", "e"])
-        ) {
-            // Two weeks and ten minutes from the start; the others' are good for long.
-            $0.worlds[0].change { $0.further["quorum_tls_certificate_expiry_timestamp_seconds"] = 9_999_999 }
-            $0.worlds[0].change({ $0.name == "a" }) { $0.further["quorum_tls_certificate_expiry_timestamp_seconds"] = 14 * 86_400 + 300 }
-            // The member's own serves the web port of a, too.
-            $0.worlds[0].change { $0.further["quorum_web_certificate_expiry_timestamp_seconds"] = 9_999_999 }
-            $0.worlds[0].change({ ["a", "b"].contains($0.name) }) {
-                $0.further["quorum_web_certificate_expiry_timestamp_seconds"] = 14 * 86_400 + 300
-            }
-            $0.at(300) { $0.change({ $0.name == "b" }) { $0.further["quorum_config_last_reload_successful"] = 0 } }
+        Timeline("log-lines-dropped", "A node loses log lines.", World(voters: ["a", "b", "c"])) {
             $0.at(400) { $0.change({ $0.name == "c" }) { $0.further["quorum_log_dropped_lines_total"] = 7 } }
-            $0.at(500) { $0.change({ $0.name == "e" }) { $0.further["quorum_replica_diverged_timestamp_seconds"] = 480 } }
-            $0.fires(Alert("QuorumCertificateEnds", node: "a"), Alert("QuorumWebCertificateEnds", node: "b"))
-            $0.fires(Alert("QuorumReloadFailed", node: "b"))
-            $0.fires(Alert("QuorumLogLinesDropped", node: "c"), Alert("QuorumReplicaDiverged", node: "e"))
+            $0.fires(Alert("QuorumLogLinesDropped", node: "c"))
             $0.firing(at: 300)
         },
     ]

@@ -1,3 +1,5 @@
+import ClusterHealth
+
 /// Timelines in which the data behind an alert goes missing, or comes from another leader.
 extension Timeline {
     private static let cluster = World(voters: ["a", "b", "c"], others: ["d", "e"]).watching("r1")
@@ -19,9 +21,9 @@ extension Timeline {
                 world.change { ($0.answers, $0.isTarget) = (true, true) }
                 world.elect("b", term: 2)
             }
-            let causes = [Alert("QuorumNoLeader"), Alert("QuorumAllTargetsGone"), Alert("QuorumNoTargets")]
-            for alert in alerts + causes { timeline.fires(alert) }
-            timeline.moments = [(1_140, alerts), (2_400, alerts + causes), (2_700, alerts)]
+            let gone = Alert("QuorumAllTargetsGone")
+            for alert in alerts + [Alert("QuorumNoLeader"), gone] { timeline.fires(alert) }
+            timeline.moments = [(1_140, alerts), (2_400, alerts + [gone]), (2_700, alerts)]
         }
     }
 
@@ -46,52 +48,26 @@ extension Timeline {
     }
 
     private static let ofGaps: [Timeline] = [
-        gaps(
-            "view-alerts-held",
-            ofTroubledTargets + [
-                Alert("QuorumNodeDown", member: "d"), Alert("QuorumMemberStatusUnknown", member: "e"), Alert("QuorumNoSpare"),
-                Alert("QuorumMemberBehind", member: "c"), Alert("QuorumMemberFlapping", member: "c"), Alert("QuorumUnwatched"),
-                Alert("QuorumMemberDegraded", member: "b"),
-            ]
-        ) { world in
+        gaps("view-alerts-held", ofTroubledTargets + [Alert("QuorumNodeDown", member: "d"), Alert("QuorumUnwatched")]) { world in
             troubleTargets(&world)
             world.set(.down, "d")
-            world.set(.unknown, "e")
-            world.set(World.State(name: "degraded", up: 1), "b", "c")
-            world.further = ["quorum_member_raft_lag_seconds": ["c": 300], "quorum_member_flapping": ["c": 1]]
-            (world.unreliable, world.unwatched) = (1, 19)
+            world.unwatched = 19
         },
-        gaps(
-            "node-alerts-held",
-            [
-                "QuorumNodeNotReady", "QuorumReplicaDiverged", "QuorumCertificateEnds", "QuorumWebCertificateEnds", "QuorumReloadFailed",
-                "QuorumLogLinesDropped", "QuorumPlaceUnfit", "QuorumServersNotProbed", "QuorumWatchListRefused",
-            ].map { Alert($0, node: "c") } + World.rack("r1").map { Alert("QuorumServerDown", member: $0) }
-                + [Alert("QuorumMostServersDown"), Alert("QuorumAtRisk"), Alert("QuorumTargetSourceStale")]
-        ) { world in
-            world.change { $0.isSourceStale = true }
-            world.servers.set(.down, World.rack("r1"))
-            world.set(.maintenance(up: 0), "a")
-            world.change { $0.further["quorum_place_fit"] = 1 }
-            world.change({ $0.name == "c" }) { node in
-                node.probesWithoutResult += 12
-                node.further = [
-                    "quorum_node_ready": 0, "quorum_replica_diverged_timestamp_seconds": 1, "quorum_config_last_reload_successful": 0,
-                    "quorum_tls_certificate_expiry_timestamp_seconds": 86_400, "quorum_web_certificate_expiry_timestamp_seconds": 90_000,
-                    "quorum_log_dropped_lines_total": node.probesWithoutResult, "quorum_place_fit": 0, "quorum_target_list_refused": 1,
-                ]
-            }
+        gaps("mass-failure-held", World.rack("r1").map { Alert("QuorumServerDown", member: $0) } + [Alert("QuorumMostServersDown")]) {
+            $0.history = $0.history ?? ClusterHealthView()
+            $0.servers.set(.down, World.rack("r1"))
         },
-        Timeline("target-states-lost", "The verdicts stop, and the next leader has seen no certificate. Then all is repaired.", cluster) {
+        Timeline("target-states-lost", "The verdicts stop until the next leader. Then all is repaired.", cluster) {
             $0.at(0) { troubleTargets(&$0) }
             $0.at(300) { $0.servers.isBlind = true }
             $0.at(720) {
-                ($0.servers.isBlind, $0.servers.hasSeenCertificates) = (false, false)
+                $0.servers.isBlind = false
                 $0.elect("b", term: 2)
             }
             $0.at(1_000) {
                 $0.servers.set(.up, ["r1-1"])
-                ($0.servers.flapping, $0.servers.certificates, $0.servers.hasSeenCertificates) = ([], ["r1-1": 9_999_999], true)
+                $0.servers.flapping = []
+                $0.servers.certificates = ["r1-1": 9_999_999]
             }
             for alert in ofTroubledTargets + [Alert("QuorumServersUnwatched")] { $0.fires(alert) }
             $0.moments = [(960, ofTroubledTargets), (1_080, [])]
@@ -103,27 +79,13 @@ extension Timeline {
             timeline.fires(Alert("QuorumServersUnwatched"))
             timeline.moments = [(300, []), (660, [Alert("QuorumServersUnwatched")]), (900, [])]
         },
-        Timeline("older-leader", "Leaders of an older version and of this one take turns.", cluster) { timeline in
-            timeline.at(0) { troubleTargets(&$0) }
-            for (turn, leader) in ["a", "b", "c"].enumerated() {
-                timeline.at(turn == 0 ? 0 : 600 + 150 * turn) {
-                    $0.servers.hasOlderLeader = leader != "b"
-                    $0.elect(leader, term: turn + 1)
-                }
-            }
-            for alert in ofTroubledTargets { timeline.fires(alert) }
-            timeline.moments = [(700, ofTroubledTargets), (1_200, ofTroubledTargets)]
-        },
-        Timeline("new-leader-measures-anew", "A new leader's clock is behind, and it has yet to measure a follower's lag.", cluster) {
+        Timeline("new-leaders-clock-is-behind", "A new leader's clock is behind.", cluster) {
             $0.at(300) { $0.set(.down, "d") }
-            for (seconds, lag) in [(300, 90), (600, 0), (670, 70)] {
-                $0.at(seconds) { $0.further["quorum_member_raft_lag_seconds"] = ["c": lag] }
-            }
             $0.at(600) {
                 $0.clockAhead = -300
                 $0.elect("b", term: 2)
             }
-            $0.fires(Alert("QuorumNodeDown", member: "d"), Alert("QuorumMemberBehind", member: "c"))
+            $0.fires(Alert("QuorumNodeDown", member: "d"))
         },
     ]
 

@@ -1,21 +1,18 @@
-/// Trouble with modules, the resolver and load. Each cause is one alert.
+/// Trouble with the resolver, load and sites. Each cause is one alert.
 extension Timeline {
     private static let probing = World(voters: ["a", "b", "c"]).watching("r1")
     private static let threeRacks: World = probing.watching("r2", "r3")
 
     static let ofProbers: [Timeline] = [
-        Timeline("resolver-fails", "The resolver of all nodes fails, and a new target has no address.", probing) {
+        Timeline("resolver-fails", "The resolver fails, and a new target has no address. That is only a finding.", probing) {
             failResolver(&$0, unknown: ["r1-1"])
             $0.at(600) { $0.elect("b", term: 2) }
-            $0.fires(Alert("QuorumResolverFailing"))
-            $0.firing(at: 1_140, Alert("QuorumResolverFailing"))
         },
         Timeline("resolver-fails-for-all", "The resolver fails, and no target has an address.", probing) {
             failResolver(&$0, unknown: World.rack("r1"))
             $0.fires(Alert("QuorumServersUnwatched"))
         },
         Timeline("prober-overloaded", "One node is overloaded for good, another one for two minutes.", probing) { timeline in
-            timeline.worlds[0].change { $0.further["quorum_place_fit"] = $0.name == "c" ? 0 : 1 }
             for minute in 1...19 {
                 timeline.at(60 * minute) { world in
                     world.change({ $0.name == "c" || ($0.name == "b" && minute <= 2) }) { node in
@@ -57,7 +54,7 @@ extension Timeline {
                 world.servers.labels = [:]
                 world.servers.set(.up, World.rack("r1"))
             }
-            let node: [Alert] = [Alert("QuorumNodeDown", member: "c"), Alert("QuorumAtRisk")]
+            let node: [Alert] = [Alert("QuorumNodeDown", member: "c")]
             for alert in node + [down, missing] { $0.fires(alert) }
             $0.moments += [(720, node + [down, missing]), (900, node)]
         },
@@ -81,35 +78,6 @@ extension Timeline {
                 for name in World.rack("r1") { world.servers.labels[name] = ["quorum_probers": "c"] }
                 world.servers.isBlind = true
             }
-            $0.fires(Alert("QuorumAtRisk"))
-        },
-        Timeline("module-file-refused", "One node refuses its new file, so its modules differ.", probing) {
-            $0.worlds[0].change { node in
-                node.further["quorum_modules_differ"] = 1
-                node.further["quorum_module_file_refused"] = node.name == "c" ? 1 : 0
-            }
-            $0.fires(Alert("QuorumModuleFileRefused", node: "c"))
-        },
-        Timeline("maintenance-file-refused", "One node refuses its new file, so its windows differ.", probing) {
-            $0.worlds[0].change { node in
-                node.further["quorum_maintenance_files_differ"] = 1
-                node.further["quorum_maintenance_file_refused"] = node.name == "c" ? 1 : 0
-            }
-            $0.fires(Alert("QuorumMaintenanceFileRefused", node: "c"))
-        },
-        Timeline("maintenance-files-differ", "A new maintenance file reaches the last node after 18 minutes.", probing) {
-            $0.worlds[0].change { $0.further["quorum_maintenance_files_differ"] = 1 }
-            $0.at(1_080) { $0.change { $0.further["quorum_maintenance_files_differ"] = 0 } }
-            $0.fires(Alert("QuorumMaintenanceFilesDiffer"))
-            $0.firing(at: 840)
-            $0.firing(at: 1_140)
-        },
-        Timeline("modules-differ", "A new module file reaches the last node after 18 minutes.", probing) {
-            $0.worlds[0].change { $0.further["quorum_modules_differ"] = 1 }
-            $0.at(1_080) { $0.change { $0.further["quorum_modules_differ"] = 0 } }
-            $0.fires(Alert("QuorumModulesDiffer"))
-            $0.firing(at: 840)
-            $0.firing(at: 1_140)
         },
     ]
 

@@ -1,4 +1,4 @@
-/// Timelines of a quorum that is lost, at risk, or restarted node by node.
+/// Timelines of a quorum that is lost, or restarted node by node.
 extension Timeline {
     static let ofQuorums: [Timeline] = [
         Timeline(
@@ -35,7 +35,7 @@ extension Timeline {
             $0.at(700) { $0.elect("c", term: 3) }
             $0.fires(Alert("QuorumUnwatched"))
             $0.firing(at: 300)
-            $0.firing(at: 420, Alert("QuorumUnwatched"))
+            $0.firing(at: 500, Alert("QuorumUnwatched"))
             $0.firing(at: 1_200, Alert("QuorumUnwatched"))
         },
         Timeline(
@@ -160,21 +160,10 @@ extension Timeline {
                 $0.revive("f")
                 $0.set(.up, "f")
             }
-            $0.fires(Alert("QuorumAtRisk"), Alert("QuorumNodeDown", member: "e"), Alert("QuorumNodeDown", member: "f"))
+            $0.fires(Alert("QuorumNodeDown", member: "e"), Alert("QuorumNodeDown", member: "f"))
             $0.notifies(of: 300, Alert("QuorumNodeDown", member: "e"))
             $0.notifies(of: 600, Alert("QuorumNodeDown", member: "e"), Alert("QuorumNodeDown", member: "f"))
             $0.firing(at: 1_020, Alert("QuorumNodeDown", member: "e"))
-        },
-        Timeline(
-            "no-spare", "All three voters are up, but the leader cannot count on one of them, whose store went back.",
-            World(voters: ["a", "b", "c"])
-        ) {
-            $0.at(300) { $0.unreliable = 1 }
-            $0.at(900) { $0.unreliable = 0 }
-            $0.fires(Alert("QuorumNoSpare"))
-            $0.firing(at: 540)
-            $0.firing(at: 840, Alert("QuorumNoSpare"))
-            $0.firing(at: 1_020)
         },
         Timeline(
             "one-node", "A cluster of one never has a spare. A member that it watches goes and comes back.",

@@ -1,3 +1,5 @@
+import ClusterHealth
+
 /// Timelines of targets, which hold nothing themselves.
 extension Timeline {
     private static let watching = World(voters: ["a", "b", "c"]).watching("r1", "r2", "r3", "r4")
@@ -79,6 +81,7 @@ extension Timeline {
         },
         Timeline("server-moves", "All servers are down, and one gets another dead address.", World(voters: ["a", "b", "c"]).watching("r1"))
         {
+            $0.worlds[0].history = ClusterHealthView()
             $0.at(100) { $0.servers.set(.down, World.rack("r1")) }
             $0.at(395) { $0.servers.set(.unknown, ["r1-1"]) }
             $0.at(395) { $0.servers.addresses["r1-1"] = "elsewhere:22" }
@@ -122,6 +125,7 @@ extension Timeline {
         Timeline(
             "most-servers-down", "One server is down, then most of them vanish. Three of those do not come back with the others.", watching
         ) {
+            $0.worlds[0].history = ClusterHealthView()
             $0.at(200) { $0.servers.set(.down, ["r4-1"]) }
             $0.at(400) { $0.servers.set(.down, World.rack("r1") + World.rack("r2") + World.rack("r3")) }
             $0.at(700) { $0.servers.set(.up, World.rack("r1") + World.rack("r2")) }
@@ -131,11 +135,11 @@ extension Timeline {
             $0.notifications.append((400, lost + [Alert("QuorumMostServersDown")]))
             $0.moments.append((740, down(["r4-1"] + World.rack("r3"))))
         },
-        Timeline("all-servers-down", "All probers lose all targets, so none of them is ready. That adds no warning.", watching) {
+        Timeline("all-servers-down", "All targets die, and most of them lack data for a while.", watching) {
+            $0.worlds[0].history = ClusterHealthView()
             $0.at(120) {
                 $0.servers.incidents = $0.servers.states.mapValues { _ in 120 }
                 $0.servers.set(.down, Array($0.servers.states.keys))
-                $0.change { $0.further["quorum_place_fit"] = 0 }
             }
             // Missing data about most of them resolves nothing.
             $0.at(600) { $0.servers.set(.unknown, Array($0.servers.states.keys.sorted().dropFirst())) }
@@ -148,32 +152,6 @@ extension Timeline {
             $0.at(300) { $0.servers.set(.down, ["r1", "r2", "r3"].flatMap(World.rack)) }
             $0.at(320) { $0.servers.isBlind = true }
             $0.fires(Alert("QuorumServersUnwatched"))
-        },
-        Timeline("source-stale", "A source is stale through a change of leader, until it is dropped.", watching) {
-            $0.at(60) { $0.change { $0.isSourceStale = true } }
-            $0.at(240) { $0.elect("b", term: 2) }
-            $0.at(600) { $0.change { $0.isSourceStale = nil } }
-            $0.fires(Alert("QuorumTargetSourceStale"))
-            $0.firing(at: 480, Alert("QuorumTargetSourceStale"))
-            $0.firing(at: 780)
-        },
-        Timeline("source-restarts", "A source is stale for two minutes.", watching) {
-            $0.at(60) { $0.change { $0.isSourceStale = true } }
-            $0.at(180) { $0.change { $0.isSourceStale = false } }
-        },
-        Timeline("list-refused", "A node refuses its list for over an hour, another one for two minutes.", minutes: 70, watching) {
-            for metric in ["quorum_target_list_refused", "quorum_target_list_differs"] {
-                $0.at(60) { $0.change { $0.further[metric] = $0.name == "a" ? 0 : 1 } }
-                $0.at(180) { $0.change({ $0.name == "b" }) { $0.further[metric] = 0 } }
-            }
-            $0.fires(Alert("QuorumWatchListRefused", node: "c"))
-            $0.firing(at: 480, Alert("QuorumWatchListRefused", node: "c"))
-        },
-        Timeline("list-held", "A node holds its list for ten minutes, another one for two.", minutes: 12, watching) {
-            $0.at(60) { $0.change { $0.further["quorum_target_list_held"] = $0.name == "a" ? 0 : 1 } }
-            $0.at(180) { $0.change({ $0.name == "b" }) { $0.further["quorum_target_list_held"] = 0 } }
-            $0.fires(Alert("QuorumWatchListHeld", node: "c"))
-            $0.firing(at: 480, Alert("QuorumWatchListHeld", node: "c"))
         },
         Timeline("all-servers-restart", "All servers are away for twenty seconds.", watching) {
             $0.at(300) { $0.servers.set(.down, Array($0.servers.states.keys)) }
@@ -188,15 +166,9 @@ extension Timeline {
         },
         Timeline("servers-unwatched", "For ten minutes too few probers can judge. A server that was down before stays so.", watching) {
             $0.at(200) { $0.servers.set(.down, ["r1-1"]) }
-            $0.at(400) {
-                $0.servers.isBlind = true
-                $0.change({ $0.name != "a" }) { $0.further["quorum_place_fit"] = 0 }
-            }
+            $0.at(400) { $0.servers.isBlind = true }
             $0.at(700) { $0.elect("b", term: 2) }
-            $0.at(1_000) {
-                $0.servers.isBlind = false
-                $0.change { $0.further["quorum_place_fit"] = 1 }
-            }
+            $0.at(1_000) { $0.servers.isBlind = false }
             $0.fires(Alert("QuorumServerDown", member: "r1-1"), Alert("QuorumServersUnwatched"))
             $0.moments.append((960, down(["r1-1"]) + [Alert("QuorumServersUnwatched")]))
             $0.moments.append((1_080, down(["r1-1"])))
@@ -212,11 +184,10 @@ extension Timeline {
             timeline.firing(at: 700, Alert("QuorumServerFlapping", member: "r1-1"))
             timeline.firing(at: 1_100, Alert("QuorumServerDown", member: "r1-1"))
         },
-        Timeline("server-certificates", "One certificate ends in two weeks, another one has ended, and a node cannot judge.", watching) {
+        Timeline("server-certificates", "One certificate ends in two weeks, and another one has ended.", watching) {
             $0.worlds[0].servers.certificates = ["r1-1": 14 * 86_400 + 840, "r1-2": 100, "r1-3": 9_999_999]
-            $0.worlds[0].change { $0.further["quorum_place_fit"] = $0.name == "c" ? 0 : 1 }
             let expired = Alert("QuorumServerCertificateEnds", member: "r1-2")
-            $0.fires(Alert("QuorumServerCertificateEnds", member: "r1-1"), expired, Alert("QuorumPlaceUnfit", node: "c"))
+            $0.fires(Alert("QuorumServerCertificateEnds", member: "r1-1"), expired)
             $0.firing(at: 840, expired)
         },
         Timeline("servers-not-probed", "A node may not ping. Another one lacks descriptors for two minutes.", watching) { timeline in
@@ -228,12 +199,6 @@ extension Timeline {
             timeline.fires(Alert("QuorumServersNotProbed", node: "c"))
             timeline.firing(at: 900)
             timeline.firing(at: 1_100, Alert("QuorumServersNotProbed", node: "c"))
-        },
-        Timeline("list-differs", "A node has another list for an hour and a half, another one for some minutes.", minutes: 80, watching) {
-            $0.worlds[0].change { $0.further["quorum_target_list_differs"] = $0.name == "a" ? 0 : 1 }
-            $0.at(600) { $0.change({ $0.name == "b" }) { $0.further["quorum_target_list_differs"] = 0 } }
-            $0.fires(Alert("QuorumWatchListDiffers", node: "c"))
-            $0.firing(at: 3_480)
         },
     ]
 }

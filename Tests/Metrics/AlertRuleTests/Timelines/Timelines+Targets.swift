@@ -25,17 +25,17 @@ extension Timeline {
             minutes: 80, World(voters: ["a", "b", "c"])
         ) {
             $0.at(600) { $0.change { $0.isTarget = false } }
-            $0.fires(Alert("QuorumNoTargets"), Alert("QuorumNoTargets", cluster: nil, job: nil))
-            $0.firing(at: 1_200, Alert("QuorumNoTargets"))
-            $0.firing(at: 4_620, Alert("QuorumNoTargets", cluster: nil, job: nil))
+            $0.fires(Alert("QuorumAllTargetsGone"), Alert("QuorumAllTargetsGone", cluster: nil, job: nil))
+            $0.firing(at: 1_200, Alert("QuorumAllTargetsGone"))
+            $0.firing(at: 4_620, Alert("QuorumAllTargetsGone", cluster: nil, job: nil))
         },
         Timeline(
             "one-cluster-removed", "Discovery loses one of two clusters. The alert ends after an hour, because that may have been meant.",
             minutes: 80, World(voters: ["a", "b", "c"]), World(voters: ["x"], cluster: "other", job: "health", id: "2e")
         ) {
             $0.at(600) { $0.change { $0.isTarget = false } }
-            $0.fires(Alert("QuorumNoTargets"))
-            $0.firing(at: 1_200, Alert("QuorumNoTargets"))
+            $0.fires(Alert("QuorumAllTargetsGone"))
+            $0.firing(at: 1_200, Alert("QuorumAllTargetsGone"))
             $0.firing(at: 4_620)
         },
         Timeline(
@@ -58,9 +58,9 @@ extension Timeline {
             $0.firing(at: 600, Alert("QuorumAllTargetsGone", job: "quorum-new"))
         },
         Timeline("nothing-to-scrape", "Prometheus runs without any target of this exporter.") {
-            $0.fires(Alert("QuorumNoTargets", cluster: nil, job: nil))
-            $0.firing(at: 240)
-            $0.firing(at: 600, Alert("QuorumNoTargets", cluster: nil, job: nil))
+            $0.fires(Alert("QuorumAllTargetsGone", cluster: nil, job: nil))
+            $0.firing(at: 60)
+            $0.firing(at: 600, Alert("QuorumAllTargetsGone", cluster: nil, job: nil))
         },
         Timeline(
             "node-not-scraped", "One follower's endpoint does not answer for ten minutes; the member is well.",
@@ -68,9 +68,9 @@ extension Timeline {
         ) {
             $0.at(300) { $0.change({ $0.name == "c" }) { $0.answers = false } }
             $0.at(900) { $0.change({ $0.name == "c" }) { $0.answers = true } }
-            $0.fires(Alert("QuorumNodeNotScraped", node: "c"))
+            $0.fires(Alert("QuorumNodeNotScraped", member: "c"))
             $0.firing(at: 540)
-            $0.firing(at: 840, Alert("QuorumNodeNotScraped", node: "c"))
+            $0.firing(at: 840, Alert("QuorumNodeNotScraped", member: "c"))
             $0.firing(at: 1_020)
         },
         Timeline(
@@ -94,7 +94,7 @@ extension Timeline {
             $0.fires(Alert("QuorumNodeNotScraped", member: "d"), Alert("QuorumNoView"))
             $0.firing(at: 240)
             $0.firing(at: 600, Alert("QuorumNodeNotScraped", member: "d"))
-            $0.firing(at: 1_000, Alert("QuorumNoView"), Alert("QuorumNodeNotScraped", member: "d"))
+            $0.firing(at: 1_000, Alert("QuorumNoView"))
         },
         Timeline(
             "two-clusters-in-one-job", "Two clusters in one job, of very different terms; a member of the lower one is down.",
@@ -118,5 +118,6 @@ extension Timeline {
 
     static var all: [Timeline] {
         ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofProbers + ofDelivery + ofMissingData + ofOldSamples + ofWaits
+            + ofLongOutages
     }
 }

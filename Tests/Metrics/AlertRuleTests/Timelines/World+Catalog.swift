@@ -1,5 +1,6 @@
 import ClusterHealth
 import Exposition
+import Findings
 import MetricCatalog
 import RaftCore
 import TestSupport
@@ -22,14 +23,7 @@ extension World {
 
     /// Other metrics would only slow promtool down.
     private static let readByRules: Set<String> = Set(
-        ["rules/quorum.rules.yml", "rules/essential.yml"].flatMap { path in
-            ((try? Repository.text(path)) ?? "").split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init)
-        })
-
-    private static let lackedByFirstRelease: Set<String> = [
-        "quorum_target_incident_timestamp_seconds", "quorum_target_warning", "quorum_target_labels_checksum",
-        "quorum_target_routing_checksum", "quorum_page_waiting", "quorum_alert_due", "quorum_view_cluster_time_seconds",
-    ]
+        ((try? Repository.text("rules/quorum.rules.yml")) ?? "").split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init))
 
     func exposition(of node: Node) throws -> [Exposed] {
         var series: [Exposed] = Self.series(of: Catalog.nodeFamilies(facts(of: node))).filter { node.further[$0.name] == nil }
@@ -37,24 +31,11 @@ extension World {
             let labels: [String] = try #require(Catalog.all.first { $0.name == name }, "no metric is called \(name)").labels
             series.append(Exposed(name: name, labels: labels.filter { $0 != "member" }.map { ($0, "some") }, value: value))
         }
-        guard node.servesView, let seen = node.view else { return series }
-        var lacking: Set<String> = lacks.union(seen.servers.hasOlderLeader ? Self.lackedByFirstRelease : [])
-        if seen.handovers == nil { lacking.insert("quorum_view_handovers_total") }
-        if seen.unplannedElections == nil { lacking.insert("quorum_view_unplanned_elections_total") }
+        guard node.servesView, let seen = node.view else { return series.filter { !lacks.contains($0.name) } }
         series += Self.series(of: Catalog.viewFamilies(try facts(of: seen, on: node)))
         // Most worlds keep no history from which a wait could follow, so their timelines name it.
-        for (name, reason) in seen.waits {
-            guard let down = series.first(where: { $0.name == "quorum_member_down_info" && $0["member"] == name }) else { continue }
-            series.removeAll {
-                ["quorum_alert_due", "quorum_page_waiting", "quorum_page_own_hold"].contains($0.name) && $0["member"] == name
-            }
-            let labels: [(name: String, value: String)] = [("member", name), ("role", down["role"] ?? ""), ("reason", reason)]
-            series.append(Exposed(name: "quorum_page_waiting", labels: labels, value: 1))
-            if ["hold", "flapping"].contains(reason), seen.servers.labels[name]?[OwnHolds.label] != nil {
-                series.append(Exposed(name: "quorum_page_own_hold", labels: labels.dropLast(), value: 1))
-            }
-        }
-        return series.filter { !lacking.contains($0.name) }
+        series.removeAll { $0.name == "quorum_alert_due" && seen.waits[$0["member"] ?? ""] != nil }
+        return series.filter { !lacks.contains($0.name) }
     }
 
     private func facts(of node: Node) -> NodeFacts {
@@ -68,32 +49,23 @@ extension World {
             failureTolerance: node.servesView ? node.view?.failureTolerance : nil, counters: RaftStatus.Counters(), proposalsPending: 0,
             progress: NodeMap())
         var facts: NodeFacts = NodeFacts(
-            version: servers.hasOlderLeader ? "0.1.0" : "1.0.0", swiftVersion: "6", member: node.replaces ?? node.name, isReady: true,
+            version: "1.0.0", swiftVersion: "6", member: node.replaces ?? node.name, isReady: true,
             clusterName: "c", status: status, appliedIndex: index, membership: membership, roundTime: Self.wall(node.roundAt),
             servesView: node.servesView)
         facts.webURL = "http://\(node.name):10310"
-        facts.process.startTime = Self.wall(Int(node.name.utf8.first ?? 0))
+        facts.findings = findings.shown
         facts.targetProbes = NodeFacts.TargetProbeFacts(
             results: [NodeFacts.LabelledCount(label: "none", count: UInt64(node.probesWithoutResult))], late: 0)
-        facts.targetSources =
-            node.isSourceStale.map { [SourceFacts(name: "http://p:9090", isStale: $0, listed: 1, missing: 0, skipped: 0)] } ?? []
         return facts
     }
 
     private func facts(of seen: View, on node: Node) throws -> ViewFacts {
         let (view, titles): (ClusterHealthView, [String]) = try view(seen, of: node.knows, at: seen.wall, after: seen.former)
-        var tracking: ViewFacts.LeaderTracking = ViewFacts.LeaderTracking(leader: Self.id(of: node, among: node.knows))
-        for (name, seconds) in seen.further["quorum_member_raft_lag_seconds"] ?? [:] {
-            tracking.progress[Self.id(of: Node(name: name), among: node.knows)] = RaftStatus.PeerProgress(
-                matchIndex: LogIndex(1), nextIndex: LogIndex(2), lagEntries: 1, lag: .seconds(seconds), lastContact: nil)
-        }
+        let tracking: ViewFacts.LeaderTracking = ViewFacts.LeaderTracking(leader: Self.id(of: node, among: node.knows))
         var facts: ViewFacts = ViewFacts(
             view: view, term: Term(UInt64(seen.term)), index: LogIndex(UInt64(node.applied)), tracking: tracking)
         facts.targetTitles = titles
-        facts.targetCertificates = zip(view.targetSet.rows, view.targetSet.targets).compactMap { row, target in
-            guard seen.servers.hasSeenCertificates, let expiry = seen.servers.certificates[target.name] else { return nil }
-            return ViewFacts.TargetCertificate(target: row.id, expiry: Self.wall(expiry))
-        }
+        facts.decisions.dueFindings = findings.due
         facts.decisions.url = "http://\(node.name):10310"
         facts.decisions.delivers = node.further["quorum_alerts_delivering"] == 1
         facts.decisions.sendsWarnings = node.further["quorum_alert_warnings_enabled"] == 1

@@ -8,8 +8,7 @@ extension World {
         servers.advance(to: wall)
         let (members, index) = (members, indexAhead + seconds)
         let view = View(
-            term: 0, states: standings, failureTolerance: failureTolerance, unwatched: unwatched, handovers: handovers,
-            unplannedElections: unplannedElections, further: further,
+            term: 0, states: standings, failureTolerance: failureTolerance, unwatched: unwatched, unplannedElections: unplannedElections,
             servers: servers, wall: wall, clusterAhead: clusterAhead - clockAhead, waits: waits, former: history)
         if history != nil { history = try? self.view(view, of: members, at: wall, after: history).view }
         change({ $0.follows }) { node in
@@ -25,7 +24,7 @@ extension World {
     private var failureTolerance: Int {
         let voters = members.filter { $0.role == "voter" }
         let reachable = voters.filter { voter in nodes.contains { $0.name == voter.name && $0.follows } }.count
-        return max(0, reachable - unreliable - (voters.count / 2 + 1))
+        return max(0, reachable - (voters.count / 2 + 1))
     }
 
     /// One scrape of one target: all series by their full names; nil when discovery does not list it.

@@ -20,10 +20,6 @@ extension World {
         var labels: [String: [String: String]] = [:]
         /// The start of a target's incident, where that is before it went down.
         var incidents: [String: Int] = [:]
-        /// Whether the leader's own probes have seen the certificates.
-        var hasSeenCertificates = true
-        /// Whether the leader runs a version that exports neither incidents nor checksums.
-        var hasOlderLeader = false
         private(set) var standings: [String: Standing] = [:]
         private var expiring: Set<String> = []
 

@@ -36,7 +36,7 @@ extension World {
             row.state = MemberState.allCases.first { $0.label == standing.state.name } ?? .unknown
             (row.isUp, row.since) = (standing.state.up.map { $0 == 1 }, time(standing.since))
             row.sinceWall = wall(standing.since)
-            row.flapping = seen.further["quorum_member_flapping"]?[member.name] == 1
+            row.observersReaching = standing.state.up == 1 ? 1 : 0
             row.downReason = DownReason.allCases.first { $0.label == standing.state.reason }
             let level: UInt32 = olderMembers.contains(member.name) ? FeatureLevel.plans : FeatureLevel.own
             row.sample = HealthSample(measuredAt: wall(clock), version: "", featureLevel: level)
@@ -94,7 +94,7 @@ extension World {
         let view = ClusterHealthView(
             membership: membership(members), rows: rows, clusterTime: now,
             wallTime: wall(clock), transitions: [], unwatchedMilliseconds: UInt64(seen.unwatched) * 1_000, targetSet: targetSet,
-            uptime: recorder.uptime, handovers: UInt64(seen.handovers ?? 0), unplannedElections: UInt64(seen.unplannedElections ?? 0))
+            uptime: recorder.uptime, unplannedElections: UInt64(seen.unplannedElections))
         return (view, targets.map { servers.titles[$0.name] ?? $0.name })
     }
 }

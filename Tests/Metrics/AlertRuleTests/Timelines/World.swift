@@ -1,4 +1,5 @@
 import ClusterHealth
+import Findings
 
 /// A cluster as Prometheus sees it, changed by hand as time goes by.
 ///
@@ -30,9 +31,7 @@ struct World {
         var knows: [Member] = []
         var view: View?
         /// Further series without labels of their own, by their names.
-        /// Nil without a source of targets.
-        var isSourceStale: Bool?
-        var further = ["quorum_node_ready": 1, "quorum_config_last_reload_successful": 1, "quorum_log_dropped_lines_total": 0]
+        var further = ["quorum_log_dropped_lines_total": 0]
         /// Its probes of targets that had no result.
         var probesWithoutResult = 0
     }
@@ -42,10 +41,7 @@ struct World {
         var states: [String: Standing]
         var failureTolerance: Int
         var unwatched: Int
-        var handovers: Int?
-        var unplannedElections: Int?
-        /// Further series of members: by name, then by member.
-        var further: [String: [String: Int]]
+        var unplannedElections: Int
         var servers: Servers
         var wall: Int
         /// How far the cluster time is ahead of `wall`.
@@ -67,6 +63,13 @@ struct World {
         static let unknown = State(name: "unknown", up: nil)
 
         static func maintenance(up: Int?) -> State { State(name: "maintenance", up: up) }
+    }
+
+    struct Findings {
+        /// What every node shows.
+        var shown: [Finding] = []
+        /// What has lasted long enough for an alert, by the leader's count.
+        var due: [Finding] = []
     }
 
     /// A state that was committed, and since when it holds by the leader's clock.
@@ -94,14 +97,8 @@ struct World {
     var failsEvery = 0
     /// Seconds without a view that the cluster has recorded.
     var unwatched = 0
-    /// Terms that began with a handover; nil under a leader before 0.4.0.
-    var handovers: Int?
-    /// Nil for nodes before 0.5.0.
-    var unplannedElections: Int?
-    /// Voters that the leader cannot count on although they are up.
-    var unreliable = 0
-    /// Further series of members in the view: by name, then by member.
-    var further: [String: [String: Int]] = [:]
+    var unplannedElections = 0
+    var findings = Findings()
     var servers = Servers()
     /// Labels that Prometheus gives to the nodes, each with a value of its own on every node.
     var nodeLabels: [String] = []

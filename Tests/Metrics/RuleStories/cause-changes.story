@@ -1,5 +1,4 @@
-# Users keep their copies of the rules when they upgrade the nodes.
-rules former-essential former-full essential full
+# A target's cause changes under a new leader, and its labels look like renamed ones. It pages once.
 cluster a b c
 at 0 history
 at 0 up db web
@@ -19,5 +18,4 @@ at 380 member-up c
 firing 160 ServerDown/db NodeDown/c
 count 160 1 ALERTS{team="db",address="db:22",exported_role="primary",exported_address="own"}
 count 500 0 ALERTS{severity="critical"}
-former-essential,essential: starts ServerDown/db NodeDown/c
-former-full,full: starts ServerDown/db NodeDown/c AtRisk
+starts ServerDown/db NodeDown/c

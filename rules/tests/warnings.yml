@@ -1,5 +1,5 @@
-# The essential rules about missing data, warnings and findings fire while the leader says that they are due.
-rule_files: [../essential.yml]
+# The alerts about missing data, warnings and findings fire while the leader says that they are due.
+rule_files: [../quorum.rules.yml]
 evaluation_interval: 15s
 tests:
   - interval: 15s
@@ -20,9 +20,9 @@ tests:
       - expr: sum without (alertstate, job) (ALERTS{job="j",alertstate="firing"})
         eval_time: 4m
         exp_samples:
-          - {labels: '{alertname="QuorumProbersMissing",probers="a"}', value: 1}
+          - {labels: '{alertname="QuorumProbersMissing",probers="a",severity="critical"}', value: 1}
           - {labels: '{alertname="QuorumServersUnwatched",severity="critical"}', value: 1}
-          - {labels: '{alertname="QuorumFinding",finding="disk_low:a"}', value: 1}
+          - {labels: '{alertname="QuorumFinding",finding="disk_low:a",kind="disk_low",severity="warning"}', value: 1}
           - {labels: '{alertname="QuorumServerFlapping",member="db"}', value: 1}
           - {labels: '{alertname="QuorumServerUnreliable",member="db"}', value: 1}
           - {labels: '{alertname="QuorumServerSlow",member="db"}', value: 1}
