@@ -1,16 +1,40 @@
+public import ClusterHealth
 import Exposition
 
 /// What this node has measured of one target, for `--watch.detail-metrics`.
 public struct TargetDetail: Sendable {
-    let target: TargetLatency.Name
+    let target: Name
     let successes: UInt64
     let failures: UInt64
-    /// The phases of the latest probe. No name occurs twice.
+    /// The phases of the latest probe that have ended. No name occurs twice.
     public var phases: [(name: String, duration: Duration)] = []
     /// The status of the latest probe's final response, or 0 without one; nil unless that was an HTTP probe.
     public var httpStatus: Int?
 
-    public init(target: TargetLatency.Name, successes: UInt64, failures: UInt64) {
+    /// A target's name and labels, rendered.
+    public struct Name: Sendable {
+        let labels: Labels
+        /// The name, and the labels that `quorum_member_up` has from the target list.
+        let withListed: Labels
+
+        /// A target's labels of these names get the prefix `exported_`. With `honor_labels`, a target's own `job` and `instance` would
+        /// replace those of the node, and so merge the series of all probers.
+        private static let taken: [String] = ["result", "job", "instance"]
+
+        public init(_ target: Target) {
+            let listed: [Target.Label] = target.withoutChecks.labels
+            let pairs: [(name: String, value: String)] = listed.filter { $0.name != "member" && $0.name != "role" }.map { label in
+                guard Self.taken.contains(label.name) else { return (label.name, label.value) }
+                var name: String = label.name
+                repeat { name = "exported_" + name } while listed.contains { $0.name == name }
+                return (name, label.value)
+            }
+            labels = Labels(("member", target.name))
+            withListed = Labels([("member", target.name)] + pairs)
+        }
+    }
+
+    public init(target: Name, successes: UInt64, failures: UInt64) {
         self.target = target
         self.successes = successes
         self.failures = failures
@@ -25,15 +49,15 @@ extension Catalog {
     static let details: [Metric<ArraySlice<TargetDetail>>] = [
         .counter(
             "quorum_target_results_total",
-            help: "This node's results for the target, one per interval: success or failure; only with --watch.detail-metrics",
+            help: "This node's results for the target, one per interval outside maintenance; only with --watch.detail-metrics",
             Series(labels: ["member", "result"]) { details in
                 let success: Labels = Labels(("result", "success"))
                 let failure: Labels = Labels(("result", "failure"))
                 var samples: [Sample] = []
                 samples.reserveCapacity(2 * details.count)
                 for detail in details {
-                    samples.append(Sample(detail.target.labels.adding(success), .unsigned(detail.successes)))
-                    samples.append(Sample(detail.target.labels.adding(failure), .unsigned(detail.failures)))
+                    samples.append(Sample(detail.target.withListed.adding(success), .unsigned(detail.successes)))
+                    samples.append(Sample(detail.target.withListed.adding(failure), .unsigned(detail.failures)))
                 }
                 return samples
             }),

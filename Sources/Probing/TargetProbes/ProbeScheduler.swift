@@ -84,11 +84,14 @@ final class ProbeScheduler {
         tick()
     }
 
-    /// For each target of `new`, the ID that its name has had until now. A target with another address or module gets a new ID, but its
-    /// series keep their labels, so their counts must go on.
+    /// For each target of `new`, the ID of the former target with the same series, whose counts it continues. A target with another address
+    /// gets a new ID, but keeps its series. A target with other labels counts from 0, or a series that returns after a second edit would
+    /// get the results of the time between.
     private func namesakes(of new: ProbeLoop.Order) -> [TargetID?] {
-        let former: [String: TargetID] = Dictionary((order?.targets ?? []).lazy.map { ($0.1.name, $0.0) }) { first, _ in first }
-        return new.targets.map { former[$0.1.name] }
+        let former: [String: (TargetID, Target)] = Dictionary((order?.targets ?? []).lazy.map { ($0.1.name, $0) }) { first, _ in first }
+        return new.targets.map { _, target in
+            former[target.name].flatMap { id, namesake in namesake.withoutChecks.labels == target.withoutChecks.labels ? id : nil }
+        }
     }
 
     private func tick() {

@@ -49,10 +49,9 @@ class Site:
         (self.directory / "new.json").replace(self.directory / "targets.json")
 
     def counts(self, node, target):
-        scrape = self.cluster.metrics(node)
-        counts = tuple(scrape.get(f'quorum_target_results_total{{member="{target}",result="{one}"}}') for one in ["success", "failure"])
-        assert None not in counts, f"{node} does not count {target}"
-        return counts
+        counts = re.findall(rf'(?m)^quorum_target_results_total\{{member="{target}",.*\}} (\d+)$', self.cluster.get("/metrics", node))
+        assert len(counts) == 2, f"{node} does not count {target}"
+        return tuple(map(int, counts))
 
     def expect_more(self, node, target, least):
         counts = self.counts(node, target)
@@ -110,15 +109,17 @@ def test_the_manuals_queries_give_the_error_rates(site, cleanup, tmp_path):
 
 
 def test_the_counts_outlast_an_edit_and_a_change_of_leader(site):
-    before = {node: eventually(lambda node=node: site.expect_more(node, "cart", (0, 10)))[1] for node in "abc"}
-    successes = {node: site.counts(node, "shop")[0] for node in "abc"}
+    before = {node: eventually(lambda node=node: site.expect_more(node, "cart", (0, 40)))[1] for node in "abc"}
+    successes = {node: site.counts(node, "db")[0] for node in "abc"}
     site.targets["cart"] = (f"{site.url}/202", {"team": "shop"})
     site.targets["shop"][1]["team"] = "sales"
     site.targets["renamed"] = (site.targets.pop("gone")[0], {"module": "brotli"})
     site.write()
     for node in "abc":
         assert eventually(lambda node=node: site.expect_more(node, "cart", (1, 0)))[1] >= before[node]
-        assert site.counts(node, "shop")[0] >= successes[node]
+        assert site.counts(node, "db")[0] >= successes[node]
+        # The series of the new team begins at 0.
+        assert site.counts(node, "shop")[0] < successes[node] and 'team="sales",result="success"' in site.cluster.get("/metrics", node)
         assert site.counts(node, "renamed") == (0, 0)
         assert 'member="gone"' not in site.cluster.get("/metrics", node)
 

@@ -28,10 +28,14 @@ extension ExampleFacts {
         facts.targetListRefused = true
         facts.targetListHeld = false
         facts.targetLatencies = [TargetLatency(target: TargetLatency.Name("db1:5432"), duration: .nanoseconds(1_234_567))]
-        var shop = TargetDetail(target: TargetLatency.Name("shop"), successes: 96, failures: 4)
+        let labels = ["exported_job", "instance", "job", "quorum_status", "result", "role", "team"]
+        let listed = Target(name: "shop", address: "shop:1", labels: labels.map { Target.Label(name: $0, value: "own") })
+        var shop = TargetDetail(target: TargetDetail.Name(listed), successes: 96, failures: 4)
         shop.phases = [("resolve", .zero), ("connect", .nanoseconds(1_234_567))]
         shop.httpStatus = 503
-        facts.targetDetails = [TargetDetail(target: TargetLatency.Name("db1:5432"), successes: 0, failures: 0), shop]
+        facts.targetDetails = [
+            TargetDetail(target: TargetDetail.Name(Target(name: "db1:5432", address: "db1:5432")), successes: 0, failures: 0), shop,
+        ]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         (facts.proberHealth.isMaintenanceFileRefused, facts.proberHealth.maintenanceFilesDiffer) = (false, true)
         facts.proberHealth.servesProbeRoute = true

@@ -1,3 +1,4 @@
+import ClusterHealth
 import Exposition
 import MetricCatalog
 import Testing
@@ -50,7 +51,8 @@ import Zlib
         let cluster = ClusterWithTargets(targets: 3)
         var node = cluster.node
         node.targetDetails = (0..<count).map { number in
-            var detail = TargetDetail(target: TargetLatency.Name("t\(number)"), successes: UInt64(number), failures: 1)
+            let name = TargetDetail.Name(Target(name: "t\(number)", address: "t:1"))
+            var detail = TargetDetail(target: name, successes: UInt64(number), failures: 1)
             if [600, 1_599].contains(number) { (detail.phases, detail.httpStatus) = ([("tls", .milliseconds(number))], 200) }
             return detail
         }

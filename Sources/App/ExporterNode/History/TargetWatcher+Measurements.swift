@@ -66,7 +66,7 @@ extension TargetWatcher {
     }
 
     /// The latencies of the targets whose latest probe has succeeded and is fresh.
-    func latencies(of targetSet: TargetSet, names: LatencyNames) -> [TargetLatency] {
+    func latencies(of targetSet: TargetSet, names: TargetLabelCache<TargetLatency.Name>) -> [TargetLatency] {
         guard let measurements else { return [] }
         let rendered: [TargetLatency.Name] = names.of(targetSet.targets)
         var latencies: [TargetLatency] = []
@@ -78,9 +78,9 @@ extension TargetWatcher {
     }
 
     /// The details of the targets that this node probes; empty without `--watch.detail-metrics`.
-    func details(of targetSet: TargetSet, names: LatencyNames) -> [TargetDetail] {
+    func details(of targetSet: TargetSet, names: TargetLabelCache<TargetDetail.Name>) -> [TargetDetail] {
         guard settings.countsResults, let measurements else { return [] }
-        let rendered: [TargetLatency.Name] = names.of(targetSet.targets)
+        let rendered: [TargetDetail.Name] = names.of(targetSet.targets)
         var details: [TargetDetail] = []
         details.reserveCapacity(rendered.count)
         measurements.forEachCount(of: targetSet.rows, at: SystemClock.moment().monotonic) { row, successes, failures, latest in

@@ -30,7 +30,8 @@ struct WebRoutes: Sendable {
     let polledSources: [String]
     let silences: SilenceBoard?
     let holds: PageHolds
-    let latencyNames: LatencyNames = LatencyNames()
+    let latencyNames: TargetLabelCache<TargetLatency.Name> = TargetLabelCache { TargetLatency.Name($0.name) }
+    let detailNames: TargetLabelCache<TargetDetail.Name> = TargetLabelCache { TargetDetail.Name($0) }
 
     var inspection: NodeInspection {
         NodeInspection(driver: driver, facts: facts, startedAt: documents.freshness.startedAt.monotonic, polledSources: polledSources)
@@ -65,7 +66,7 @@ struct WebRoutes: Sendable {
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
         if facts.ownList.isProtected { node.targetListHeld = await driver.holdsList(of: facts.ownList) }
         if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.targetSet, names: latencyNames) }
-        node.targetDetails = facts.watcher.details(of: snapshot.view.targetSet, names: latencyNames)
+        node.targetDetails = facts.watcher.details(of: snapshot.view.targetSet, names: detailNames)
         return try await scrape(node: node, view: view, request)
     }
 
