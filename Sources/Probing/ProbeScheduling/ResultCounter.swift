@@ -10,7 +10,7 @@ public import RaftCore
 ///
 /// **Skipped slots.** A probe that outlasts its interval skips slots, and those get the result of the *next* probe. A probe's weight must
 /// not depend on its own result: a lost ping that waits for two intervals would count twice, and a loss of 10 % would show as 18 %.
-/// Slots that pass while the prober is paused, or has no result, are not counted.
+/// Slots that pass while the prober is paused or has no result, or while the target is in maintenance, are not counted.
 public struct ResultCounter: Sendable {
     public private(set) var successes: UInt64 = 0
     public private(set) var failures: UInt64 = 0
@@ -90,6 +90,7 @@ extension Prober {
         guard let position = ids.position(of: target) else { return }
         let probed: Probed = targets[position]
         let wasPaused: Bool = probed.began < probed.anewSince && probed.isOverlong(at: now, defaultInterval: interval)
-        counter.count(wasPaused ? .noResult : outcome, of: probed, at: now)
+        let touchesMaintenance: Bool = probed.isInMaintenance || probed.releasedAt.map { probed.began < $0 } == true
+        counter.count(wasPaused || touchesMaintenance ? .noResult : outcome, of: probed, at: now)
     }
 }

@@ -13,12 +13,15 @@ struct ResultCounterTests {
         var testDescription: String { "every \(interval) s, " + (timeout.map { "timeouts of \($0) s" } ?? "errors") }
         var failure: (TargetProblem?, after: Int64) { timeout.map { (.silent, Int64($0 * 1_000) + 3) } ?? (TargetProblem(status: 500), 3) }
 
-        func world(count: UInt32) -> ProbedWorld {
+        var ofTarget: TargetTiming {
             var target = Target(name: "t", address: "t:1")
             target.module = "own"
             target.intervalMilliseconds = .init(interval * 1_000)
-            let timing = TargetTiming(of: target, moduleTimeout: .seconds(timeout ?? 5), defaults: .standard)
-            var world = ProbedWorld(count: count, timings: Array(repeating: timing, count: Int(count)))
+            return TargetTiming(of: target, moduleTimeout: .seconds(timeout ?? 5), defaults: .standard)
+        }
+
+        func world(count: UInt32) -> ProbedWorld {
+            var world = ProbedWorld(count: count, timings: Array(repeating: ofTarget, count: Int(count)))
             for number in 1...count { world.counters[TargetID(number)] = ResultCounter() }
             return world
         }
@@ -114,6 +117,21 @@ struct ResultCounterTests {
         #expect(world.counted == (before + 2, 0))
     }
 
+    @Test(arguments: timings) func aTargetThatIsStoppedOnlyDuringItsMaintenanceHasNoFailure(timing: Timing) {
+        var world = timing.world(count: 2)
+        let (maintained, other) = (TargetID(1), TargetID(2))
+        world.run(seconds: 10.3 * timing.interval)
+        world.watch(maintained: [maintained], timing)
+        world.answer = { _, _ in timing.failure }
+        world.run(seconds: 40 * timing.interval)
+        // The probe in flight still fails.
+        world.answer = { _, _ in (nil, 3) }
+        world.watch(maintained: [], timing)
+        world.run(seconds: 20 * timing.interval)
+        #expect(world.counters[maintained]?.failures == 0 && (24...32).contains(world.counters[maintained]?.successes ?? 0))
+        #expect((36...46).contains(world.counters[other]?.failures ?? 0))
+    }
+
     @Test func probesWithoutAResultCountAsNeither() {
         var world = Timing(interval: 5).world(count: 1)
         world.run(seconds: 51)
@@ -139,6 +157,13 @@ struct ResultCounterTests {
 extension ProbedWorld {
     fileprivate var counted: (successes: UInt64, failures: UInt64) {
         (counters.values.map(\.successes).reduce(0, +), counters.values.map(\.failures).reduce(0, +))
+    }
+
+    fileprivate mutating func watch(maintained: [TargetID], _ timing: ResultCounterTests.Timing) {
+        let ids = counters.keys.sorted()
+        prober.watch(
+            ids, timings: ids.map { _ in timing.ofTarget }, maintained: maintained, knownThrough: ids[ids.count - 1], turn: 0, of: 1, at: now,
+            wall: wall)
     }
 
     fileprivate var errorRate: Double { Double(counted.failures) / Double(counted.successes + counted.failures) }

@@ -108,6 +108,20 @@ def test_the_manuals_queries_give_the_error_rates(site, cleanup, tmp_path):
     eventually(check)
 
 
+def test_no_probe_counts_during_a_maintenance(site):
+    def is_paused(node):
+        before, clock = site.counts(node, "cart"), site.counts(node, "shop")[0]
+        eventually(lambda: site.expect_more(node, "shop", (clock + 4, 0)))
+        assert site.counts(node, "cart") == before
+        return before
+
+    site.cluster.succeed("maintenance", "on", "cart", "--for=10m", "--reason=upgrade")
+    paused = {node: eventually(lambda node=node: is_paused(node)) for node in "abc"}
+    site.cluster.succeed("maintenance", "off", "cart")
+    for node, (_, failures) in paused.items():
+        eventually(lambda node=node, least=failures + 1: site.expect_more(node, "cart", (0, least)))
+
+
 def test_the_counts_outlast_an_edit_and_a_change_of_leader(site):
     before = {node: eventually(lambda node=node: site.expect_more(node, "cart", (0, 40)))[1] for node in "abc"}
     successes = {node: site.counts(node, "db")[0] for node in "abc"}
