@@ -31,6 +31,7 @@ public struct ResultCounter: Sendable {
 
     /// The bits of `recent` that must be successes before a run of failures, so that the run is an outage and not chance.
     private static let steadyBits: UInt64 = 1 << UInt64(TargetHistory.steadyRun) - 1
+    private static let longestWaitIntervals: Int64 = 3
 
     public init() {}
 
@@ -73,8 +74,10 @@ public struct ResultCounter: Sendable {
             lastSlot = target.began
             return 1
         }
-        // A longer wait between two probes has other causes than the target, such as a pause of the process or an edit of the interval.
-        let latest: MonotonicInstant = min(target.began, lastEnded.moved(byNanoseconds: interval))
+        // After a target has failed and responded in turn, the prober postpones its probe, and then skips a slot. A longer wait has other
+        // causes than the target, such as an edit of the interval. So has a wait in which the prober was disturbed.
+        let longestWait: Int64 = target.anewSince > lastEnded ? interval : Self.longestWaitIntervals * interval
+        let latest: MonotonicInstant = min(target.began, lastEnded.moved(byNanoseconds: longestWait))
         // A quarter of an interval allows for probes that come early because they move towards their slot.
         let slots: Int64 = max(isRegular ? 1 : 0, (latest.nanoseconds - last.nanoseconds + interval / 4) / interval)
         lastSlot = latest < target.began ? target.began : min(target.began, last.moved(byNanoseconds: slots * interval))

@@ -93,6 +93,17 @@ struct ResultCounterTests {
         #expect(world.counted == (UInt64(world.begun.count), 0))
     }
 
+    @Test(arguments: [1.0, 5, 15, 60], [2, 3, 5]) func aRoundRobinWithOneFailingServerCountsEachInterval(interval: Double, servers: Int) {
+        var world = Timing(interval: interval).world(count: 1)
+        var requests = 0
+        world.answer = { _, _ in
+            requests += 1
+            return (requests % servers == 0 ? TargetProblem(status: 500) : nil, 3)
+        }
+        world.run(seconds: 1_000 * interval)
+        #expect((995...1_003).contains(world.counted.successes + world.counted.failures), "\(world.counted)")
+    }
+
     @Test func theProbesThatConfirmAFailureAndARecoveryDoNotCount() {
         var world = Timing(interval: 60).world(count: 1)
         world.run(seconds: 600)
