@@ -53,15 +53,12 @@ public struct ICMPProbe: ConfigurableKind {
     private struct Metrics: ProbeMetrics {
         var hopLimit: Int?
 
-        func phases(of result: ProbeResult) -> [ProbePhase] {
-            // The phase in which the probe failed counts as 0, so that a lost packet does not look like a slow one.
-            var completed = result
-            if !result.isSuccess { completed.phases = result.phases.dropLast() }
-            return ["resolve", "rtt", "setup"].map { completed.total($0) }
-        }
+        func phases(of result: ProbeResult) -> [ProbePhase] { ["resolve", "rtt", "setup"].map { result.total($0) } }
 
         func samples(of result: ProbeResult) -> [ProbeSample] {
-            let times = ProbeSample.phases("probe_icmp_duration_seconds", help: "Duration of each phase of the echo.", phases(of: result))
+            // The phase in which the probe failed counts as 0, so that a lost packet does not look like a slow one.
+            let ended: [ProbePhase] = phases(of: result.isSuccess ? result : result.withoutLastPhase)
+            let times = ProbeSample.phases("probe_icmp_duration_seconds", help: "Duration of each phase of the echo.", ended)
             guard let hopLimit else { return times }
             return times + [ProbeSample("probe_icmp_reply_hop_limit", help: "TTL or hop limit of the reply.", value: Double(hopLimit))]
         }

@@ -80,8 +80,11 @@ def test_each_node_exports_what_it_has_measured(site, node):
     def check():
         text = site.cluster.get("/metrics", node)
         assert dict(re.findall(r'_http_status_code\{member="(\w+)"\} (\d+)', text)) == {key: str(code) for key, code in statuses.items()}
-        assert re.findall(r'_phase_seconds\{member="(\w+)",phase="(\w+)"', text) == [
-            (name, phase) for name in sorted(statuses) for phase in phases]
+        # No probe has a TLS handshake, and no connection to `gone` is established.
+        ended = set(re.findall(r'_phase_seconds\{member="(\w+)",phase="(\w+)"', text))
+        assert {phase for _, phase in ended} <= set(phases) - {"tls"}
+        assert {one for one in ended if one[1] in ("connect", "processing")} == {
+            (name, phase) for name in statuses.keys() - {"gone"} for phase in ("connect", "processing")}
         assert float(re.search(r'_phase_seconds\{member="shop",phase="processing"\} (.*)', text)[1]) > 0
         assert set(re.findall(r'_results_total\{member="(\w+)"', text)) == {*statuses, "db", "untried"}
         assert [tuple(map(bool, site.counts(node, name))) for name in ["shop", "db", "cart", "gone", "untried"]] == [

@@ -85,10 +85,8 @@ extension TargetWatcher {
         details.reserveCapacity(rendered.count)
         measurements.forEachCount(of: targetSet.rows, at: SystemClock.moment().monotonic) { row, successes, failures, latest in
             var detail: TargetDetail = TargetDetail(target: rendered[row], successes: successes, failures: failures)
-            if let latest, let metrics = latest.metrics {
-                detail.phases = metrics.phases(of: latest).map { ($0.name, $0.duration) }
-                detail.httpStatus = metrics.httpStatus
-            }
+            detail.phases = latest?.endedPhases.map { ($0.name, $0.duration) } ?? []
+            detail.httpStatus = latest?.metrics?.httpStatus
             details.append(detail)
         }
         return details

@@ -60,6 +60,20 @@ public struct ProbeResult: Sendable {
     public var obstacle: ProbeObstacle? { if case .noResult(let obstacle) = outcome { obstacle } else { nil } }
     public var age: Duration { .nanoseconds(MonotonicClock.now - ended.nanoseconds) }
 
+    /// The result without the phase in which the probe ended.
+    public var withoutLastPhase: ProbeResult {
+        var shortened: ProbeResult = self
+        shortened.phases = phases.dropLast()
+        return shortened
+    }
+
+    /// The phases as `metrics` names them, without those that never began or never ended. Such a phase would look quick, or as slow as the
+    /// timeout. A response that only fails a check has ended its phase.
+    public var endedPhases: [ProbePhase] {
+        let hasResponse: Bool = problem.map { $0.kind == .status || $0.kind == .malformed } ?? true
+        return metrics?.phases(of: hasResponse ? self : withoutLastPhase).filter { $0.duration > .zero } ?? []
+    }
+
     /// One phase with the time in all phases of that name, and in those named `other`.
     public func total(_ name: String, including other: String? = nil) -> ProbePhase {
         ProbePhase(name: name, duration: phases.reduce(Duration.zero) { $1.name == name || $1.name == other ? $0 + $1.duration : $0 })
