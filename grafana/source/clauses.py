@@ -58,6 +58,12 @@ CLAUSES: dict[str, str] = {
           or last_over_time(quorum_member_up{@clusters,$label_name!~"$value"}[$__range])
             unless on(cluster,job,member) quorum_member_up{@clusters,$label_name=~"$value"}
         )""",
+    # A prober's name. A node can return with another `instance`, so a long range has several for one prober.
+    "by_prober": """
+        * on(cluster,job,instance) group_left(prober)
+        label_replace(
+          topk by(cluster,job,instance)(1, last_over_time(quorum_node_info{@clusters}[$__range])), "prober", "$1", "member", "(.+)"
+        )""",
     # One series for each selected target. Its former state can still be visible, in another replica or behind federation.
     # Queries join it with the state that they count, because in VictoriaMetrics `timestamp` also finds series that have ended.
     "states": """

@@ -212,12 +212,17 @@ NO_DETAILS = "No data. Start the nodes with --watch.detail-metrics."
 FAILED = {"unit": "percentunit", "decimals": 2, **coloured({0: "blue", 0.001: "orange", 0.01: "red"})}
 
 failed_by_target = listing(
-    "Failed probes by target", "The 200 highest shares in the time range, from all probers. Failures in maintenance count.",
+    "Failed probes by target", "The 200 highest shares in the time range, outside maintenance. Each is the median of the probers.",
     TARGET, CLUSTER,
     Column("Failed", "", 100, FAILED, """
-        topk(200,
-          sum by(cluster,job,member)(rate(quorum_target_results_total{@clusters,@search,result="failure"}[$__range]))
-          / (sum by(cluster,job,member)(rate(quorum_target_results_total{@clusters,@search}[$__range])) > 0)
+        topk(200, quantile by(cluster,job,member)(0.5,
+          sum by(cluster,job,member,prober)(
+            increase(quorum_target_results_total{@clusters,@search,result="failure"}[$__range])
+            @by_prober
+          ) / (sum by(cluster,job,member,prober)(
+            increase(quorum_target_results_total{@clusters,@search}[$__range])
+            @by_prober
+          ) > 0))
           @filtered_in_range
         )"""),
     order=["-Value", "member"],
@@ -225,20 +230,18 @@ failed_by_target = listing(
 
 failed_by_prober = listing(
     "Failed probes by prober", "Each prober's share in the time range, for all selected targets. Filter by name to see one target.",
-    Column("Prober", "member"), CLUSTER,
+    Column("Prober", "prober"), CLUSTER,
     Column("Failed", "", 100, FAILED, """
-        max by(cluster,job,member)(
-          sum by(cluster,job,instance)(
-            rate(quorum_target_results_total{@clusters,@search,result="failure"}[$__range])
-            @filtered
-          ) / (sum by(cluster,job,instance)(
-            rate(quorum_target_results_total{@clusters,@search}[$__range])
-            @filtered
-          ) > 0)
-          * on(cluster,job,instance) group_left(member)
-          topk by(cluster,job,instance)(1, last_over_time(quorum_node_info{@clusters}[$__range]))
-        )"""),
-    order=["-Value", "member"],
+        sum by(cluster,job,prober)(
+          increase(quorum_target_results_total{@clusters,@search,result="failure"}[$__range])
+          @by_prober
+          @filtered
+        ) / (sum by(cluster,job,prober)(
+          increase(quorum_target_results_total{@clusters,@search}[$__range])
+          @by_prober
+          @filtered
+        ) > 0)"""),
+    order=["-Value", "prober"],
 ).no_value(NO_DETAILS)
 
 phases = graph(

@@ -11,6 +11,16 @@ from alertmanagers import Target
 from programs import HOST, Cluster, Prometheus, bundled, eventually, serve
 
 FAMILIES = r"quorum_target_(?:results_total|phase_seconds|http_status_code)"
+QUERIES = re.findall(r"(?s)```promql\n(.*?)```", bundled("docs/own-alerts.md", {}))
+# Users have copied these from the manual of 1.5.
+RELEASED_QUERIES = [
+    """sum by (cluster, job, member) (increase(quorum_target_results_total{result="failure"}[30d]))
+    / sum by (cluster, job, member) (increase(quorum_target_results_total[30d]))""",
+    """sum without (result) (rate(quorum_target_results_total{member="gateway", result="failure"}[1h]))
+    / sum without (result) (rate(quorum_target_results_total{member="gateway"}[1h]))""",
+    """sum(increase(quorum_target_results_total{result="failure"}[30d]) and on (cluster, job, member) quorum_member_up{team="shop"})
+    / sum(increase(quorum_target_results_total[30d]) and on (cluster, job, member) quorum_member_up{team="shop"})""",
+]
 
 
 class StatusOfPath(BaseHTTPRequestHandler):
@@ -95,8 +105,9 @@ def test_each_node_exports_what_it_has_measured(site, node):
     assert (checked.returncode, checked.stdout + checked.stderr, len(phases)) == (0, "", 5)
 
 
-def test_the_manuals_queries_give_the_error_rates(site, cleanup, tmp_path):
-    of_targets, of_probers, of_team = re.findall(r"(?s)```promql\n(.*?)```", bundled("docs/own-alerts.md", {}))
+@pytest.mark.parametrize(("queries", "untried"), [(QUERIES, {}), (RELEASED_QUERIES, {"untried": "NaN"})], ids=["present", "released"])
+def test_the_manuals_queries_give_the_error_rates(site, cleanup, tmp_path, queries, untried):
+    of_targets, of_probers, of_team = queries
     job = {"job_name": "quorum", "scrape_interval": "1s", "static_configs": [{"targets": list(site.cluster.web.values())}]}
     prometheus = Prometheus(cleanup, tmp_path, json.dumps({"scrape_configs": [job]}))
 
@@ -104,7 +115,7 @@ def test_the_manuals_queries_give_the_error_rates(site, cleanup, tmp_path):
         return {one["metric"].get(label): one["value"][1] for one in prometheus.ask("query", query=query)}
 
     def check():
-        assert ask(of_targets, "member") == {"shop": "0", "db": "0", "private": "0", "cart": "1", "gone": "1", "untried": "NaN"}
+        assert ask(of_targets, "member") == {"shop": "0", "db": "0", "private": "0", "cart": "1", "gone": "1"} | untried
         assert ask(of_probers.replace("gateway", "cart"), "instance") == dict.fromkeys(site.cluster.web.values(), "1")
         assert [float(rate) for rate in ask(of_team, "member").values()] == [pytest.approx(0.5, abs=0.1)]
 

@@ -33,6 +33,8 @@ HISTORIES = {
     "unwell": [BEFORE, Phase(6, slow=range(23, 25), unknown=range(5, 6), isolated="c")],
     "no targets": [Phase(65, targets=0)],
     "lossy": [Phase(65, 3, lossy=range(1, 2), target_labels={"db1": {"rack": "r1"}})],
+    # Each node returns with another `instance`, and only then do probes fail.
+    "lossy later": [Phase(65, 1, lossy=range(0)), Phase(20, 1, lossy=range(1), members="cab", node_labels={"boot": "2"})],
 }
 UP, DOWN, NO_TARGETS, UNKNOWN = ("● up", "green"), ("▼ down", "red"), ("no targets", GREY), ("some unknown", "orange")
 
@@ -152,10 +154,16 @@ def test_warnings_are_listed_worst_first(show, cluster, filters, names):
 def test_failed_probes_show_for_each_target_and_prober(show):
     screen = show("lossy")
     assert [(row["Target"], row["Failed"]) for row in screen["Failed probes by target"]] == [
-        ("db1", (approx(1.02 / 4.02), "red")), ("db0", (0, "blue")), ("db2", (0, "blue"))]
+        ("db1", (approx(1 / 101), "orange")), ("db0", (0, "blue")), ("db2", (0, "blue"))]
     assert screen.column("Failed probes by prober", "Prober", "Failed") == {
         "a": (approx(1 / 301), "orange"), "b": (approx(1 / 301), "orange"), "c": (approx(1 / 4), "red")}
     assert screen["Phases"] == {"connect lossy": 0.25, "processing lossy": 1}
+
+
+def test_a_prober_with_a_new_instance_has_one_share_of_failed_probes(show):
+    screen = show("lossy later")
+    # The third instance, which loses every other probe, is now b. So b has 20 minutes of failures, and 60 of successes.
+    assert screen.column("Failed probes by prober", "Prober", "Failed")["b"] == (approx(1 / 4, abs=0.03), "red")
 
 
 @pytest.mark.parametrize("filters", [{"search": "db1"}, {"value": "r1"}])

@@ -77,12 +77,13 @@ def watching(stack: ExitStack, binary: Path, targets: int, down: int = 0) -> Clu
     return with_verdicts(tcp_node(stack, binary, targets, down=down), targets, down)
 
 
-def tcp_node(stack: ExitStack, binary: Path, targets: int, *flags: str, down: int = 0) -> Cluster:
+def tcp_node(stack: ExitStack, binary: Path, targets: int, *flags: str, down: int = 0, labels: int = 2) -> Cluster:
     listener, closed, place = stack.enter_context(socket.create_server((HOST, 0), backlog=4096)), free_addresses(1)[0], directory(stack)
     fork(stack, accept, [listener])
     (place / "targets.json").write_text(json.dumps([
         {"targets": [closed if number < down else f"{HOST}:{listener.getsockname()[1]}"],
-         "labels": {"member": f"server-{number:05}.example:5432", "rack": f"r{number // 40}", "team": "db"}} for number in range(targets)]))
+         "labels": {"member": f"server-{number:05}.example:5432", "rack": f"r{number // 40}", "team": "db",
+                    **{f"label{other}": f"value-{number % (7 * other)}" for other in range(2, labels)}}} for number in range(targets)]))
     return Cluster(stack, place, binary, "--watch.file=tcp=targets.json", "--watch.interval=20s", "--alert.for=0s", *flags, names="a")
 
 
@@ -194,16 +195,23 @@ def scrapes(options: argparse.Namespace) -> Iterator[Figure]:
 
 def details(options: argparse.Namespace) -> Iterator[Figure]:
     """Only TCP targets have goals: three times the CPU time, and 10 MiB more."""
-    for kind, start in {"TCP": tcp_node, "HTTPS": https_node}.items():
+    for kind, start in {"TCP": tcp_node, "ten-label TCP": functools.partial(tcp_node, labels=10), "HTTPS": https_node}.items():
         with ExitStack() as stack:
             nodes = [start(stack, options.binary, options.targets, f"--watch.detail-metrics={is_on}") for is_on in ["false", "true"]]
             for node in nodes:
                 with_verdicts(node, options.targets)
             title, has_goals = f"detail metrics of {options.targets} {kind} targets", kind == "TCP"
             yield f"{title}: ms of CPU for a gzip scrape", *scrape_milliseconds(nodes), 3 if has_goals else None
+            sizes = (len(compressed_scrape(node)) / 1024 for node in nodes)
+            yield f"{title}: KiB of a gzip scrape", *sizes, None
             without, own = (resident_mebibytes(node.running["a"].pid) for node in nodes)
             yield f"{title}: MiB of memory after those scrapes", without, own, 1 + 10 / without if has_goals else None
             assert [node.get("/metrics").count("\nquorum_target_results_total") for node in nodes] == [0, 2 * options.targets]
+
+
+def compressed_scrape(node: Cluster) -> bytes:
+    with WITHOUT_PROXY.open(urllib.request.Request(f"http://{node.web['a']}/metrics", headers={"Accept-Encoding": "gzip"})) as response:
+        return response.read()
 
 
 def resident_mebibytes(pid: int) -> float:

@@ -91,7 +91,8 @@ def test_lost_pings_show_for_the_probers_that_lose_them(cleanup, tmp_path, start
     cluster = start_cluster(*FLAGS, launcher=lambda name: hosts[name].launcher, hosts=[host.address for host in hosts.values()])
     prometheus = scrape(cleanup, tmp_path, cluster, 160)
 
-    query = f"avg by (instance) ({OF_PROBERS})".replace('="gateway"', '=~"gateway.+"')
+    query = OF_PROBERS.replace('="gateway"', '=~"gateway.+"')
     losses = {one["metric"]["instance"]: float(one["value"][1]) for one in prometheus.ask("query", query=query)}
     print(losses)
     assert [losses[cluster.web[name]] for name in "abc"] == [approx(0.1, abs=0.035), approx(0.1, abs=0.035), approx(0, abs=0.005)]
+    assert prometheus.ask("query", query='quorum_target_phase_seconds{phase="rtt"} == 0') == []
