@@ -26,7 +26,9 @@ struct RulesFile {
             let content = line.dropFirst(indent)
             if let open = block {
                 if content.isEmpty || indent > open.indent {
-                    if open.key == "expr", !rules.isEmpty { rules[rules.count - 1].expression += content + "\n" }
+                    if open.key == "expr", !rules.isEmpty, !content.hasPrefix("#") {
+                        rules[rules.count - 1].expression += content + "\n"
+                    }
                     if open.key != "expr", !rules.isEmpty { rules[rules.count - 1].fields[open.key, default: ""] += content + "\n" }
                     continue
                 }

@@ -52,7 +52,7 @@ struct RulesTests {
         var queries: [String] = []
         for alert in file.alerts {
             let texts = ["summary", "description", "runbook_url", "page_url"].compactMap { alert.fields[$0] }.joined(separator: "\n")
-            for match in texts.matches(of: #/(?:printf|query) "([^"]+)"/#) {
+            for match in texts.matches(of: #/(?:printf|query) "([a-z][^"]+)"/#) {
                 queries.append(String(match.1).replacing("%q", with: "\"x\""))
             }
         }

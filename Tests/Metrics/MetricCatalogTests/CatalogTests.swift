@@ -26,10 +26,9 @@ import Testing
             #expect(family.type == definition.type && family.unit == definition.unit && family.help == definition.help)
             for labels in family.labelSets {
                 guard labels.contains("role"), definition.targetLabels.contains("role") else {
-                    // An alert's other labels follow.
-                    #expect(
-                        family.name == "quorum_alert_due" ? labels.starts(with: definition.labels) : labels == definition.labels,
-                        "\(family.name)")
+                    // These two also have the labels of the target list.
+                    let hasListed = ["quorum_alert_due", "quorum_target_results_total"].contains(family.name)
+                    #expect(labels.filter { !hasListed || definition.labels.contains($0) } == definition.labels, "\(family.name)")
                     continue
                 }
                 let ofTarget = definition.labels.prefix(1) + ["role"] + definition.labels.dropFirst() + definition.targetLabels.dropFirst()

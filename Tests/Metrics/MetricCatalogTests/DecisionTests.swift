@@ -60,7 +60,7 @@ struct DecisionTests {
         let certificates: ShownCertificates? = left.map {
             ShownCertificates(earliest: .init(expiry: now + $0), mostUrgent: .init(expiry: now + $0), warningTime: now + $0 - 14 * 86_400)
         }
-        let shop: TargetID = try #require(ExampleFacts.watchingView().view.targetSet.warnings.targets.first?.target)
+        let shop: TargetID = try #require(ExampleFacts.watchingView().view.targetSet.warnings.targets.last?.target)
         func summaries(_ figures: [WarningFigures]) -> [String] {
             series("quorum_alert_due") { $0.warningFigures = figures }.filter { $0["member"] == "shop" }.compactMap { $0["quorum_summary"] }
         }

@@ -7,7 +7,6 @@ at 60 down db
 at 200 elect b 2
 at 260 down db reason=silent
 at 380 up db
-# A history follows only targets, so the member dies in a cluster without one.
 cluster a b c
 at 0 cluster-label other
 at 60 kill c

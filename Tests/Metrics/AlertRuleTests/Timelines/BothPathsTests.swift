@@ -71,7 +71,8 @@ struct BothPathsTests {
 
     @Test(.needs("promtool")) func bothKeepTheSameLabelsThroughEdits() throws {
         let world: World = World(voters: ["a", "b", "c"]).watching("r1", "r2")
-        let timeline = Timeline("edits", "Targets have all kinds of trouble, get other settings and move.", minutes: 9, world) {
+        let timeline = Timeline("edits", "Targets have all kinds of trouble, get other settings and move.", minutes: 11, world) {
+            $0.worlds[0].keepsDetails = true
             $0.at(20) { world in
                 world.servers.set(.down, ["r1-1"])
                 world.servers.warnings = ["r1-2": ["slow", "partial", "fallback"], "r1-3": ["unreliable", "certificate"]]
@@ -92,17 +93,17 @@ struct BothPathsTests {
             $0.at(360) { $0.servers.isBlind = true }
         }
         let firing: [Int: [Alert]] = try alerts(in: timeline)
-        #expect(firing[190]?.count == 8 && firing[530]?.count == 9)
-        let changed: [Alert]? = firing[190]?.filter { old in firing[530]?.contains { $0.labels == old.labels } != true }
+        #expect(firing[190]?.count == 8 && firing[630]?.count == 9)
+        let changed: [Alert]? = firing[190]?.filter { old in firing[630]?.contains { $0.labels == old.labels } != true }
         #expect(changed?.map(\.warning?.kind) == ["flapping"], "only a new owner makes a new alert")
-        try Timeline.expectSuccess([timeline], checks: Self.labelChecks(firing, at: [190, 530]))
+        try Timeline.expectSuccess([timeline], checks: Self.labelChecks(firing, at: [190, 630]))
     }
 
     @Test(.needs("promtool")) func aSecondOutageInAMassFailureHasItsOwnStartOnBothPaths() throws {
         let lost: [String] = World.rack("r1") + World.rack("r2")
         let timeline = Timeline("again", "Most targets die, and one of them twice.", minutes: 5, World(voters: ["a"]).watching("r1", "r2"))
         {
-            $0.worlds[0].history = ClusterHealthView()
+            $0.worlds[0].keepsDetails = true
             for (seconds, state, names) in [(20, World.State.down, lost), (90, .up, ["r1-1"]), (130, .down, ["r1-1"])] {
                 $0.at(seconds) { world in
                     for name in names { world.servers.incidents[name] = 20 }

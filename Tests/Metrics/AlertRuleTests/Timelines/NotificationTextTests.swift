@@ -1,4 +1,3 @@
-import ClusterHealth
 import Foundation
 import TestSupport
 import Testing
@@ -13,7 +12,7 @@ struct NotificationTextTests {
             }
         },
         Timeline("dark", "Most targets are down.", minutes: 8, World(voters: ["a"]).watching("r1")) {
-            $0.worlds[0].history = ClusterHealthView()
+            $0.worlds[0].keepsDetails = true
             $0.worlds[0].servers.set(.up, ["r2-1"])
             $0.at(100) { $0.servers.set(.down, World.rack("r1")) }
         },

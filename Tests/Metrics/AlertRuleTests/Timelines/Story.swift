@@ -1,4 +1,3 @@
-import ClusterHealth
 import Findings
 import Testing
 
@@ -88,7 +87,7 @@ struct Story {
             "elect": { $0.elect(first, term: number) },
             "no-leader": { $0.loseLeader() },
             "metric": { $0.change { $0.further[first] = number } },
-            "history": { $0.history = ClusterHealthView() },
+            "history": { $0.keepsDetails = true },
             "lacks": { $0.lacks = Set(words) },
             "id": { $0.id = first },
             "cluster-time": { $0.clusterAhead = number },

@@ -1,4 +1,3 @@
-import ClusterHealth
 import TestSupport
 import Testing
 
@@ -37,7 +36,7 @@ struct TargetLabelTests {
     @Test(.needs("promtool")) func aMassFailureHasOneIncidentAndOneSince() throws {
         let lost = World.rack("r1") + ["r2-1"]
         let timeline = Timeline("mass", "Most targets fail one by one, and none of them pages.", minutes: 3, cluster) { timeline in
-            timeline.worlds[0].history = ClusterHealthView()
+            timeline.worlds[0].keepsDetails = true
             for (position, name) in lost.enumerated() {
                 timeline.worlds[0].servers.incidents[name] = 10
                 timeline.worlds[0].servers.labels[name] = ["severity": "warning"]

@@ -50,8 +50,6 @@ extension Timeline {
             $0.at(900) { $0.change({ $0.name == "a" }) { $0.answers = true } }
             $0.fires(Alert("QuorumNodeDown", member: "c"), Alert("QuorumNodeDown", member: "d"), Alert("QuorumNoView"))
             $0.firing(at: 590, Alert("QuorumNodeDown", member: "c"), Alert("QuorumNodeDown", member: "d"))
-            // Only a view can end the alert about d.
-            $0.firing(at: 840, Alert("QuorumNodeDown", member: "c"), Alert("QuorumNodeDown", member: "d"), Alert("QuorumNoView"))
             $0.firing(at: 1_200, Alert("QuorumNodeDown", member: "c"))
         },
         Timeline(

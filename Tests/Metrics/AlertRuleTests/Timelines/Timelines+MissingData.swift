@@ -1,5 +1,3 @@
-import ClusterHealth
-
 /// Timelines in which the data behind an alert goes missing, or comes from another leader.
 extension Timeline {
     private static let cluster = World(voters: ["a", "b", "c"], others: ["d", "e"]).watching("r1")
@@ -54,10 +52,11 @@ extension Timeline {
             world.unwatched = 19
         },
         gaps("mass-failure-held", World.rack("r1").map { Alert("QuorumServerDown", member: $0) } + [Alert("QuorumMostServersDown")]) {
-            $0.history = $0.history ?? ClusterHealthView()
+            $0.keepsDetails = true
             $0.servers.set(.down, World.rack("r1"))
         },
         Timeline("target-states-lost", "The verdicts stop until the next leader. Then all is repaired.", cluster) {
+            $0.worlds[0].keepsDetails = true
             $0.at(0) { troubleTargets(&$0) }
             $0.at(300) { $0.servers.isBlind = true }
             $0.at(720) {

@@ -33,6 +33,7 @@ extension Timeline {
             $0.notifies(of: 300, Alert("QuorumAllTargetsGone"))
         },
         federated("federated-alerts-end", "One target recovers, one gets maintenance and one is removed. A fourth only restarts.") {
+            $0.worlds[0].keepsDetails = true
             $0.at(300) { $0.servers.set(.down, World.rack("r1")) }
             $0.at(400) { $0.servers.set(World.State(name: "down", up: 0, reason: "silent"), ["r1-1"]) }
             $0.at(600) {

@@ -40,6 +40,7 @@ extension Timeline {
             $0.moments += [(360, alerts), (840, alerts), (1_020, [])]
         },
         Timeline("site-dies", "The only prober of most targets dies, while one of them is down. The label is edited before.", probing) {
+            $0.worlds[0].keepsDetails = true
             let (down, missing) = (Alert("QuorumServerDown", member: "r1-1"), Alert("QuorumProbersMissing"))
             $0.at(20) { $0.servers.set(.down, ["r1-1"]) }
             $0.at(180) { world in for name in World.rack("r1") { world.servers.labels[name] = ["quorum_probers": "c"] } }

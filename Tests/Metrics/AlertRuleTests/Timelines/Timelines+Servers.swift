@@ -1,5 +1,3 @@
-import ClusterHealth
-
 /// Timelines of targets, which hold nothing themselves.
 extension Timeline {
     private static let watching = World(voters: ["a", "b", "c"]).watching("r1", "r2", "r3", "r4")
@@ -81,7 +79,7 @@ extension Timeline {
         },
         Timeline("server-moves", "All servers are down, and one gets another dead address.", World(voters: ["a", "b", "c"]).watching("r1"))
         {
-            $0.worlds[0].history = ClusterHealthView()
+            $0.worlds[0].keepsDetails = true
             $0.at(100) { $0.servers.set(.down, World.rack("r1")) }
             $0.at(395) { $0.servers.set(.unknown, ["r1-1"]) }
             $0.at(395) { $0.servers.addresses["r1-1"] = "elsewhere:22" }
@@ -125,7 +123,7 @@ extension Timeline {
         Timeline(
             "most-servers-down", "One server is down, then most of them vanish. Three of those do not come back with the others.", watching
         ) {
-            $0.worlds[0].history = ClusterHealthView()
+            $0.worlds[0].keepsDetails = true
             $0.at(200) { $0.servers.set(.down, ["r4-1"]) }
             $0.at(400) { $0.servers.set(.down, World.rack("r1") + World.rack("r2") + World.rack("r3")) }
             $0.at(700) { $0.servers.set(.up, World.rack("r1") + World.rack("r2")) }
@@ -136,7 +134,7 @@ extension Timeline {
             $0.moments.append((740, down(["r4-1"] + World.rack("r3"))))
         },
         Timeline("all-servers-down", "All targets die, and most of them lack data for a while.", watching) {
-            $0.worlds[0].history = ClusterHealthView()
+            $0.worlds[0].keepsDetails = true
             $0.at(120) {
                 $0.servers.incidents = $0.servers.states.mapValues { _ in 120 }
                 $0.servers.set(.down, Array($0.servers.states.keys))
@@ -165,6 +163,7 @@ extension Timeline {
             $0.fires(Alert("QuorumServerDown", member: "r1-1"))
         },
         Timeline("servers-unwatched", "For ten minutes too few probers can judge. A server that was down before stays so.", watching) {
+            $0.worlds[0].keepsDetails = true
             $0.at(200) { $0.servers.set(.down, ["r1-1"]) }
             $0.at(400) { $0.servers.isBlind = true }
             $0.at(700) { $0.elect("b", term: 2) }

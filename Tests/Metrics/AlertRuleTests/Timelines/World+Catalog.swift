@@ -65,6 +65,7 @@ extension World {
         var facts: ViewFacts = ViewFacts(
             view: view, term: Term(UInt64(seen.term)), index: LogIndex(UInt64(node.applied)), tracking: tracking)
         facts.targetTitles = titles
+        facts.isProbed = { _ in node.probesWithoutResult > 0 }
         facts.decisions.dueFindings = findings.due
         facts.decisions.url = "http://\(node.name):10310"
         facts.decisions.delivers = node.further["quorum_alerts_delivering"] == 1

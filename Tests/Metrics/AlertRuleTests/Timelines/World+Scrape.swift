@@ -10,7 +10,7 @@ extension World {
         let view = View(
             term: 0, states: standings, failureTolerance: failureTolerance, unwatched: unwatched, unplannedElections: unplannedElections,
             servers: servers, wall: wall, clusterAhead: clusterAhead - clockAhead, waits: waits, former: history)
-        if history != nil { history = try? self.view(view, of: members, at: wall, after: history).view }
+        history = try? self.view(view, of: members, at: wall, after: history).view
         change({ $0.follows }) { node in
             node.applied = index
             node.roundAt = wall

@@ -83,13 +83,12 @@ extension World {
             warnings: warnings)
         let targetSet: TargetSet = try #require(stored)
         var recorder: ClusterHealthView = ClusterHealthView(
-            membership: nil, rows: NodeMap(), clusterTime: former?.clusterTime, wallTime: former?.wallTime, transitions: [],
-            targetSet: targetSet,
-            uptime: former?.uptime)
+            membership: nil, rows: keepsDetails ? rows : NodeMap(), clusterTime: former?.clusterTime, wallTime: former?.wallTime,
+            transitions: [], targetSet: targetSet, uptime: former?.uptime)
         var round: HealthRound = HealthRound(
             clusterTime: now, wallTime: wall(clock), ruleVersion: 0, settings: VerdictSettings())
         round.targetSet = TargetSetRound()
-        if history != nil { round.outages = OutageRound(holds: PageHolds()) }
+        if keepsDetails { round.outages = OutageRound(holds: PageHolds()) }
         _ = recorder.apply(round)
         let view = ClusterHealthView(
             membership: membership(members), rows: rows, clusterTime: now,

@@ -47,7 +47,7 @@ struct World {
         /// How far the cluster time is ahead of `wall`.
         var clusterAhead: Int
         var waits: [String: String]
-        /// The view of the moment before, in a world that keeps its history.
+        /// The view of the moment before.
         var former: ClusterHealthView?
     }
 
@@ -107,7 +107,9 @@ struct World {
     var honorsLabels: Bool = false
     /// The label that tells two Prometheus servers apart, which write into one store.
     var replicaLabel: String?
-    /// Where it is set, the replicas decide about pages, as those of real nodes do.
+    /// Whether the replicas keep the outages' details, and so decide about pages as those of real nodes do.
+    var keepsDetails = false
+    /// The latest view, whose history goes on.
     var history: ClusterHealthView?
     /// Metrics that the nodes lack, as those of an earlier release do.
     var lacks: Set<String> = []
