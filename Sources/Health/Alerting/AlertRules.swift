@@ -144,6 +144,6 @@ public struct AlertRules: Sendable {
         let stored: MassFailure? = view.uptime?.massFailure
         guard sender.isImmediate || alerting.contains(where: \.details.isAssumed) else { return stored }
         let held: WallTime? = entry(.mostServersDown).flatMap { WallTime(alertLabel: $0.alert.labels["incident"]) }
-        return MassFailure(overview, alerting: alerting, after: held ?? stored?.incident)
+        return MassFailure(overview, alerting: alerting.map(PagingOutage.init), after: held ?? stored?.incident)
     }
 }

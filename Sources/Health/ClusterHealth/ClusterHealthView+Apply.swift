@@ -48,6 +48,10 @@ extension ClusterHealthView {
         let previous = clusterTime
         let hasNewHistory = advanceUptime(to: round)
         let succession = round.targetSet?.change.map { Succession(targetSet, $0, at: time) } ?? Succession()
+        // A round does not say that a target's maintenance has expired, so compare the times here.
+        let expired: [TargetID] = targetSet.maintained.compactMap {
+            $0.maintenance?.holds(at: previous ?? time) != $0.maintenance?.holds(at: time) ? $0.target : nil
+        }
         rows.updateEach { member, row in
             if previous == nil { row.enter(at: time, wallTime: round.wallTime) }
             if let sample = round.samples[member] { row.sample = sample }
@@ -80,7 +84,7 @@ extension ClusterHealthView {
             outcome.divergence = outcome.divergence ?? news.divergence
         }
         if !targetSet.warnings.targets.isEmpty { targetSet.warnings.keep(knownWarnings) }
-        recordUptime(after: round, succession, isNew: hasNewHistory, previous: previous)
+        recordUptime(after: round, succession, isNew: hasNewHistory, expired: expired)
         return outcome
     }
 

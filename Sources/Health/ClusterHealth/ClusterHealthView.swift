@@ -29,6 +29,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     public internal(set) var targetSet = TargetSet()
     /// The uptime history of members and targets. Nil before the first round.
     public internal(set) var uptime: UptimeHistory?
+    var pageSchedule: PageSchedule = PageSchedule()
 
     /// How many transitions are kept.
     public static let maximumTransitions = 256

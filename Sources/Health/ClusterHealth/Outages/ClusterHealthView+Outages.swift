@@ -50,20 +50,34 @@ extension ClusterHealthView {
     mutating func decidePages(after round: HealthRound, haveTargetsChanged: Bool) {
         guard let outages = round.outages, let time = clusterTime else { return }
         uptime?.forgetClosedPages(at: time)
-        let decidesTargets: Bool =
-            haveTargetsChanged || !outages.answered.isEmpty
-            || uptime?.targets.hasWaitingPages(restsOnProbes: outages.restsOnProbes) == true
-        var open: OpenOutages = decidesTargets ? OpenOutages(undecided: self) : OpenOutages(membersOf: self)
+        let due: OpenOutages? = takeDueOutages(outages, isForced: haveTargetsChanged || !outages.answered.isEmpty, at: time)
+        var open: OpenOutages = due ?? OpenOutages(membersOf: self)
         let paged: Int = open.targets.count { $0.details.page != nil }
         if round.targetSet?.change?.changesTargets == true { open.followEdit(of: targetSet, wall: round.wallTime) }
-        open.decide(self, outages.holds, outages.appliesOwnHolds ? targetSet.ownHolds : OwnHolds([]), restsOnProbes: outages.restsOnProbes)
+        let ownHolds: OwnHolds = outages.appliesOwnHolds ? targetSet.ownHolds : OwnHolds([])
+        let rests: [(position: Int, until: UInt64)] = open.decide(self, outages.holds, ownHolds, restsOnProbes: outages.restsOnProbes)
         store(open)
-        let alerting: [OpenOutages.Item] = open.targets.filter { $0.details.page != nil }
-        guard haveTargetsChanged || alerting.count != paged else { return }
+        guard due != nil else { return }
+        pageSchedule.record(rests, in: targetSet, at: time)
+        guard haveTargetsChanged || open.targets.count(where: { $0.details.page != nil }) != paged else { return }
+        let alerting: [PagingOutage] = open.paging(in: self)
         let mass: MassFailure? =
             alerting.isEmpty
             ? nil : MassFailure(TargetSetOverview(targetSet, at: time), alerting: alerting, after: uptime?.massFailure?.incident)
         uptime?.record(mass, at: time)
+    }
+
+    /// The outages for which the rule has to run. Nil if the round decides no target, because it is not forced to, and no page waits.
+    private mutating func takeDueOutages(_ round: OutageRound, isForced: Bool, at time: ClusterTime) -> OpenOutages? {
+        guard isForced || !pageSchedule.isIdle(at: time), let ledger = uptime?.targets else { return nil }
+        let due: OpenOutages = OpenOutages(of: self, dueIn: pageSchedule, at: time)
+        // A page that waits is usually among the due ones, so look there first.
+        func waits(_ item: OpenOutages.Item) -> Bool {
+            ledger.track(of: UInt64(targetSet.rows[item.position].id.rawValue))?.hasWaitingPage(restsOnProbes: round.restsOnProbes) == true
+        }
+        if isForced || due.targets.contains(where: waits) || ledger.hasWaitingPages(restsOnProbes: round.restsOnProbes) { return due }
+        pageSchedule.idle()
+        return nil
     }
 
     private mutating func store(_ open: OpenOutages) {

@@ -14,6 +14,17 @@ public struct MassFailure: Equatable, Sendable {
     static let maximumKept: Int = 16
 }
 
+/// What a mass failure needs to know of an outage whose alert fires.
+public struct PagingOutage: Sendable {
+    let position: Int
+    let since: WallTime
+    let incident: WallTime
+}
+
+extension PagingOutage {
+    public init(_ item: OpenOutages.Item) { self.init(position: item.position, since: item.details.since, incident: item.details.incident) }
+}
+
 extension MassFailure {
     /// Returns nil unless an alert fires and most targets are down. While the target set is blind, a firing alert is enough to continue the
     /// current mass failure.
@@ -22,11 +33,13 @@ extension MassFailure {
     ///   - alerting: the outages whose alerts fire.
     ///   - former: the incident of the current mass failure, or nil if there is none.
     /// - Complexity: O(targets)
-    public init?(_ overview: TargetSetOverview, alerting: [OpenOutages.Item], after former: WallTime?) {
+    public init?(_ overview: TargetSetOverview, alerting: [PagingOutage], after former: WallTime?) {
         let rows: [TargetRow] = overview.targetSet.rows
-        guard let latestAlert = alerting.map(\.details.since).max() else { return nil }
+        guard let latestAlert = alerting.lazy.map(\.since).max() else { return nil }
+        // The conditions below imply this one, which spares most outages their passes over all targets.
+        guard former != nil || overview.isMost(alerting.count) else { return nil }
         var incidents: [WallTime?] = rows.indices.map { overview.states[$0] == .down ? rows[$0].incident : nil }
-        for item in alerting { incidents[item.position] = item.details.incident }
+        for item in alerting { incidents[item.position] = item.incident }
         let latest: WallTime = incidents.compactMap(\.self).max() ?? latestAlert
         let unknown: Int = overview.unknown(among: alerting)
         if let former {
@@ -50,10 +63,10 @@ extension MassFailure {
 
 extension TargetSetOverview {
     /// Whether most targets are down. A target without data counts as down while its alert fires.
-    func isMostDown(alerting: [OpenOutages.Item]) -> Bool {
+    func isMostDown(alerting: [PagingOutage]) -> Bool {
         let unknown: Int = unknown(among: alerting)
         return isMost(count(.down) + unknown, unknownAsDown: unknown)
     }
 
-    fileprivate func unknown(among items: [OpenOutages.Item]) -> Int { items.count { states[$0.position] == .unknown } }
+    fileprivate func unknown(among items: [PagingOutage]) -> Int { items.count { states[$0.position] == .unknown } }
 }

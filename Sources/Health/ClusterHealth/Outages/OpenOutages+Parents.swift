@@ -38,13 +38,14 @@ extension OpenOutages {
     }
 
     /// The state of a target's parent, as `PageRule` needs it. Call this only after the rule has run for the parent's outage.
-    func parent(of item: Item, in targetSet: TargetSet, _ rule: PageRule, _ ownHolds: OwnHolds) -> PageRule.Parent {
+    func parent(of item: Item, in view: ClusterHealthView, _ rule: PageRule, _ ownHolds: OwnHolds) -> PageRule.Parent {
+        let targetSet: TargetSet = view.targetSet
         guard let position = targetSet.dependencies.parent(of: item.position), targetSet.targets[position].isCritical else { return .none }
         guard targetSet.isDown(at: position) else { return .notDown }
         guard targetSet.maintenance(of: targetSet.rows[position].id, at: rule.time) == nil else {
             return rule.restsOnProbes ? .covers : .none
         }
-        guard let parent = details(at: position) else { return .notDown }
+        guard let parent = details(at: position, in: view) else { return .notDown }
         if !rule.restsOnProbes, item.details.verdictAt.millisecondsSince(parent.verdictAt) > PageRule.dependentMilliseconds { return .none }
         if parent.page != nil || parent.isCovered { return .covers }
         // The parent's wait can last for its whole hold while nobody is paged, so a target with a much shorter hold does not share it.

@@ -7,6 +7,8 @@ public struct OpenOutages: Equatable, Sendable {
     /// The outages of targets, sorted by position in the target set.
     public private(set) var targets: [Item] = []
     public private(set) var members: NodeMap<Outage.Details> = NodeMap()
+    /// Whether `targets` has only the outages that `PageSchedule` has found due. The history has the others.
+    private var isPartial: Bool = false
 
     public struct Item: Equatable, Sendable {
         /// The target's position in the target set.
@@ -31,10 +33,23 @@ public struct OpenOutages: Equatable, Sendable {
             }
             return
         }
-        targets = ledger.open.compactMap { index in
-            let position: Int? = view.targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id)))
-            return position.flatMap { position in ledger.tracks[index].details.map { Item(position: position, details: $0) } }
+        targets = Self.items(of: ledger, in: view.targetSet) { _ in true }
+    }
+
+    /// Collects the members' outages, and those of the targets that `schedule` finds due. The history must keep details.
+    init(of view: ClusterHealthView, dueIn schedule: PageSchedule, at time: ClusterTime) {
+        self.init(membersOf: view)
+        let targetSet: TargetSet = view.targetSet
+        isPartial = true
+        targets = view.uptime.map { Self.items(of: $0.targets, in: targetSet) { schedule.isDue($0, in: targetSet, at: time) } } ?? []
+    }
+
+    private static func items(of ledger: UptimeLedger, in targetSet: TargetSet, where isIncluded: (_ position: Int) -> Bool) -> [Item] {
+        var items: [Item] = []
+        ledger.forEachOpen(in: targetSet) { index, position in
+            if isIncluded(position), let details = ledger.tracks[index].details { items.append(Item(position: position, details: details)) }
         }
+        return items
     }
 
     init(membersOf view: ClusterHealthView) { for (id, _) in view.rows { members[id] = view.outage(ofMember: id) } }
@@ -43,12 +58,23 @@ public struct OpenOutages: Equatable, Sendable {
 
     public func details(at position: Int) -> Outage.Details? { index(of: position).map { targets[$0].details } }
 
+    /// Like `details(at:)`, but also finds an outage that is not due.
+    func details(at position: Int, in view: ClusterHealthView) -> Outage.Details? {
+        details(at: position) ?? (isPartial ? view.uptime?.targets.details(of: view.targetSet.rows[position].id) : nil)
+    }
+
     /// Runs the `PageRule` for each outage, as of the view's last round.
-    mutating func decide(_ view: ClusterHealthView, _ holds: PageHolds, _ ownHolds: OwnHolds, restsOnProbes: Bool) {
-        guard let time = view.clusterTime, let wall = view.wallTime else { return }
+    ///
+    /// - Returns: for `PageSchedule`, the position of each target, and the time until which the rule would leave its outage as it is.
+    @discardableResult
+    mutating func decide(
+        _ view: ClusterHealthView, _ holds: PageHolds, _ ownHolds: OwnHolds, restsOnProbes: Bool
+    ) -> [(position: Int, until: UInt64)] {
+        guard let time = view.clusterTime, let wall = view.wallTime else { return [] }
         let rule: PageRule = PageRule(holds: holds, restsOnProbes: restsOnProbes, time: time)
+        var deadlines: Deadlines = Deadlines(at: time)
         func decide(_ outage: inout Outage.Details, _ situation: PageRule.Situation, of subject: Target, since: () -> WallTime) {
-            rule.decide(&outage, situation)
+            rule.decide(&outage, situation, &deadlines)
             guard outage.wait == nil else { return outage.page = nil }
             guard outage.page == nil else { return }
             let overdue: UInt64 = outage.isAssumed ? time.millisecondsSince(outage.heldSince) - rule.hold(of: outage, situation) : 0
@@ -68,12 +94,14 @@ public struct OpenOutages: Equatable, Sendable {
             members[id] = outage
         }
         var isMost: Bool?
+        var rests: [(position: Int, until: UInt64)] = []
         for index in parentsFirst(in: view.targetSet) {
             let item: Item = targets[index]
             var outage: Outage.Details = item.details
-            decide(&outage, situation(of: item, in: view, rule, ownHolds), of: view.targetSet.targets[item.position]) {
-                isMost =
-                    isMost ?? TargetSetOverview(view.targetSet, at: time).isMostDown(alerting: targets.filter { $0.details.page != nil })
+            deadlines = Deadlines(at: time)
+            let situation: PageRule.Situation = situation(of: item, in: view, rule, ownHolds, &deadlines)
+            decide(&outage, situation, of: view.targetSet.targets[item.position]) {
+                isMost = isMost ?? TargetSetOverview(view.targetSet, at: time).isMostDown(alerting: paging(in: view))
                 // Choose the value of the alert's label `since`. In a mass failure, it is the incident's start. But if the target has
                 // recovered and failed again within the incident, use the new outage's start, so that the second alert differs from the
                 // first.
@@ -81,7 +109,22 @@ public struct OpenOutages: Equatable, Sendable {
                 return sharesStart ? item.details.incident : item.details.since
             }
             targets[index].details = outage
+            rests.append((item.position, outage == item.details ? deadlines.next : 0))
         }
+        return rests
+    }
+
+    /// All outages of targets whose pages are due, in no particular order.
+    func paging(in view: ClusterHealthView) -> [PagingOutage] {
+        var all: [PagingOutage] = targets.compactMap { $0.details.page == nil ? nil : PagingOutage($0) }
+        guard isPartial, let ledger = view.uptime?.targets else { return all }
+        var next: Int = 0
+        ledger.forEachOpen(in: view.targetSet) { index, position in
+            while next < targets.count, targets[next].position < position { next += 1 }
+            guard next == targets.count || targets[next].position != position else { return }
+            if let outage = ledger.tracks[index].paging(at: position) { all.append(outage) }
+        }
+        return all
     }
 
     /// Updates the pages with the current labels of their targets. A renamed target's page keeps the former name, unless another target has
@@ -106,23 +149,29 @@ public struct OpenOutages: Equatable, Sendable {
         }
     }
 
-    private func situation(of item: Item, in view: ClusterHealthView, _ rule: PageRule, _ ownHolds: OwnHolds) -> PageRule.Situation {
+    private func situation(
+        of item: Item, in view: ClusterHealthView, _ rule: PageRule, _ ownHolds: OwnHolds, _ deadlines: inout Deadlines
+    ) -> PageRule.Situation {
         let targetSet: TargetSet = view.targetSet
         let time: ClusterTime = rule.time
         let row: TargetRow = targetSet.rows[item.position]
         var situation: PageRule.Situation = PageRule.Situation(
             isInMaintenance: targetSet.maintenance(of: row.id, at: time) != nil, hasData: targetSet.isDown(at: item.position),
-            isFlapping: row.isFlapping(at: time), intervalMilliseconds: targetSet.targets[item.position].intervalMilliseconds,
+            isFlapping: deadlines.isWithin(row.flappingMilliseconds, of: row.storedChanges.at),
+            intervalMilliseconds: targetSet.targets[item.position].intervalMilliseconds,
             ownHoldMilliseconds: ownHolds.milliseconds(at: item.position))
         if let twin = item.details.twin.flatMap({ targetSet.position(of: TargetID(UInt32(truncatingIfNeeded: $0))) }) {
             situation.doesTwinAlert =
                 targetSet.targets[twin].hasSameProbe(as: targetSet.targets[item.position])
-                && details(at: twin)?.page?.subject.routingLabels == targetSet.targets[item.position].routingLabels
+                && details(at: twin, in: view)?.page?.subject.routingLabels == targetSet.targets[item.position].routingLabels
+            // The schedule does not follow twins. A page that is due no longer depends on its twin.
+            if item.details.page == nil { deadlines.expire() }
         }
-        situation.parent = parent(of: item, in: targetSet, rule, ownHolds)
+        situation.parent = parent(of: item, in: view, rule, ownHolds)
         if item.details.followsMaintenance, situation.parent.isDown, let ledger = view.uptime?.targets {
             situation.wasLatelyInMaintenance =
                 ledger.totals(of: UInt64(row.id.rawValue), last: Int64(PageRule.warningMilliseconds)).maintenance > 0
+            if situation.wasLatelyInMaintenance { deadlines.expire() }
         }
         return situation
     }

@@ -92,7 +92,9 @@ struct PageRule {
     static let warningMilliseconds: UInt64 = 300_000
 
     /// Sets the outage's `wait`, which is nil when its page is due.
-    func decide(_ outage: inout Outage.Details, _ given: Situation) {
+    ///
+    /// - Parameter deadlines: every comparison with the present time must go through it, or `PageSchedule` would miss that deadline.
+    func decide(_ outage: inout Outage.Details, _ given: Situation, _ deadlines: inout Deadlines) {
         var situation: Situation = given
         if !restsOnProbes { outage.forgetEvidence() }
         if outage.isIndependent { situation.parent = .none }
@@ -104,9 +106,9 @@ struct PageRule {
         if situation.isInMaintenance { outage.isReleased = false }
         if situation.hasData { followOthers(&outage, situation, mayWait: mayWait) }
         if !restsOnProbes { outage.forgetEvidence() }
-        outage.wait = wait(of: outage, situation)
+        outage.wait = wait(of: outage, situation, &deadlines)
         guard mayWait, outage.wait != nil else { return outage.stopWaiting() }
-        let isLate: Bool = time.millisecondsSince(outage.verdictAt) >= max(Self.warningMilliseconds, configuredHold(situation))
+        let isLate: Bool = !deadlines.isWithin(max(Self.warningMilliseconds, configuredHold(situation)), of: outage.verdictAt)
         let waitsBehindParent: Bool = outage.isBehind && outage.wait == .dependency
         if isLate, waitsBehindParent, !situation.wasLatelyInMaintenance { outage.hasWaitedLong = true }
     }
@@ -157,27 +159,29 @@ struct PageRule {
         if isExplained, outage.inquiry?.subject == .target { outage.inquiry = nil }
     }
 
-    private func wait(of outage: Outage.Details, _ situation: Situation) -> PageWait? {
+    private func wait(of outage: Outage.Details, _ situation: Situation, _ deadlines: inout Deadlines) -> PageWait? {
         guard !situation.isInMaintenance else { return .maintenance }
         guard outage.page == nil else { return nil }
         guard situation.hasData else { return .noData }
-        let (elapsed, hold): (UInt64, UInt64) = (time.millisecondsSince(outage.heldSince), hold(of: outage, situation))
+        let hold: UInt64 = hold(of: outage, situation)
+        func isWithin(_ milliseconds: UInt64) -> Bool { deadlines.isWithin(milliseconds, of: outage.heldSince) }
         // Report the following reasons even while the hold is still running, because they can delay the page beyond it. Skip these reasons
         // if the details were reconstructed (`isAssumed`), because an earlier version may already have paged for the outage.
         if !outage.isAssumed {
-            let awaitsProbes: Bool = outage.inquiry != nil && elapsed < inquiryTimeout(of: outage, hold: hold)
-            let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds
-            let isInRestartedHold: Bool = outage.isReleased && elapsed < hold
+            let awaitsProbes: Bool = outage.inquiry != nil && isWithin(inquiryTimeout(of: outage, hold: hold))
+            let awaitsParent: Bool = situation.parent == .down && isWithin(hold + Self.parentMilliseconds)
+            let isInRestartedHold: Bool = outage.isReleased && isWithin(hold)
             let followsParent: Bool = outage.twin == nil && (awaitsProbes || isInRestartedHold)
             let isHeldByParent: Bool = situation.parent == .covers || situation.parent == .waits
             if isHeldByParent || awaitsParent || followsParent { return .dependency }
             if situation.doesTwinAlert { return .duplicate }
-            let awaitsRecovery: Bool = outage.respondsAgain && elapsed < hold + Self.recoveringMilliseconds
+            let awaitsRecovery: Bool = outage.respondsAgain && isWithin(hold + Self.recoveringMilliseconds)
             if awaitsRecovery { return .recovering }
-            if elapsed < situation.excusedMilliseconds { return .stopped }
+            if isWithin(situation.excusedMilliseconds) { return .stopped }
             if awaitsProbes { return .hold }
         }
-        return elapsed >= hold ? nil : situation.isFlapping ? .flapping : .hold
+        guard isWithin(hold) else { return nil }
+        return situation.isFlapping ? .flapping : .hold
     }
 }
 

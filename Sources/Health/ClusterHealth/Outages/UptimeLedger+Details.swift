@@ -1,16 +1,20 @@
 // Maintains the `Outage.Details` in each `UptimeTrack`, and the `ClosedPage`s that remain when pages end.
 extension UptimeLedger {
     /// Whether a page or a warning could become due even in a round in which no target changes its state.
-    func hasWaitingPages(restsOnProbes: Bool) -> Bool {
-        open.contains { index in
-            guard tracks[index].isDown, let details = tracks[index].details, details.page == nil else { return false }
-            guard restsOnProbes else { return !details.isCovered }
-            // Skip a target that waits only for its parent and already has the warning about that wait, because its page can become due
-            // only when the parent's page changes. Do not skip a target with a twin. The twin's page may be decided later in the same
-            // round, and this target needs another round to notice that.
-            let hangsOnParent: Bool = details.isCovered && details.isBehind && details.twin == nil
-            return !(hangsOnParent && details.hasWaitedLong)
+    func hasWaitingPages(restsOnProbes: Bool) -> Bool { open.contains { tracks[$0].hasWaitingPage(restsOnProbes: restsOnProbes) } }
+
+    /// Calls `body` with the index of each track that has an open outage, and with its target's position in `targetSet`, ascending.
+    func forEachOpen(in targetSet: TargetSet, _ body: (_ index: Int, _ position: Int) -> Void) {
+        let rows: [TargetRow] = targetSet.rows
+        for index in open {
+            // Once a round is recorded, the tracks are in the order of the rows.
+            let id: TargetID = TargetID(UInt32(truncatingIfNeeded: tracks[index].id))
+            if let position = index < rows.count && rows[index].id == id ? index : targetSet.position(of: id) { body(index, position) }
         }
+    }
+
+    func details(of target: TargetID) -> Outage.Details? {
+        tracks.position(of: UInt64(target.rawValue), by: \.id).flatMap { tracks[$0].details }
     }
 
     func track(of id: UInt64) -> UptimeTrack? { tracks.position(of: id, by: \.id).map { tracks[$0] } }
@@ -127,5 +131,22 @@ extension UptimeLedger {
         for entry in departed.entries { entry.track.packDetails(into: &bytes, after: &former) }
         bytes.pack(Int64(closedPages.count))
         for index in closedPages.indices { closedPages[index].pack(into: &bytes, after: closedPages[..<index].last) }
+    }
+}
+
+extension UptimeTrack {
+    func hasWaitingPage(restsOnProbes: Bool) -> Bool {
+        guard isDown, let details, details.page == nil else { return false }
+        guard restsOnProbes else { return !details.isCovered }
+        // Skip a target that waits only for its parent and already has the warning about that wait, because its page can become due only
+        // when the parent's page changes. Do not skip a target with a twin. The twin's page may be decided later in the same round, and
+        // this target needs another round to notice that.
+        let hangsOnParent: Bool = details.isCovered && details.isBehind && details.twin == nil
+        return !(hangsOnParent && details.hasWaitedLong)
+    }
+
+    func paging(at position: Int) -> PagingOutage? {
+        guard let details, details.page != nil else { return nil }
+        return PagingOutage(position: position, since: details.since, incident: details.incident)
     }
 }

@@ -67,11 +67,19 @@ public struct TargetRow: Equatable, Sendable {
     /// The flapping score and its time, exposed only for the encoder.
     public var storedChanges: (weight: UInt32, at: ClusterTime) { (changeWeight, changedAt) }
 
-    public func isFlapping(at time: ClusterTime) -> Bool { weight(at: time) > TargetRow.flapLimit * 1_000 }
+    public func isFlapping(at time: ClusterTime) -> Bool { time.millisecondsSince(changedAt) < flappingMilliseconds }
+
+    /// For how long after `changedAt` the weight stays above the limit.
+    var flappingMilliseconds: UInt64 {
+        UInt64(changeWeight - min(changeWeight, TargetRow.flapLimit * 1_000)) * TargetRow.fadingMilliseconds
+    }
+
+    /// The time in which the weight falls by 1.
+    private static var fadingMilliseconds: UInt64 { flapWindowMilliseconds / (UInt64(flapLimit) * 1_000) }
 
     private func weight(at time: ClusterTime) -> UInt32 {
         // Divide instead of multiplying, because a stored time can have any value and a product could overflow.
-        let faded = time.millisecondsSince(changedAt) / (TargetRow.flapWindowMilliseconds / (UInt64(TargetRow.flapLimit) * 1_000))
+        let faded = time.millisecondsSince(changedAt) / TargetRow.fadingMilliseconds
         return changeWeight - UInt32(min(UInt64(changeWeight), faded))
     }
 

@@ -40,8 +40,7 @@ public struct TargetSetOverview: Sendable {
     public func count(_ state: TargetState) -> Int { counts[Int(state.rawValue)] }
 
     /// Whether `some` targets are so many that a common cause is likely. `some` must be at least 3, and at least 55 % of the total. The
-    /// total is normally the number of targets that are up, down or flapping. The recording rule `job:quorum_servers:most_down` uses the
-    /// same threshold.
+    /// total is normally the number of targets that are up, down or flapping.
     ///
     /// - Parameter unknownAsDown: how many unknown targets the caller treats as down. They are added to the total.
     public func isMost(_ some: Int, unknownAsDown: Int = 0) -> Bool {

@@ -8,6 +8,7 @@ extension ClusterHealthView {
     public mutating func offer(_ history: UptimeHistory) -> Bool {
         if let uptime, uptime.coverage >= history.coverage { return false }
         uptime = history
+        pageSchedule = PageSchedule()
         return true
     }
 
@@ -27,6 +28,7 @@ extension ClusterHealthView {
         history.record(rows, at: clusterTime, wall: wallTime)
         history.record(targetSet, Succession(), at: clusterTime, wall: wallTime)
         uptime = history
+        pageSchedule = PageSchedule()
         return true
     }
 
@@ -46,13 +48,12 @@ extension ClusterHealthView {
 
     /// Records the states after `round` in the history, and decides the pages.
     ///
-    /// - Parameter previous: the cluster time of the previous round.
-    mutating func recordUptime(after round: HealthRound, _ succession: Succession, isNew: Bool, previous: ClusterTime?) {
+    /// - Parameter expired: the targets whose maintenance has expired since the previous round.
+    mutating func recordUptime(after round: HealthRound, _ succession: Succession, isNew: Bool, expired: [TargetID]) {
         guard let time = clusterTime else { return }
         uptime?.record(rows, at: time, wall: round.wallTime)
-        // A round does not say that a target's maintenance has expired, so compare the times here.
-        let hasExpiry = targetSet.maintained.contains { $0.maintenance?.holds(at: previous ?? time) != $0.maintenance?.holds(at: time) }
-        let haveTargetsChanged: Bool = round.targetSet != nil || isNew || hasExpiry
+        pageSchedule.wake(for: round, expired: expired, in: targetSet)
+        let haveTargetsChanged: Bool = round.targetSet != nil || isNew || !expired.isEmpty
         if haveTargetsChanged { uptime?.record(targetSet, succession, at: time, wall: round.wallTime) }
         decidePages(after: round, haveTargetsChanged: haveTargetsChanged)
     }

@@ -13,8 +13,8 @@ struct Portrait {
         draw(value, path)
     }
 
-    /// Parts that say nothing to a reader: checksums, packed bytes, and the made-up measurements of a machine.
-    private static let unseen: Set = ["digest", "chain", "files", "resources", "clusterID", "extra", "uptime", "opinions"]
+    /// Parts that say nothing to a reader: checksums, packed bytes, caches, and the made-up measurements of a machine.
+    private static let unseen: Set = ["digest", "chain", "files", "resources", "clusterID", "extra", "uptime", "opinions", "pageSchedule"]
 
     private mutating func add(_ path: String, _ text: String) { lines.append(PortraitLine(path: path, text: text)) }
 
