@@ -15,6 +15,8 @@ public struct Route: Sendable {
     public let label: String
     /// Whether a request counts against the limit.
     public let admission: Admission
+    /// Says before `handler` runs how much a request may compute.
+    public let workload: @Sendable (WebRequest) -> Workload
     /// Answers a request. An error that it throws is logged and answered with 500.
     public let handler: @Sendable (WebRequest) async throws -> WebResponse
 
@@ -23,13 +25,22 @@ public struct Route: Sendable {
     ///   - label: the name under which requests are reported; the path where none is given.
     public init(
         _ method: WebMethod, _ path: String, label: String? = nil, admission: Admission = .counted,
-        handler: @escaping @Sendable (WebRequest) async throws -> WebResponse
+        workload: @escaping @Sendable (WebRequest) -> Workload, handler: @escaping @Sendable (WebRequest) async throws -> WebResponse
     ) {
         self.method = method
         self.path = path
         self.label = label ?? path
         self.admission = admission
+        self.workload = workload
         self.handler = handler
+    }
+
+    /// Creates a route whose requests all have the same workload.
+    public init(
+        _ method: WebMethod, _ path: String, label: String? = nil, admission: Admission = .counted, always workload: Workload = .document,
+        handler: @escaping @Sendable (WebRequest) async throws -> WebResponse
+    ) {
+        self.init(method, path, label: label, admission: admission, workload: { _ in workload }, handler: handler)
     }
 }
 

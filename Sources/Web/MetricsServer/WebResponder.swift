@@ -4,7 +4,7 @@ import WebSecurity
 /// Turns a request into a response, without touching sockets. It applies the routes, the limits and the common headers.
 struct WebResponder: Sendable {
     private let routes: RouteTable
-    private let gate: RequestGate
+    private let workers: Workers
     private let security: WebSecurity?
     private let logger: Logger
     private let onRequest: @Sendable (WebRequestReport) -> Void
@@ -15,7 +15,7 @@ struct WebResponder: Sendable {
     ) {
         self.security = security
         self.routes = routes
-        gate = RequestGate(maximum: limits.requests)
+        workers = Workers(limits: limits)
         self.logger = logger
         self.onRequest = onRequest
     }
@@ -79,10 +79,8 @@ struct WebResponder: Sendable {
     }
 
     private func admit(_ request: WebRequest, to route: Route) async -> WebResponse {
-        guard route.admission == .counted else { return await handle(request, by: route) }
-        guard gate.enter() else { return Self.busy("too many requests at once") }
-        defer { gate.leave() }
-        return await handle(request, by: route)
+        await workers.run(route.workload(request), isCounted: route.admission == .counted) { await handle(request, by: route) }
+            ?? Self.busy("too many requests at once")
     }
 
     private func handle(_ request: WebRequest, by route: Route) async -> WebResponse {

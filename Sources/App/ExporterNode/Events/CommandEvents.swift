@@ -50,7 +50,7 @@ struct CommandEvents: Sendable {
     func recording(_ route: Route, isTrusted: Bool = true) -> Route {
         guard route.method != .get, let inbox = admin.driver.events else { return route }
         let command: String = "\(route.method.rawValue) \(route.path.trimmingPrefix("/api/v1/"))"
-        return Route(route.method, route.path, label: route.label, admission: route.admission) { request in
+        return Route(route.method, route.path, label: route.label, admission: route.admission, workload: route.workload) { request in
             // Look up the subjects before the command runs, because it may remove them.
             let (selected, time): ([String], Int64) = (isTrusted ? subjects(of: request) : [], SystemClock.wall().milliseconds)
             let affected: Affected = Affected()

@@ -13,7 +13,8 @@ extension WebRoutes {
     /// The routes for a target's details and for uptime. Every node serves them from its own copy of the view.
     var historyRoutes: [Route] {
         [
-            Route(.get, "/api/v1/target", handler: detail), Route(.get, "/api/v1/uptime", handler: filtered(uptime)),
+            Route(.get, "/api/v1/target", handler: detail),
+            Route(.get, "/api/v1/uptime", workload: workloadOfTargets, handler: filtered(uptime)),
             Route(.get, "/api/v1/grid", handler: filtered(grid)),
         ]
     }

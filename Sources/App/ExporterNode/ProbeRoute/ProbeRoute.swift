@@ -42,7 +42,7 @@ struct ProbeRoute: Service {
     }
 
     var route: Route {
-        Route(.get, "/probe", admission: .uncounted) { request in
+        Route(.get, "/probe", admission: .uncounted, always: .urgent) { request in
             do throws(ProbeQuery.Refusal) {
                 return try await response(to: ProbeQuery(request), of: request).rendered(for: request)
             } catch {

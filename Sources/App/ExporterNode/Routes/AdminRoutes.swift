@@ -44,7 +44,7 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/maintenance/planned", handler: planMaintenance),
             Route(.delete, "/api/v1/maintenance/planned") { try await endMaintenance($0, onlyPlans: true) },
             Route(.post, "/api/v1/leadership", handler: transfer),
-            Route(.get, "/api/v1/backup", handler: backup),
+            Route(.get, "/api/v1/backup", always: .largeDocument, handler: backup),
             Route(.post, "/api/v1/alerts/test", handler: testAlerts),
         ] + targetRoutes + silenceRoutes + noticeRoutes
     }

@@ -39,18 +39,23 @@ struct WebRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(.get, telemetryPath, label: telemetryPath, handler: metrics),
-            Route(.get, "/cluster/metrics", handler: clusterMetrics),
-            Route(.get, "/http_sd", handler: discovery),
-            Route(.get, "/-/healthy", admission: .uncounted) { _ in .text("healthy") },
-            Route(.get, "/-/ready", admission: .uncounted, handler: ready),
+            Route(.get, telemetryPath, label: telemetryPath, always: .urgent, handler: metrics),
+            Route(.get, "/cluster/metrics", always: .urgent, handler: clusterMetrics),
+            Route(.get, "/http_sd", always: .urgent, handler: discovery),
+            Route(.get, "/-/healthy", admission: .uncounted, always: .urgent) { _ in .text("healthy") },
+            Route(.get, "/-/ready", admission: .uncounted, always: .urgent, handler: ready),
             Route(.get, "/api/v1/status", handler: status),
             Route(.get, "/api/v1/view", handler: view),
             Route(.get, "/api/v1/events", handler: events),
-            Route(.get, "/api/v1/targets", handler: targets),
+            Route(.get, "/api/v1/targets", workload: workloadOfTargets, handler: targets),
             Route(.get, "/runbooks") { _ in .html(Array(RunbookPage.html.utf8)) },
             Route(.get, "/", handler: page),
         ] + historyRoutes
+    }
+
+    /// The workload of a request for a list of targets.
+    func workloadOfTargets(_ request: WebRequest) -> Workload {
+        Workload(rows: min(request.rowLimit, driver.snapshot.view.targetSet.rows.count))
     }
 
     // MARK: Scrapes
@@ -184,8 +189,9 @@ struct WebRoutes: Sendable {
         let snapshot = picture(outcome)
         let scope: TargetScope = TargetScope(question.filter.labels, in: snapshot.view.targetSet)
         let versions = await facts.peerVersions()
+        let isServing: Bool = if case .proven = outcome { true } else { false }
         var document = documents.status(
-            snapshot, versions: versions, isReady: facts.isReady(snapshot), isServing: viewFacts(outcome) != nil, scope: scope)
+            snapshot, versions: versions, isReady: facts.isReady(snapshot), isServing: isServing, scope: scope)
         let waitedFor = await driver.waitedFor()
         if !waitedFor.isEmpty { document.waitingFor = waitedFor }
         document.peers = await driver.diagnose(document.peers)

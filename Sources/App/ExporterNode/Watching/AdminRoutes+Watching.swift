@@ -27,7 +27,8 @@ extension AdminRoutes {
 
     var targetRoutes: [Route] {
         [
-            Route(.post, "/api/v1/targets", handler: watch),
+            // A target takes at least about 100 bytes.
+            Route(.post, "/api/v1/targets", workload: { Workload(rows: $0.body.count / 100) }, handler: watch),
             Route(.delete, "/api/v1/targets/sources", handler: dropSource),
             Route(.get, "/api/v1/targets/settings") { _ in
                 try json(ListSettingsDocument(modules: modules.current.definedNames, files: ownList.paths))

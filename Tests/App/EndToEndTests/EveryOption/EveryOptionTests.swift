@@ -288,7 +288,7 @@ extension EndToEnd {
                 async let unproven = subject.request("/cluster/metrics")
                 var isRefused = false
                 while !isRefused, began.duration(to: .now) < .seconds(1) {
-                    isRefused = try await subject.request("/api/v1/events").status == 503
+                    isRefused = try await subject.request("/http_sd").status == 503
                 }
                 if isRefused { #expect(try await subject.request("/-/healthy").status == 200) }
                 let answer = try await unproven
