@@ -114,18 +114,6 @@ extension [Target.Label] {
     func value(of name: String) -> String? { first { $0.name == name }?.value }
 }
 
-extension Array {
-    /// Binary search in a sorted array. Returns the first position for which `isBefore` is false.
-    func firstPosition(notBefore isBefore: (Element) -> Bool) -> Int {
-        var (low, high): (Int, Int) = (0, count)
-        while low < high {
-            let middle: Int = (low + high) / 2
-            if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
-        }
-        return low
-    }
-}
-
 extension Array where Element: Comparable {
     /// The elements, sorted and without duplicates.
     var distinct: [Element] {

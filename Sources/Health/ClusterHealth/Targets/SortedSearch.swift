@@ -4,12 +4,18 @@ extension Array {
     /// - Precondition: the array is sorted by that key.
     /// - Complexity: O(log n)
     @inlinable public func position<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int? {
+        let first: Int = firstPosition { keyOf($0) < key }
+        return first < count && keyOf(self[first]) == key ? first : nil
+    }
+
+    /// Binary search in a sorted array. Returns the first position for which `isBefore` is false.
+    @inlinable public func firstPosition(notBefore isBefore: (Element) -> Bool) -> Int {
         var (low, high) = (0, count)
         while low < high {
             let middle = (low + high) / 2
-            if keyOf(self[middle]) < key { low = middle + 1 } else { high = middle }
+            if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
         }
-        return low < count && keyOf(self[low]) == key ? low : nil
+        return low
     }
 }
 

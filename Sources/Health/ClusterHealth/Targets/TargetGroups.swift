@@ -26,11 +26,16 @@ extension TargetSetOverview {
     ///
     /// - Parameter fewest: the minimum size of a group. Smaller groups are left out.
     public func groups(of positions: [Int], by name: String, fewest: Int = 1) -> [TargetGroup] {
-        var values: [(value: String, position: Int)] = []
-        for position in positions {
-            if let value = value(of: name, at: position) { values.append((value, position)) }
-        }
-        values.sort { $0 < $1 }
+        let values: [Occurrence] = positions.sorted().compactMap { position in value(of: name, at: position).map { ($0, position) } }
+        return groups(of: values, by: name, fewest: fewest).sorted { $0.order < $1.order }
+    }
+
+    /// A label's value, and the position of the target that has it.
+    private typealias Occurrence = (value: String, position: Int)
+
+    /// - Returns: the groups, sorted by value.
+    private func groups(of occurrences: [Occurrence], by name: String, fewest: Int) -> [TargetGroup] {
+        let values: [Occurrence] = occurrences.sorted { $0.value < $1.value }
         var groups: [TargetGroup] = []
         var start = 0
         while start < values.count {
@@ -44,7 +49,7 @@ extension TargetSetOverview {
             }
             start = end
         }
-        return groups.sorted { $0.order < $1.order }
+        return groups
     }
 
     /// The groups that explain why targets are down, such as a rack without power. All groups are by the same label, and the worst comes
@@ -65,18 +70,14 @@ extension TargetSetOverview {
     /// group instead of one for each target, and the best label is the one that saves the most lines.
     private func groups(in state: TargetState, where isWorthIt: (TargetGroup) -> Bool) -> [TargetGroup] {
         guard count(state) >= TargetSetOverview.fewest else { return [] }
-        let affected = states.indices.filter { states[$0] == state }
-        var names: [String] = []
-        for position in affected {
-            for label in targetSet.targets[position].labels where !label.isSetting && !names.contains(label.name) {
-                names.append(label.name)
-            }
+        var candidates: [(name: String, groups: [TargetGroup])] = occurrences(in: state).compactMap { name, occurrences in
+            let groups: [TargetGroup] = groups(of: occurrences, by: name, fewest: TargetSetOverview.fewest)
+            return groups.isEmpty ? nil : (name, groups)
         }
+        countOthers(than: state, in: &candidates)
         var best: (weight: Double, groups: [TargetGroup]) = (0, [])
-        for name in names.sorted() {
-            let suspects = groups(of: affected, by: name, fewest: TargetSetOverview.fewest)
-            guard !suspects.isEmpty else { continue }
-            let groups = whole(suspects, madeOf: state).filter(isWorthIt)
+        for (_, suspects) in candidates {
+            let groups = suspects.filter(isWorthIt).sorted { $0.order < $1.order }
             // The weight is the number of lines that the groups save. Each group's saving is multiplied by the fraction of its targets that
             // are in `state`.
             let weight = groups.reduce(0) { $0 + Double(($1.count(state) - 1) * $1.count(state)) / Double($1.total) }
@@ -121,16 +122,32 @@ extension TargetSetOverview {
         return 2 * down >= total || (4 * down >= count(.down) && down * states.count >= 2 * total * count(.down))
     }
 
-    /// Takes groups in which only the targets in `state` are counted so far, and adds the counts for all other states.
-    private func whole(_ groups: [TargetGroup], madeOf state: TargetState) -> [TargetGroup] {
-        guard let name = groups.first?.label.name else { return [] }
-        var groups = groups.sorted { $0.label.value < $1.label.value }
-        let values = groups.map(\.label.value)
-        for position in states.indices where states[position] != state {
-            guard let value = value(of: name, at: position), let place = values.position(of: value) else { continue }
-            groups[place].counts[Int(states[position].rawValue)] += 1
+    /// The labels of the targets in `state`, sorted by name, apart from settings.
+    private func occurrences(in state: TargetState) -> [(name: String, occurrences: [Occurrence])] {
+        var all: [(name: String, occurrences: [Occurrence])] = []
+        for position in states.indices where states[position] == state {
+            for label in targetSet.targets[position].labels where !label.isSetting {
+                let index: Int = all.firstPosition { $0.name < label.name }
+                if index == all.count || all[index].name != label.name { all.insert((label.name, []), at: index) }
+                all[index].occurrences.append((label.value, position))
+            }
         }
-        return groups.sorted { $0.order < $1.order }
+        return all
+    }
+
+    /// Takes groups in which only the targets in `state` are counted so far, and adds the counts for all other states.
+    ///
+    /// - Parameter candidates: sorted by name, each with its groups sorted by value.
+    private func countOthers(than state: TargetState, in candidates: inout [(name: String, groups: [TargetGroup])]) {
+        guard !candidates.isEmpty else { return }
+        let names: [String] = candidates.map(\.name)
+        let values: [[String]] = candidates.map { $0.groups.map(\.label.value) }
+        for position in states.indices where states[position] != state {
+            for label in targetSet.targets[position].labels {
+                guard let index = names.position(of: label.name), let place = values[index].position(of: label.value) else { continue }
+                candidates[index].groups[place].counts[Int(states[position].rawValue)] += 1
+            }
+        }
     }
 
     private func typical(of positions: [Int]) -> Int? {
