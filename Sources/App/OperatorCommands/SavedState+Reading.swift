@@ -1,6 +1,5 @@
 import ClusterRecovery
 import FileErrors
-import FoundationEssentials
 import Glibc
 import LogStorage
 
@@ -20,7 +19,9 @@ extension HTTPOutcome {
 // Reads the cluster's data from a backup, a running node, or the store of a stopped node.
 extension SavedState {
     /// Reads a backup from a file, or from standard input if `path` is `-`.
-    init(backup path: String) throws { self = try BackupFile.decode(path == "-" ? Self.readStandardInput() : Self.read(path)) }
+    init(backup path: String) throws {
+        self = try BackupFile.decode(path == "-" ? Self.read(from: STDIN_FILENO, name: "standard input") : Self.read(path))
+    }
 
     /// Reads the data in a stopped node's store. Returns nil if there is no store.
     init?(in store: StoppedStore) throws {
@@ -47,27 +48,28 @@ extension SavedState {
         try self.init(in: try StoppedStore(path: storagePath))
     }
 
-    private static func readStandardInput() throws -> [UInt8] {
-        var (bytes, block): ([UInt8], [UInt8]) = ([], [UInt8](repeating: 0, count: 1 << 16))
+    /// Reads to the end, but stops early if the bytes do not begin like a backup. `BackupFile.decode` then refuses them.
+    private static func read(from descriptor: Int32, name: String) throws -> [UInt8] {
+        var bytes: [UInt8] = []
+        var block: [UInt8] = [UInt8](repeating: 0, count: 1 << 16)
         while bytes.count <= BackupFile.maximumBytes {
-            let count: Int = unsafe Glibc.read(STDIN_FILENO, &block, block.count)
-            if count == 0 { return bytes }
-            guard count > 0 || errno == EINTR else {
-                throw CommandFailure(description: "standard input cannot be read: \(SystemCalls.reason())")
-            }
+            let count: Int = unsafe Glibc.read(descriptor, &block, block.count)
+            guard count >= 0 || errno == EINTR else { throw CommandFailure(description: "\(name) cannot be read: \(SystemCalls.reason())") }
             bytes += block.prefix(max(count, 0))
+            if count == 0 || !zip(bytes, BackupFile.signature.utf8).allSatisfy(==) { return bytes }
         }
-        throw CommandFailure(description: "standard input is too large for a backup")
+        throw CommandFailure(description: "\(name) is too large for a backup")
     }
 
     private static func read(_ path: String) throws -> [UInt8] {
+        // `O_NONBLOCK` keeps `open` from waiting for the writer of a pipe.
+        let descriptor: Int32 = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+        guard descriptor >= 0 else { throw CommandFailure(description: "\(path): cannot be read: \(fileReason(errno))") }
+        defer { close(descriptor) }
         var file = stat()
-        guard unsafe stat(path, &file) == 0, unsafe access(path, R_OK) == 0 else {
-            throw CommandFailure(description: "\(path): cannot be read: \(fileReason(errno))")
-        }
-        guard file.st_mode & S_IFMT == S_IFREG, file.st_size <= BackupFile.maximumBytes else {
+        guard unsafe fstat(descriptor, &file) == 0, file.st_mode & S_IFMT == S_IFREG, file.st_size <= BackupFile.maximumBytes else {
             throw CommandFailure(description: "\(path): is not a regular file, or too large for a backup")
         }
-        return Array(try Data(contentsOf: URL(filePath: path)))
+        return try read(from: descriptor, name: path + ":")
     }
 }

@@ -1,4 +1,4 @@
-import RegularExpressions
+public import RegularExpressions
 
 /// A condition on a JSON body, in a subset of CEL, with the results of blackbox_exporter.
 ///
@@ -25,12 +25,13 @@ public struct JSONCondition: Sendable {
     /// An upper bound on how often the evaluation reads the body; nil if the condition has a loop.
     private let passes: Int?
 
-    public init(_ text: String) throws(ConditionError) {
+    /// - Parameter patterns: compiles the patterns of `matches`.
+    public init(_ text: String, patterns: PatternBudget = PatternBudget()) throws(ConditionError) {
         source = Array(text.utf8)
         guard source.count <= Self.maximumBytes else {
             throw ConditionError(description: "it has more than \(Self.maximumBytes) bytes", isUnsupported: true)
         }
-        root = try Parser.parse(source)
+        root = try Parser.parse(source, patterns: patterns)
         let parts: [Expression] = root.parts
         var (hasLoop, program): (Bool, Int) = (false, 0)
         for part in parts {

@@ -5,6 +5,7 @@ import RegularExpressions
 /// It refuses a type only where cel-go does. Source: google/cel-spec, doc/langdef.md, "Syntax".
 struct Parser {
     private var lexer: Lexer
+    private let patterns: PatternBudget
     private var variables: [String] = []
     private var depth: Int = 0
     /// The first unsupported feature in the condition. It is reported only if the rest of the condition has no error.
@@ -18,8 +19,8 @@ struct Parser {
     ]
     private static let functions: String = "has, size, startsWith, endsWith, contains, matches, all, exists"
 
-    static func parse(_ source: [UInt8]) throws(ConditionError) -> Expression {
-        var parser: Parser = Parser(lexer: Lexer(source))
+    static func parse(_ source: [UInt8], patterns: PatternBudget) throws(ConditionError) -> Expression {
+        var parser: Parser = Parser(lexer: Lexer(source), patterns: patterns)
         try parser.lexer.advance()
         let root: Expression = try parser.expression()
         guard parser.lexer.token == .end else { throw parser.lexer.error("an operator is missing, such as == or &&") }
@@ -166,7 +167,7 @@ struct Parser {
             guard case .literal(.text(let pattern)) = try require(operands[1], .text).form else {
                 return outside("a pattern that is no string literal", at: operands[1].range.lowerBound)
             }
-            switch Result(catching: { () throws(RegularExpression.SyntaxError) in try RegularExpression(pattern.text) }) {
+            switch Result(catching: { () throws(RegularExpression.SyntaxError) in try patterns.compile(pattern.text) }) {
             case .success(let compiled): return try make(.matches(compiled), .bool, [text], from: start)
             case .failure(let error): return outside("an invalid pattern (\(error))", at: operands[1].range.lowerBound)
             }

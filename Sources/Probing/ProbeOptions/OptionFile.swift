@@ -15,8 +15,7 @@ public final class OptionFile {
     /// The state of each file just before it was read, also of missing ones.
     public private(set) var stamps: [FileStamp] = []
     let environment: [String: String]
-    /// The compiled patterns by their text, so that a YAML alias does not compile a pattern again.
-    var patterns: [[UInt8]: RegularExpression] = [:]
+    let patterns: PatternBudget = PatternBudget()
     /// The texts of referenced files by file name, so that modules share one copy of a CA bundle.
     var texts: [String: String] = [:]
     var sectionsLeft = 100_000

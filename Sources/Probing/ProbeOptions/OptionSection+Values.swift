@@ -125,13 +125,15 @@ extension OptionSection {
         unusable(key, "has a !!binary value that is not UTF-8; allowed: other bytes only in send, expect_bytes and body")
     }
 
+    /// Compiles the patterns of the whole file.
+    public var patterns: PatternBudget { file.patterns }
+
     private func compile(_ pattern: String, _ key: String, at place: TextPlace?) throws(OptionError) -> RegularExpression {
+        let problem: String = patterns.isExhausted ? "cannot be compiled" : "is not a regular expression in RE2 syntax"
         do {
-            let compiled = try file.patterns[Array(pattern.utf8)] ?? RegularExpression(pattern)
-            file.patterns[Array(pattern.utf8)] = compiled
-            return compiled
+            return try patterns.compile(pattern)
         } catch {
-            throw file.error(place, "\(key) is not a regular expression in RE2 syntax: \(error)")
+            throw file.error(place, "\(key) \(problem): \(error)")
         }
     }
 }

@@ -77,7 +77,7 @@ public enum ListFile {
             if count == 0 { return content }
             content += chunk[..<count]
         }
-        throw ListProblem(text: "is too large; allowed: \(maximum) bytes")
+        throw ListProblem(text: "is too large: the limit is \(maximum) bytes")
     }
 
     /// Converts a file's content to UTF-8 without a byte-order mark. It accepts UTF-16, which Windows programs write, usually with such a

@@ -93,7 +93,7 @@ import Testing
         #expect(folder.read("p.yml").mistakes == ["p.yml: is a pipe or a device; allowed: a file"])
         try FileManager.default.createSymbolicLink(atPath: folder.path("l.yml"), withDestinationPath: "nowhere")
         #expect(folder.read("l.yml").mistakes == ["l.yml: cannot be read: No such file or directory"])
-        #expect(throws: ListProblem(text: "is too large; allowed: 4 bytes")) {
+        #expect(throws: ListProblem(text: "is too large: the limit is 4 bytes")) {
             try folder.write("12345", to: "big.yml")
             _ = try ListFile.read(folder.path("big.yml"), maximumBytes: 4)
         }

@@ -14,7 +14,7 @@ struct JSONRule: Sendable {
         for (key, mustHold) in [("fail_if_body_json_matches_cel", false), ("fail_if_body_json_not_matches_cel", true)] {
             guard options.has(key) else { continue }
             guard let text = try options.string(key) else { throw options.error(key, "is empty; quote a condition that begins with !") }
-            switch Result(catching: { () throws(ConditionError) in try JSONCondition(text) }) {
+            switch Result(catching: { () throws(ConditionError) in try JSONCondition(text, patterns: options.patterns) }) {
             case .success(let condition):
                 rules.append(JSONRule(condition: condition, mustHold: mustHold, expectation: "\(key) is \(mustHold)"))
             case .failure(let error):
