@@ -68,6 +68,8 @@ extension DueAlert {
             summary: "member \(member) is down\(cause.isEmpty ? "" : ": ")\(cause)")
     }
 
+    public init(_ down: DueList.TargetDown) { self.init(down.target, down.title, down.item.details, down.page) }
+
     /// - Parameter target: the target as it is now. Only the summary uses it. The labels come from `page` and `outage`.
     public init(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page) {
         let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: nil)

@@ -6,7 +6,7 @@ public import StatusDocuments
 /// list.
 ///
 ///     let due = DueList(view, overview, outages, titles: titles, isProbed: { _ in true })
-///     for alert in due.alerts(in: view) { print(alert.name, alert.summary) }
+///     for alert in due.targets.map(DueAlert.init) { print(alert.name, alert.summary) }
 ///
 /// An outage is listed once its hold has passed. Any other problem is listed as soon as it begins, so the user of the list must decide how
 /// long to wait before alerting. An item builds its labels and texts only on demand, because the leader may list thousands of outages each
@@ -29,15 +29,17 @@ public struct DueList: Sendable {
         public let isBack: Bool
     }
 
-    public struct TargetDown: Sendable {
+    public struct TargetDown: Equatable, Sendable {
         public let item: OpenOutages.Item
+        /// The target as it is now.
+        public let target: Target
         public let title: String
         /// The values for the labels of the outage's alert. If the view has not stored them yet, they are made from the target as it is
         /// now.
         public let page: Outage.Page
     }
 
-    public struct Warning: Sendable {
+    public struct Warning: Equatable, Sendable {
         public let row: WarningRow
         public let position: Int
         public let target: Target
@@ -76,28 +78,13 @@ public struct DueList: Sendable {
             if pages { paging.append(item.position) }
             guard pages || listsWaitingPages else { continue }
             let page: Outage.Page = outage.page ?? Outage.Page(of: target, since: outage.since, dueAt: outage.since)
-            targets.append(TargetDown(item: item, title: titles[item.position], page: page))
+            targets.append(TargetDown(item: item, target: target, title: titles[item.position], page: page))
         }
         func pages(_ position: Int) -> Bool { paging.position(of: position) != nil }
         let lost: [ProberLoss] = overview.count(.unknown) > 0 ? view.proberLosses : []
         losses = lost.filter { !$0.isPlanned }.map { DueAlert($0, titles: titles) }
         unwatched = view.lacksMostData(overview, besides: lost, isDown: pages, isProbed: isProbed) ? DueAlert.unwatched : nil
         warnings = Self.warnings(view, overview, open, titles: titles, pages: pages)
-    }
-
-    /// - Parameters:
-    ///   - view: the view from which this list was made.
-    ///   - figures: for the summaries of the warnings, sorted by target.
-    public func alerts(in view: ClusterHealthView, figures: [WarningFigures] = []) -> [DueAlert] {
-        let outages: [DueAlert] =
-            members.map { DueAlert(member: $0.member.name, $0.outage, isBack: $0.isBack) }
-            + targets.map { DueAlert(view.targetSet.targets[$0.item.position], $0.title, $0.item.details, $0.page) }
-        let ofCluster: [DueAlert] = losses + [unwatched, view.uptime?.massFailure.map(DueAlert.init)].compactMap(\.self)
-        let ofWarnings: [DueAlert] = warnings.map { warning in
-            let known: Int? = figures.position(of: view.targetSet.rows[warning.position].id, by: \.target)
-            return DueAlert(warning, figures: known.map { figures[$0] })
-        }
-        return outages + ofCluster + ofWarnings
     }
 
     private static func warnings(

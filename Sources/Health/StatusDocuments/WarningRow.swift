@@ -1,5 +1,5 @@
 /// The alert and the texts of one kind of warning about a target. `WordsTests` checks that the rules and the dashboards have each kind.
-public struct WarningRow: Sendable {
+public struct WarningRow: Equatable, Sendable {
     /// The kind of warning. For a warning that the probers vote on, this is the value of the label `kind`.
     public let kind: String
     public let alert: String
@@ -51,6 +51,8 @@ public struct WarningRow: Sendable {
             advice: "Some of its users may get errors. The status page has the last result of each address.",
             relief: "no longer has a fallback warning"),
     ]
+
+    public static func == (one: WarningRow, other: WarningRow) -> Bool { one.kind == other.kind }
 
     public static func of(kind: String) -> WarningRow? { all.first { $0.kind == kind } }
 

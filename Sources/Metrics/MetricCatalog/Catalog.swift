@@ -30,7 +30,8 @@ public enum Catalog {
     /// A scrape of thousands of targets is faster when the parts are rendered on their own.
     public static func viewFamilies(_ facts: ViewFacts) -> [MetricFamily] {
         let targets = TargetsState(facts).targets(in: facts)
-        var families = committedFamilies(facts, targets)
+        var due: DueLabels = DueLabels()
+        var families = committedFamilies(facts, targets, &due)
         for more in targetFamilies(targets[...]) {
             for position in families.indices where families[position].name == more.name { families[position].points.append(more.points) }
         }
@@ -40,9 +41,13 @@ public enum Catalog {
     /// The families that change only when an entry is applied or a prober reports on targets. They exclude the per-target series.
     ///
     /// Linear in the number of members and targets, except for the sorting of members and the link matrix.
-    /// - Parameter targets: the result of `TargetsState.targets(in:)`.
-    public static func committedFamilies(_ facts: ViewFacts, _ targets: [TargetFacts]) -> [MetricFamily] {
-        let view = ScrapedView(facts, targets: targets)
+    /// - Parameters:
+    ///   - targets: the result of `TargetsState.targets(in:)`.
+    ///   - due: the one from the former view, which saves time, or a new one.
+    public static func committedFamilies(_ facts: ViewFacts, _ targets: [TargetFacts], _ due: inout DueLabels) -> [MetricFamily] {
+        var view = ScrapedView(facts, targets: targets)
+        view.openOutages = OpenOutages(facts.view, holds: facts.decisions.holds)
+        view.dueLabels = due.labels(facts, view.openOutages)
         return committed.map { $0.family(view) }
     }
 

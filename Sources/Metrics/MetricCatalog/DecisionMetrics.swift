@@ -52,9 +52,9 @@ extension Catalog {
             }),
         .gauge(
             "quorum_alert_due", help: "One series for each alert that should fire, with its labels; the value is the cluster's time",
-            Series(labels: DueAlert.seriesLabels) { view in
+            Series(labels: DueLabels.names) { view in
                 guard let seconds = view.clusterSeconds else { return [] }
-                return view.dueAlerts.map { Sample($0.labels(view.facts), .unsigned(seconds)) }
+                return view.dueLabels.map { Sample($0, .unsigned(seconds)) }
             }),
         .gauge(
             "quorum_view_cluster_time_seconds",
@@ -64,44 +64,6 @@ extension Catalog {
 }
 
 extension ScrapedView {
-    var openOutages: OpenOutages { OpenOutages(facts.view, holds: facts.decisions.holds) }
-
-    fileprivate var dueAlerts: [DueAlert] {
-        let view: ClusterHealthView = facts.view
-        let targetSet: TargetSet = facts.view.targetSet
-        guard let time = view.clusterTime else { return [] }
-        let titles: [String] =
-            facts.targetTitles.count == targetSet.targets.count ? facts.targetTitles : targetSet.targets.indices.map(title)
-        let due: DueList = DueList(
-            view, TargetSetOverview(targetSet, at: time), openOutages, titles: titles, isProbed: { facts.isProbed(targetSet.rows[$0].id) })
-        return due.alerts(in: view, figures: facts.decisions.warningFigures) + facts.decisions.dueFindings.compactMap(DueAlert.init)
-    }
-
     /// The cluster time in whole seconds, because some time series databases round values with many digits.
     fileprivate var clusterSeconds: UInt64? { facts.view.clusterTime.map { $0.milliseconds / 1_000 } }
-}
-
-extension DueAlert {
-    /// The fixed labels of `quorum_alert_due`. The Prometheus rules drop the `quorum_` labels, so their values may change while the alert
-    /// fires.
-    fileprivate static let seriesLabels: [String] = [
-        "alertname", "severity", "member", "quorum_posted", "quorum_summary", "quorum_display_name", "quorum_url",
-    ]
-
-    /// The labels of this alert's `quorum_alert_due` series. A target's label `severity` is left out. Any other label whose name is already
-    /// taken gets the prefix `exported_`, as in the alerts that the cluster posts itself.
-    fileprivate func labels(_ facts: ViewFacts) -> Labels {
-        let decisions: DecisionFacts = facts.decisions
-        let isPosted: Bool = decisions.delivers && posting.applies(in: facts.view, sendsWarnings: decisions.sendsWarnings)
-        let url: String = decisions.url.hasSuffix("/") ? String(decisions.url.dropLast()) : decisions.url
-        let values: [String] = [name, severity, member, isPosted ? "true" : "", summary, title, url]
-        var all: [(name: String, value: String)] = zip(Self.seriesLabels, values).map { (name: $0, value: $1) }
-        all += own.map { (name: $0.name, value: $0.value) }
-        for label in listed where label.name != "severity" {
-            var name: String = label.name
-            while all.contains(where: { $0.name == name }) { name = "exported_" + name }
-            all.append((name, label.value))
-        }
-        return Labels(all)
-    }
 }

@@ -10,6 +10,9 @@ struct ScrapedView: MetricFacts {
     /// The members, sorted by name. Of rows with the same name only the first counts, because one repeated series would fail the scrape.
     let members: [NamedMember]
     let targets: [TargetFacts]
+    /// These two are empty for the families that change with every heartbeat.
+    var openOutages: OpenOutages = OpenOutages(undecided: ClusterHealthView())
+    var dueLabels: [Labels] = []
 
     init(_ facts: ViewFacts, targets: [TargetFacts]) {
         self.facts = facts

@@ -12,6 +12,7 @@ public actor ScrapeRenderer {
     /// The newest state's rendering, at most one for each format.
     private var views: [RenderedView] = []
     private var targets: RenderedTargets
+    private var due: DueLabels = DueLabels()
 
     /// How many targets' details are rendered at a time. They change with every probe, so no cache would help. But their whole text takes
     /// megabytes, which a compressed scrape never needs to hold at once.
@@ -63,7 +64,7 @@ public actor ScrapeRenderer {
         let state = RenderedView.State(view, format)
         if let known = views.first(where: { $0.state == state }) { return known }
         try targets.update(to: view, &deflater)
-        let rendered = RenderedView(state, Catalog.committedFamilies(view, targets.targets), targets)
+        let rendered = RenderedView(state, Catalog.committedFamilies(view, targets.targets, &due), targets)
         keep(rendered)
         return rendered
     }

@@ -50,7 +50,8 @@ import Testing
 
     @Test func `The committed and the tracked families are the view's, each once`() {
         let facts = ExampleFacts.view()
-        #expect(Catalog.committedFamilies(facts, []) + Catalog.trackedFamilies(facts) == Catalog.viewFamilies(facts))
+        var due = DueLabels()
+        #expect(Catalog.committedFamilies(facts, [], &due) + Catalog.trackedFamilies(facts) == Catalog.viewFamilies(facts))
     }
 
     @Test(arguments: Catalog.all)

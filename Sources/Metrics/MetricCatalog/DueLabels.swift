@@ -1,0 +1,103 @@
+import ClusterHealth
+import Exposition
+import Findings
+import RaftCore
+
+/// Makes the labels of the series of `quorum_alert_due`, and keeps those about targets for the next view.
+///
+/// The series' value changes with each round, but their labels rarely do. Making thousands of them anew would cost most of a scrape.
+public struct DueLabels: Sendable {
+    /// The fixed labels of `quorum_alert_due`. The Prometheus rules drop the `quorum_` labels, so their values may change while the alert
+    /// fires.
+    static let names: [String] = [
+        "alertname", "severity", "member", "quorum_posted", "quorum_summary", "quorum_display_name", "quorum_url",
+    ]
+
+    private var sender: Sender?
+    private var outages: Kept<DueList.TargetDown> = Kept()
+    private var warnings: Kept<Warning> = Kept()
+
+    /// What the labels of all alerts depend on.
+    private struct Sender: Equatable {
+        let url: String
+        /// The lowest `FeatureLevel` of any member; nil unless the cluster delivers its own alerts.
+        let level: UInt32?
+        let sendsWarnings: Bool
+    }
+
+    private struct Warning: Equatable {
+        let warning: DueList.Warning
+        let figures: WarningFigures?
+    }
+
+    /// The labels of one view's alerts, each with all that it was made from.
+    private struct Kept<Source: Equatable & Sendable> {
+        private var entries: [(position: Int, source: Source, labels: Labels)] = []
+
+        /// - Parameter sources: sorted by `position`, which is that of the alert's target.
+        mutating func labels(of sources: [Source], position: (Source) -> Int, make: (Source) -> Labels) -> [Labels] {
+            var next: Int = 0
+            entries = sources.map { source in
+                let place: Int = position(source)
+                while next < entries.count, entries[next].position < place { next += 1 }
+                let known: Int? = entries.indices[next...].prefix { entries[$0].position == place }.first { entries[$0].source == source }
+                return known.map { entries[$0] } ?? (place, source, make(source))
+            }
+            return entries.map(\.labels)
+        }
+    }
+
+    public init() {}
+
+    /// The labels of all alerts that are due, in the order of the scrape.
+    mutating func labels(_ facts: ViewFacts, _ open: OpenOutages) -> [Labels] {
+        let view: ClusterHealthView = facts.view
+        let targetSet: TargetSet = view.targetSet
+        let decisions: DecisionFacts = facts.decisions
+        guard let time = view.clusterTime else { return [] }
+        let present: Sender = Sender(
+            url: decisions.url, level: decisions.delivers ? view.lowestLevel : nil, sendsWarnings: decisions.sendsWarnings)
+        if present != sender { self = DueLabels() }
+        sender = present
+        let titles: [String] = facts.targetTitles.count == targetSet.targets.count ? facts.targetTitles : targetSet.targets.map(\.name)
+        let due: DueList = DueList(
+            view, TargetSetOverview(targetSet, at: time), open, titles: titles, isProbed: { facts.isProbed(targetSet.rows[$0].id) })
+        let warned: [Warning] = due.warnings.map { warning in
+            let known: Int? = decisions.warningFigures.position(of: targetSet.rows[warning.position].id, by: \.target)
+            return Warning(warning: warning, figures: known.map { decisions.warningFigures[$0] })
+        }
+        let ofOutages: [Labels] = outages.labels(of: due.targets, position: \.item.position) { DueAlert($0).labels(facts) }
+        let ofWarnings: [Labels] = warnings.labels(of: warned, position: \.warning.position) {
+            DueAlert($0.warning, figures: $0.figures).labels(facts)
+        }
+        let ofMembers: [DueAlert] = due.members.map { DueAlert(member: $0.member.name, $0.outage, isBack: $0.isBack) }
+        let ofCluster: [DueAlert] = due.losses + [due.unwatched, view.uptime?.massFailure.map(DueAlert.init)].compactMap(\.self)
+        let ofFindings: [DueAlert] = decisions.dueFindings.compactMap(DueAlert.init)
+        func labels(_ alerts: [DueAlert]) -> [Labels] { alerts.map { $0.labels(facts) } }
+        return [labels(ofMembers), ofOutages, labels(ofCluster), ofWarnings, labels(ofFindings)].flatMap(\.self)
+    }
+}
+
+extension ClusterHealthView {
+    /// The highest level that all members have. `DueAlert.Posting` reads nothing else from a view.
+    fileprivate var lowestLevel: UInt32 { (0...FeatureLevel.own).last { member(below: $0) == nil } ?? 0 }
+}
+
+extension DueAlert {
+    /// The labels of this alert's `quorum_alert_due` series. A target's label `severity` is left out. Any other label whose name is already
+    /// taken gets the prefix `exported_`, as in the alerts that the cluster posts itself.
+    fileprivate func labels(_ facts: ViewFacts) -> Labels {
+        let decisions: DecisionFacts = facts.decisions
+        let isPosted: Bool = decisions.delivers && posting.applies(in: facts.view, sendsWarnings: decisions.sendsWarnings)
+        let url: String = decisions.url.hasSuffix("/") ? String(decisions.url.dropLast()) : decisions.url
+        let values: [String] = [name, severity, member, isPosted ? "true" : "", summary, title, url]
+        var all: [(name: String, value: String)] = zip(DueLabels.names, values).map { (name: $0, value: $1) }
+        all += own.map { (name: $0.name, value: $0.value) }
+        for label in listed where label.name != "severity" {
+            var name: String = label.name
+            while all.contains(where: { $0.name == name }) { name = "exported_" + name }
+            all.append((name, label.value))
+        }
+        return Labels(all)
+    }
+}
