@@ -4,7 +4,7 @@ import RaftCore
 
 /// A cluster that watches targets, with whatever a test lets happen to it.
 struct ClusterWithTargets {
-    private(set) var facts: ViewFacts
+    var facts: ViewFacts
     private var rows: [TargetRow]
     private var targets: [Target]
     private var maintained: [TargetSetChange.Maintained] = []
@@ -49,6 +49,12 @@ struct ClusterWithTargets {
     mutating func maintain(_ position: Int, seconds: UInt64) {
         let maintenance = Membership.Maintenance(endMilliseconds: milliseconds + seconds * 1_000, reason: "new disk")
         maintained.append(TargetSetChange.Maintained(target: rows[position].id, maintenance: maintenance))
+        commit()
+    }
+
+    mutating func move(_ position: Int, toRack rack: String) {
+        let target = targets[position]
+        targets[position] = Target(name: target.name, address: target.address, labels: [Target.Label(name: "rack", value: rack)])
         commit()
     }
 

@@ -36,6 +36,33 @@ import Zlib
         }
     }
 
+    @Test func theLabelsOfDueAlertsAreNeverStale() async throws {
+        let renderer = ScrapeRenderer()
+        var cluster = ClusterWithTargets(targets: 80)
+        let steps: [(name: String, take: (inout ClusterWithTargets) -> Void)] = [
+            ("fifty failures", { for position in 10..<60 { $0.turn(position) } }),
+            ("their holds", { $0.advance(seconds: 600) }),
+            ("a target that flaps", { $0.turn(3, changeWeight: 5_500) }),
+            ("a recovery", { $0.turn(20) }),
+            ("new titles", { $0.facts.targetTitles = (0..<80).map { "Server \($0)" } }),
+            ("a new URL", { $0.facts.decisions.url = "http://status.example/" }),
+            ("the cluster's own posts", { $0.facts.decisions.delivers = true }),
+            ("posted warnings", { $0.facts.decisions.sendsWarnings = true }),
+            ("an edited label", { for position in [3, 30] { $0.move(position, toRack: "elsewhere") } }),
+            ("a maintenance", { $0.maintain(31, seconds: 60) }),
+            ("targets that left the list", { $0.remove(15) }),
+        ]
+        func due() -> [MetricFamily] { Catalog.viewFamilies(cluster.facts).filter { $0.name == "quorum_alert_due" } }
+        try await expectExactScrapes(of: cluster, by: renderer, after: "the first scrape")
+        for (number, step) in steps.enumerated() {
+            let before = due()
+            step.take(&cluster)
+            #expect(number == 0 || due() != before, "\(step.name) changes the due alerts")
+            cluster.advance()
+            try await expectExactScrapes(of: cluster, by: renderer, after: step.name)
+        }
+    }
+
     @Test func withoutAViewAScrapeIsTheNodesOwn() async throws {
         let node = ClusterWithTargets(targets: 0).node
         for format in TextFormat.allCases {
