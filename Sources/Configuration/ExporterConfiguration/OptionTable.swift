@@ -48,7 +48,8 @@ public enum OptionTable {
     static let webTelemetryPath = ConfigurationOption(
         "web.telemetry-path", "PATH", default: "/metrics", help: "Path of the metrics.", parse: ValueParsers.telemetryPath)
     static let webMaxRequests = ConfigurationOption(
-        "web.max-requests", "NUMBER", default: "40", help: "Number of requests in flight at the same time. Further ones get status 503.",
+        "web.max-requests", "NUMBER", default: "40",
+        help: "Number of scrapes in flight at the same time, and also of other requests. Further ones get status 503.",
         parse: ValueParsers.integer(1...10_000))
 
     static let webEnableLifecycle = ConfigurationOption(
