@@ -1,0 +1,44 @@
+"""Oversized input is refused before it is read or compiled whole. The limits on CPU time and memory make the kernel check that."""
+
+import json
+import subprocess
+
+import pytest
+
+
+def refusal(binary, directory, *words):
+    command = ["prlimit", "--cpu=10", f"--data={400 << 20}", binary, *words]
+    result = subprocess.run(command, cwd=directory, capture_output=True, text=True, timeout=120)
+    assert result.returncode in (1, 2), result
+    return result.stdout + result.stderr
+
+
+def huge(path):
+    with open(path, "wb") as file:
+        file.truncate(1 << 30)
+
+
+def modules(patterns):
+    return json.dumps({"modules": {"m": {"prober": "http", "http": {"fail_if_body_matches_regexp": patterns}}}})
+
+
+def test_a_foreign_file_is_no_backup(binary, tmp_path):
+    huge(tmp_path / "film")
+    assert "no backup" in refusal(binary, tmp_path, "watch", "export", "--backup=film")
+
+
+@pytest.mark.parametrize("option", ["--probe.config-file", "--maintenance.file", "--watch.file"])
+def test_the_error_about_a_large_file_names_the_limit(binary, tmp_path, option):
+    huge(tmp_path / "large.yml")
+    assert "the limit is" in refusal(binary, tmp_path, "check-config", f"{option}=large.yml")
+
+
+def test_the_patterns_of_a_file_share_a_budget(binary, tmp_path):
+    (tmp_path / "modules.yml").write_text(modules([rf"{number}\pL{{1,200}}" for number in range(100)]))
+    assert "fewer counted repetitions" in refusal(binary, tmp_path, "check-config", "--probe.config-file=modules.yml")
+
+
+def test_many_ordinary_patterns_and_one_large_one_are_accepted(binary, tmp_path):
+    patterns = [rf"(?i)error {number}: \w+ [0-9a-f]{{8}}" for number in range(2000)] + [r"\pL{1,100}"]
+    (tmp_path / "modules.yml").write_text(modules(patterns))
+    subprocess.run([binary, "check-config", "--probe.config-file=modules.yml"], cwd=tmp_path, check=True, capture_output=True)
