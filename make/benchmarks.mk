@@ -1,7 +1,7 @@
 # Measurements for the manual.
 
 .PHONY: lab bench bench-etcd bench-slow-disks bench-long-list bench-sites bench-watch bench-real-sites bench-connections bench-names
-.PHONY: bench-notifications bench-prometheus bench-instructions
+.PHONY: bench-notifications bench-prometheus bench-instructions bench-interfaces
 
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
@@ -29,6 +29,11 @@ bench-slow-disks: $(PROGRAM_READY) $(ETCD)
 bench-long-list: $(PROGRAM_READY)
 	@$(call require,python3)
 	python3 -B Tests/Consensus/Acceptance/bench_long_list.py $(PROGRAM)
+
+## times each command and route, with and without a large outage
+bench-interfaces: servers $(PROGRAM_READY)
+	@$(call require,python3 curl)
+	python3 -B Tests/App/Acceptance/bench_interfaces.py $(PROGRAM) $(BENCH_INTERFACES_OPTIONS)
 
 ## measures a cluster across sites, beside etcd
 bench-sites: $(PROGRAM_READY) $(ETCD)
