@@ -5,8 +5,8 @@ struct ApplyResult: Encodable {
     /// Whether the active list was replaced, or in a dry run whether it would be.
     let hasChanges: Bool
     let isDryRun: Bool
-    /// The differences from the active list, according to the node that was asked.
-    let changes: TargetChangesDocument
+    /// The differences from the active list, according to the node that was asked. Absent if that node could not compare the lists.
+    let changes: TargetChangesDocument?
     /// The log index of the new list.
     let index: UInt64?
 
@@ -16,17 +16,26 @@ struct ApplyResult: Encodable {
         case isDryRun = "dry_run"
     }
 
-    /// Combines the predicted changes with the outcome of applying the list.
-    ///
-    /// - Parameter done: the leader's response; nil for a dry run.
-    init(_ changes: TargetChangesDocument, done: OutcomeDocument?) {
-        (self.changes, isDryRun, index) = (changes, done == nil, done?.index)
-        hasChanges = done.map { $0.index != nil } ?? !changes.isEmpty
+    init(predicted changes: TargetChangesDocument) {
+        self.changes = changes
+        hasChanges = !changes.isEmpty
+        isDryRun = true
+        index = nil
     }
 
-    var dryRunLines: [String] {
-        guard let names = changes.names else { return [changes.words] }
+    init(_ done: OutcomeDocument) {
+        changes = done.changes
+        hasChanges = done.index != nil
+        isDryRun = false
+        index = done.index
+    }
+}
+
+extension TargetChangesDocument {
+    /// What a dry run prints.
+    var lines: [String] {
+        guard let names else { return [words] }
         let lists: [(verb: String, names: [String])] = [("add   ", names.added), ("remove", names.removed), ("change", names.changed)]
-        return [changes.words] + lists.flatMap { list in list.names.map { "  \(list.verb)  \($0.printable)" } }
+        return [words] + lists.flatMap { list in list.names.map { "  \(list.verb)  \($0.printable)" } }
     }
 }

@@ -103,20 +103,20 @@ extension WatchCommand {
             for warning in warnings { WatchCommand.warn(warning) }
             let body = Array(try JSONEncoder().encode(list))
             let node = try options.node()
-            let request = node.request("/api/v1/targets?dry-run=true", method: "POST", body: body)
-            let outcome = response(to: request, while: "the node compares the lists")
-            let changes = try Administration.document(TargetChangesDocument.self, outcome, of: node)
-            for warning in changes.warnings ?? [] { WatchCommand.warn(warning) }
             guard !isDryRun else {
-                let result: ApplyResult = ApplyResult(changes, done: nil)
-                return try output.write(result, or: result.dryRunLines)
+                let request: HTTPRequest = node.request("/api/v1/targets?dry-run=true", method: "POST", body: body)
+                let outcome: HTTPOutcome = response(to: request, while: "the node compares the lists")
+                let changes: TargetChangesDocument = try Administration.document(TargetChangesDocument.self, outcome, of: node)
+                for warning in changes.warnings ?? [] { WatchCommand.warn(warning) }
+                return try output.write(ApplyResult(predicted: changes), or: changes.lines)
             }
-            if !changes.isEmpty, !output.isJSON { print(changes.words) }
-            // Send the list even without changes. The node's copy may be old, so only the leader can say that the list is active already.
             let applied = response(to: node.request("/api/v1/targets", method: "POST", body: body), while: "the cluster stores the list")
-            let line = try Administration.line(applied, of: node)
-            let result: ApplyResult = ApplyResult(changes, done: try Administration.document(OutcomeDocument.self, applied, of: node))
-            try output.write(result, or: [changes.isEmpty && !result.hasChanges ? changes.words : line])
+            let line: String = try Administration.line(applied, of: node)
+            let done: OutcomeDocument = try Administration.document(OutcomeDocument.self, applied, of: node)
+            for warning in done.changes?.warnings ?? [] { WatchCommand.warn(warning) }
+            let summary: [String] = done.changes.flatMap { $0.isEmpty ? nil : [$0.words] } ?? []
+            let isUnchanged: Bool = done.index == nil && summary.isEmpty
+            try output.write(ApplyResult(done), or: isUnchanged ? [done.changes?.words ?? line] : summary + [line])
         }
 
         /// Sends the request, and prints progress lines to standard error while waiting for the response.

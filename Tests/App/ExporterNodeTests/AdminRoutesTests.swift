@@ -203,6 +203,7 @@ import Testing
             #expect(before.total == 0)
             let applied = try await pages.answer("/api/v1/targets?dry-run=false", method: .post, body: list)
             #expect(applied.text.contains("3 targets are active"), "\(applied.text)")
+            #expect((try document(applied) as OutcomeDocument).changes == changes)
             let found: TargetsDocument = try document(try await pages.answer("/api/v1/targets"))
             let texts = found.targets.map { "\($0.name) \($0.probe) \($0.address) \($0.labels.text)" }.sorted()
             #expect(texts == ["box icmp b.invalid ", "db tcp 127.0.0.1:1 ", "web http http://w.invalid:1/x job=web rack=r1"])

@@ -107,17 +107,17 @@ import Testing
         #expect(node.asked == ["GET /api/v1/targets?limit=100"] && node.timeouts == ["5.0"])
     }
 
-    @Test(arguments: [(["--timeout", "17"], ["17.0", "17.0", "17.0"]), ([], ["150.0", "150.0", "30.0"])])
-    func `a new list of servers is tried, then applied`(flags: [String], timeouts: [String]) async throws {
+    @Test(arguments: [(["--timeout", "17"], ["17.0", "17.0"]), ([], ["150.0", "30.0"])])
+    func `a new list of servers is sent once`(flags: [String], timeouts: [String]) async throws {
         try scratch.file("list.yml", "- targets: [db1:5432]\n- targets: [db2:5432]\n")
         let changes = TargetChangesDocument(added: 2, removed: 1, changed: 0)
-        let answers: [String: any Encodable] = ["targets?dry-run=true": changes, "targets HTTP": ["message": "2 targets are active"]]
+        let answers: [String: any Encodable] = ["targets HTTP": OutcomeDocument(message: "2 targets are active", changes: changes)]
         let bodyBytes = try JSONEncoder().encode(WatchCommand.read([scratch.path + "/list.yml"], allowsEmpty: false).list).count
-        let node = try AnsweringNode(at: socket, answers, requests: 3, bodyBytes: bodyBytes)
+        let node = try AnsweringNode(at: socket, answers, requests: 2, bodyBytes: bodyBytes)
         let files = ["list.yml", "more-*.yml"].map { "tcp=" + scratch.path + "/" + $0 }
         let lines = try await typed(["watch", "apply"] + files + flags + ["--admin.socket", socket])
         #expect(lines == ["warning: \(files[1]): no file has this name", "adds 2, removes 1", "2 targets are active"])
-        #expect(node.asked == ["GET /api/v1/targets/settings", "POST /api/v1/targets", "POST /api/v1/targets?dry-run=true"])
+        #expect(node.asked == ["GET /api/v1/targets/settings", "POST /api/v1/targets"])
         #expect(node.timeouts.sorted() == timeouts)
     }
 
@@ -135,13 +135,11 @@ import Testing
             try await typed(words) == [
                 "\(scratch.path)/list.yml: the list is empty. --empty removes all targets", "ends with 1",
             ])
-        let answers: [String: any Encodable] = [
-            "targets?dry-run=true": TargetChangesDocument(added: 0, removed: 3, changed: 0),
-            "targets HTTP": ["message": "no target is watched"],
-        ]
-        let node = try AnsweringNode(at: socket, answers, requests: 3, bodyBytes: #"{"targets":[]}"#.utf8.count)
+        let removal = TargetChangesDocument(added: 0, removed: 3, changed: 0)
+        let answers: [String: any Encodable] = ["targets HTTP": OutcomeDocument(message: "no target is watched", changes: removal)]
+        let node = try AnsweringNode(at: socket, answers, requests: 2, bodyBytes: #"{"targets":[]}"#.utf8.count)
         #expect(try await typed(words + ["--empty"]) == ["removes 3", "no target is watched"])
-        #expect(node.timeouts == ["30.0", "150.0", "150.0"])
+        #expect(node.timeouts == ["30.0", "150.0"])
     }
 
     // MARK: Certificates

@@ -206,7 +206,7 @@ import Testing
         #expect(text.list(TargetsDocument(total: 1, targets: [unjudged])).last == "web1    unknown  -      web1:80  -       tcp    rack=r1")
     }
 
-    @Test(arguments: [(2, [], ["?dry-run=true", ""]), (2, ["--dry-run"], ["?dry-run=true"]), (0, [], ["?dry-run=true", ""])])
+    @Test(arguments: [(2, [], [""]), (2, ["--dry-run"], ["?dry-run=true"]), (0, [], [""])])
     func `a list goes to the leader unless it is a dry run`(added: Int, flags: [String], queries: [String]) throws {
         let scratch = try Scratch()
         try scratch.file("list.yml", "- targets: [db1:5432]\n  labels: {rack: r7}\n- targets: ['http://web1/x']\n")

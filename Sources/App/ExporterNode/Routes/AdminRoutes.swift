@@ -181,9 +181,9 @@ struct AdminRoutes: Sendable {
     /// The timeout for a command. It is shorter than the client's timeout, so that the client still gets a response.
     func budget(of request: WebRequest) -> Duration { request.timeout(atMost: AdminRoutes.maximumBudget) }
 
-    func answer(_ outcome: OperatorOutcome, done: String) throws -> WebResponse {
+    func answer(_ outcome: OperatorOutcome, done: String, changes: TargetChangesDocument? = nil) throws -> WebResponse {
         switch outcome {
-        case .done(let index), .ended(let index, _): try json(OutcomeDocument(message: done, index: index?.rawValue))
+        case .done(let index), .ended(let index, _): try json(OutcomeDocument(message: done, index: index?.rawValue, changes: changes))
         case .refused(let reason, _): try refused(refusal(409, "refused", reason))
         case .unavailable(let reason, _): try refused(refusal(503, "unavailable", reason))
         case .unknown(let reason): try refused(refusal(504, "outcome_unknown", reason))

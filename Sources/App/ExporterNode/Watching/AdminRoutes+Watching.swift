@@ -67,7 +67,15 @@ extension AdminRoutes {
         // Every node must be able to decode the log entry.
         // Check that here, because a leader's own command never passes through the decoder.
         if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
-        if request.queryValue("dry-run") == "true" { return try changes(list, at: node) }
+        let predicted: Result<TargetChangesDocument, TargetSetRefusal> = changes(list, at: node)
+        if request.queryValue("dry-run") == "true" {
+            guard driver.snapshot.status.leader != nil else { return try answer(.unavailable(OperatorWords.noLeader), done: "") }
+            switch predicted {
+            case .success(let changes): return try json(changes)
+            case .failure(let refusal): return try answer(.refused(OperatorWords.reason(refusal)), done: "")
+            }
+        }
+        // This node's copy may be old, so only the leader can refuse the list, or say that it is active already.
         let budget: Duration = request.timeout(atMost: Self.maximumListBudget)
         let deadline: MonotonicInstant = SystemClock.moment().monotonic + budget
         let wasActive: Bool = driver.snapshot.view.targetSet.list?.digest == list.digest
@@ -77,12 +85,12 @@ extension AdminRoutes {
             outcome = try await witness.wait(on: driver, until: deadline, unknown: outcome)
         }
         let count = list.targets.count
-        return try answer(outcome, done: count == 1 ? "1 target is active" : "\(Words.number(count)) targets are active")
+        let done: String = count == 1 ? "1 target is active" : "\(Words.number(count)) targets are active"
+        return try answer(outcome, done: done, changes: try? predicted.get())
     }
 
     /// The difference that a list would make, or the reason why it would be refused.
-    private func changes(_ list: TargetList, at node: String) throws -> WebResponse {
-        guard driver.snapshot.status.leader != nil else { return try answer(.unavailable(OperatorWords.noLeader), done: "") }
+    private func changes(_ list: TargetList, at node: String) -> Result<TargetChangesDocument, TargetSetRefusal> {
         let view = driver.snapshot.view
         let (time, wallTime) = (view.clusterTime ?? ClusterTime(milliseconds: 0), view.wallTime ?? WallTime(milliseconds: 0))
         let change: TargetSetChange?
@@ -90,7 +98,7 @@ extension AdminRoutes {
             if let refusal = view.levelRefusal(of: .apply(list, at: node)) { throw refusal }
             change = try view.targetSet.change(for: .apply(list, at: node), members: view.membership, at: time, wallTime: wallTime)
         } catch {
-            return try answer(.refused(OperatorWords.reason(error)), done: "")
+            return .failure(error)
         }
         var document = TargetChangesDocument(change, of: view.targetSet)
         let audit: TargetAudit = TargetAudit(targets: list.targets, modules: modules.current, thresholds: thresholds)
@@ -101,7 +109,7 @@ extension AdminRoutes {
             }
             + list.targets.strangeProbers(besides: view.membership?.voterNames ?? [])
         if !warnings.isEmpty { document.warnings = warnings }
-        return try json(document)
+        return .success(document)
     }
 
     /// Reads a `TargetListDocument`.
