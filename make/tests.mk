@@ -52,7 +52,7 @@ test-returns-newest: $(CHECK_READY) $(NEWEST)
 test-findings: $(CHECK_READY)
 	$(CHECK) Tests/App/Acceptance/check_findings.py
 
-REPAIRS := Tests/Consensus/Acceptance/check_{restores,supervised,addresses,old_member}.py Tests/App/Acceptance/check_advice.py
+REPAIRS := Tests/Consensus/Acceptance/check_{restores,supervised,addresses}.py Tests/App/Acceptance/check_advice.py
 
 ## breaks members, stores and the quorum, and follows the advice (root)
 test-repairs: $(CHECK_READY)

@@ -43,7 +43,7 @@ extension MembersCommand {
             return duration / .seconds(1)
         }
 
-        /// Asks the node whether the member can stop, using only routes that earlier versions have too.
+        /// Asks the node whether the member can stop.
         private func ask(_ node: AskedNode) -> StopVerdict {
             let requests: [HTTPRequest] = ["/api/v1/status", "/api/v1/view?proven=false"].map { node.request($0) }
             let outcomes: [HTTPOutcome] = HTTPFetch.all(requests, within: StatusCommand.budgetSeconds)

@@ -16,8 +16,7 @@ public struct NoticeCommand: ParsableCommand {
 extension NoticeCommand {
     struct Add: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Shows a text at the top of every node's public page. The text becomes public.",
-            discussion: "After the first notice, the cluster cannot go back to version 0.2.0.")
+            abstract: "Shows a text at the top of every node's public page. The text becomes public.")
 
         @Argument(help: "Plain text, in quotes.") var text: String
         @Option(

@@ -52,14 +52,10 @@ extension ClusterText {
         guard let status = DocumentReader.document(StatusDocument.self, outcomes[0]) else {
             throw StatusUnavailable(node: node, outcome: outcomes[0])
         }
-        var targets: HTTPOutcome = outcomes[2]
-        if case .answered(400, _) = targets {
-            targets = HTTPFetch.all([node.request(TargetsText.worstOfFirstVersion)], within: StatusCommand.budgetSeconds)[0]
-        }
         return ClusterText(
             status: status, view: DocumentReader.document(ViewDocument.self, outcomes[1]),
             colour: .standard(ProcessInfo.processInfo.environment), nowMilliseconds: SystemCalls.wallMilliseconds(),
-            targets: DocumentReader.document(TargetsDocument.self, targets))
+            targets: DocumentReader.document(TargetsDocument.self, outcomes[2]))
     }
 }
 

@@ -59,7 +59,7 @@ struct StopCheck {
 
         let links: [VoterLink] = standing.brokenLinks.map(ids).filter { $0.count == 2 }.map { VoterLink($0[0], $0[1]) }
         let reach: QuorumReach = QuorumReach(voters: ids(voters), faults: VoterFaults(lagging: ids(lagging), brokenLinks: links))
-        if reach.survives(losing: ids([member]), andAny: unnamed(beside: lagging)) {
+        if reach.survives(losing: ids([member])) {
             var verdict: StopVerdict = StopVerdict(member, .quorumHolds, "\(member) can stop: the cluster keeps its quorum")
             verdict.warning = ProberTolerance(status, view).warning(stopping: member)
             return verdict
@@ -77,22 +77,10 @@ struct StopCheck {
     private var own: String { status.node.member }
     private var voters: [String] { standing.voters.map(\.name) }
 
-    /// Whether the leader names the lagging voters. A leader before 0.5.0 reports only how many voters may fail, so the faulty ones have to
-    /// be derived from the view.
+    /// Whether the leader has named the lagging voters, which it does with its first heartbeat.
     private var isToldFaults: Bool { status.tolerance?.lagging != nil }
 
     private func ids(_ names: [String]) -> [NodeID] { names.compactMap(voters.firstIndex).map { NodeID(UInt64($0)) } }
 
-    private var lagging: [String] {
-        let known: [String] = standing.voters.filter { !$0.counts }.map(\.name)
-        guard unnamed(beside: known) > 0 else { return known }
-        let slow: [String] = view.members.filter { $0.sample?.degradedReasons.contains(HealthSample.slowStorage) == true }.map(\.member)
-        return voters.filter { known.contains($0) || slow.contains($0) }
-    }
-
-    /// How many voters besides the `known` ones are faulty, judging by the failure tolerance that a leader before 0.5.0 reports.
-    private func unnamed(beside known: [String]) -> Int {
-        guard !isToldFaults, let told = status.tolerance?.quorum else { return 0 }
-        return max(0, voters.count - known.count - Quorum.majority(of: voters.count) - told)
-    }
+    private var lagging: [String] { standing.voters.filter { !$0.counts }.map(\.name) }
 }

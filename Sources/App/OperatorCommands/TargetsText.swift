@@ -10,9 +10,7 @@ struct TargetsText {
     static let shortest = 20
     /// The request path for the targets that are not up, or are flapping or have a warning. Targets that went down together form one group,
     /// and so does a rack in maintenance.
-    static let worst = worstOfFirstVersion + "&state=warning"
-    /// The same request as `worst` for version 0.1.0, which refuses the state `warning`.
-    static let worstOfFirstVersion: String = "/api/v1/targets?state=down,unknown,flapping,maintenance&fold=true&limit=\(shortest)"
+    static let worst: String = "/api/v1/targets?state=down,unknown,flapping,maintenance,warning&fold=true&limit=\(shortest)"
 
     /// The targets' part of `status`: the counts, and then the worst targets.
     ///

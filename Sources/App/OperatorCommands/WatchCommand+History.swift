@@ -67,10 +67,6 @@ extension WatchCommand {
                 [("for", window), ("month", month), ("from", from), ("to", to), ("group", group), ("search", search), ("limit", "\(most)")]
                     + labels + [("outages", isCSV ? nil : "true")])
             let found = try source.get(UptimeDocument.self, "/api/v1/uptime" + query)
-            // Version 0.1.0 ignores `month`, `from` and `to`, and responds with the last 30 days.
-            guard found.from != nil || (month ?? from) == nil else {
-                throw CommandFailure(description: "the node's version knows only --for; upgrade it, or ask another node")
-            }
             try output.write(found, or: isCSV ? UptimeCSV.lines(found, withNodes: label.isEmpty && search == nil) : UptimeText.lines(found))
             if isCSV { for note in UptimeText.notes(found) { _ = SystemCalls.write(note + "\n", to: STDERR_FILENO) } }
         }

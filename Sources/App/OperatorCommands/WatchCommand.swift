@@ -90,16 +90,9 @@ extension WatchCommand {
             let settings = Result { try listSettings() }
             // Report errors in the files first, even if no node responds.
             // In that case assume a module file, so that any module name is valid.
-            let modules: ListModules = if case .success(let known) = settings { known?.listModules ?? .builtIn } else { .allInFile }
+            let modules: ListModules = if case .success(let known) = settings { known.listModules } else { .allInFile }
             let (list, warnings) = try WatchCommand.read(files, allowsEmpty: allowsEmpty, modules: modules)
-            let isPlain = list.targets.allSatisfy { $0.module == nil && $0.intervalMilliseconds == nil && $0.timeoutMilliseconds == nil }
-            guard try settings.get() != nil || isPlain else {
-                throw CommandFailure(description: "the node is too old for the modules or the timing in this list. Upgrade it first")
-            }
-            let hasChecks: Bool = list.targets.contains { $0.labels.labels.contains { Target.Check(rawValue: $0.name) != nil } }
-            guard try settings.get()?.modules != nil || !hasChecks else {
-                throw CommandFailure(description: "the node is too old for the checks in this list. Upgrade it first")
-            }
+            _ = try settings.get()
             for warning in warnings { WatchCommand.warn(warning) }
             let body = Array(try JSONEncoder().encode(list))
             let node = try options.node()
@@ -131,11 +124,10 @@ extension WatchCommand {
             }[0]
         }
 
-        /// Fetches the node's settings for target lists. Returns nil if the node is too old to know modules, and would ignore them.
-        private func listSettings() throws -> ListSettingsDocument? {
+        /// Fetches the node's settings for target lists.
+        private func listSettings() throws -> ListSettingsDocument {
             let node = try options.node()
             let outcome = HTTPFetch.all([node.request("/api/v1/targets/settings")], within: min(timeout, Self.firstResponseSeconds))[0]
-            if case .answered(404, _) = outcome { return nil }
             return try Administration.document(ListSettingsDocument.self, outcome, of: node)
         }
     }

@@ -82,7 +82,8 @@ struct LeaderPlanners: Equatable, Sendable {
         round.targetSet = targets?.part
         // If the round carries a requested change, such as a new target list, it may already fill a whole entry. Then plan its outages
         // without the probers' reports, to keep that part small.
-        round.planOutages(after: view, holds: holds, reports: targets?.encoded == nil ? verdicts.agedReports(at: now) : [])
+        let reports: [TargetReport] = targets?.encoded == nil ? verdicts.agedReports(at: now) : []
+        round.outages = OutageRound(after: view, holds: holds, reports: reports, at: round.clusterTime)
         return round
     }
 }

@@ -51,9 +51,6 @@ extension Replica {
     /// nearer voter fails.
     private var quorumDistance: Duration {
         let leader: NodeID? = raft.currentLeader
-        // Return zero under a leader of an old version such as 0.2.0, which does not lengthen its election timeout on slow links. A longer
-        // timeout on this node would only delay the election of the next leader.
-        guard leader.map({ view.member($0, hasLevel: FeatureLevel.decisions) }) ?? true else { return .zero }
         let since: MonotonicInstant = now + configuration.raft.electionTimeout * -Replica.timeoutsWithoutRoundTrip
         let voters: [NodeID] = raft.membership?.voters ?? []
         let nearest: [Duration] = voters.compactMap { links.distance(of: $0, since: since) }.sorted()

@@ -91,7 +91,6 @@ extension Replica {
         round.unwatched = age.timeWithoutView(after: view, at: moment)
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
-        if view.uptime == nil, view.clusterTime == nil { round.uptime = UptimeHistory() }
         countElection(in: &round)
         let command = HealthRoundCoding.encode(round, targetSet: targetSet?.encoded)
         do {

@@ -30,8 +30,7 @@ public struct JoinReply: Equatable, Sendable {
         case joined(Membership)
         /// The request was refused, with a one-line reason for the node's log. `retry` says whether the node should keep asking.
         case refused(String, retry: Bool)
-        /// The node was a member until a committed change removed it, so its process must exit. Earlier versions read this as a permanent
-        /// refusal.
+        /// The node was a member until a committed change removed it, so its process must exit.
         case removed(String)
     }
 
@@ -68,11 +67,11 @@ public struct OperatorReply: Equatable, Sendable {
     public var refusal: String?
     /// The log index at which the command was committed. It is 0 if the command was refused or needed no entry.
     public var index: LogIndex
-    /// Whether the command was refused because no node can decide right now. Older versions always send false.
+    /// Whether the command was refused because no node can decide right now.
     public var isUnavailable: Bool
     /// For a `TargetSetCommand.end`, which maintenance the command has ended or cancelled.
     public var ended: MaintenanceEnding.Summary?
-    /// The refusal's code, or nil without a refusal. A leader up to 0.5.0 sends no code other than `listNeeded`.
+    /// The refusal's code, or nil without a refusal.
     public var code: RefusalCode?
 
     public init(sequence: UInt64, refusal: String?, index: LogIndex, isUnavailable: Bool = false, ended: MaintenanceEnding.Summary? = nil) {

@@ -1,4 +1,4 @@
-public import ClusterHealth
+import ClusterHealth
 import RaftCore
 
 // Finds the outage that an alert is about.
@@ -59,10 +59,4 @@ extension AlertAnnotator {
 
 extension ClosedPage {
     var name: String { details.page?.subject.name ?? "" }
-}
-
-extension ClusterHealthView {
-    /// Whether alerts may carry the labels that identify an outage, such as `since`. True once every member runs a version that knows these
-    /// labels. If a member of version 0.3 became leader, it would replace such an alert, and so page again.
-    public var identifiesOutages: Bool { member(below: FeatureLevel.outageIdentity) == nil }
 }

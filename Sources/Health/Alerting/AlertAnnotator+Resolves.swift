@@ -61,19 +61,11 @@ extension AlertAnnotator {
     }
 
     private func withPastCause(_ alert: Alert) -> Alert {
-        let told: String? = alert.annotations.value(of: "past_cause")
-        guard let past = told ?? Self.pastCause(formerWords: alert.annotations["cause"]) else { return alert }
+        guard let past = alert.annotations.value(of: "past_cause") else { return alert }
         let summary: String = summary(of: alert, cause: past)
         let former: String = alert.annotations["summary"] + "."
         let lines: [String] = alert.annotations["description"].split(separator: "\n").map { $0 == former ? summary + "." : String($0) }
         return alert.setting(["cause": past, "summary": summary, "description": lines.joined(separator: "\n"), "past_cause": nil])
-    }
-
-    /// Puts a cause that version 0.5.0 wrote into the past tense. That version's alerts have no annotation `past_cause`, so this function
-    /// parses the words of their `cause`. The phrases below are those of 0.5.0, so keep them even if `PresentCause` is reworded.
-    private static func pastCause(formerWords words: String) -> String? {
-        guard let parts = words.hasPrefix("first ") ? words.firstRange(of: ", now ") : nil else { return nil }
-        return "\(words[..<parts.lowerBound]), then \(words[parts.upperBound...].replacing("times out", with: "timed out"))"
     }
 
     /// The URL of the target on the status page, with the timeline of this outage open.
@@ -156,7 +148,7 @@ extension AlertAnnotator {
         guard let position = position(of: alert) else { return ending(ofUnlisted: alert) }
         let isRaised: Bool = view.targetSet.warnings.item(of: view.targetSet.rows[position].id)?.kinds.contains(kind) ?? false
         return switch states[position] {
-        case .up, .flapping: isRaised || !view.knownWarnings.contains(kind) ? nil : Ending(.recovered, "\(name) \(relief)")
+        case .up, .flapping: isRaised ? nil : Ending(.recovered, "\(name) \(relief)")
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
         case .down: Ending(.down, "\(name) is down")
         case .unknown: Ending(.unknown, "\(name) has no data")

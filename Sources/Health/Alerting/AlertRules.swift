@@ -113,7 +113,7 @@ public struct AlertRules: Sendable {
         return successors
             + due.members.map { down in
                 let held: Alert? = held(DueAlert.nodeDown, down.member.name, about: down.outage)
-                let since: String = held?.labels["since"] ?? (view.identifiesOutages ? down.outage.since.alertLabel : "")
+                let since: String = held?.labels["since"] ?? down.outage.since.alertLabel
                 return Entry(alert: sender.nodeDown(down.member, down.outage, since: since, standing: standing, isBack: down.isBack))
             }
     }

@@ -19,11 +19,7 @@ struct FindingRules: Sendable {
         if sender.isImmediate { return present.compactMap(sender.alert) }
         return tracker.due.filter { $0.row.isPosted(in: view) }.compactMap { finding in
             let former: Alert? = held.first { $0.finding.key == finding.key }?.alert
-            // If a follower cannot post to Alertmanager while some member still runs version 0.4, leave that alert to the Prometheus rules.
-            let isLeftToRules: Bool =
-                finding.kind == .alertmanagerFailing && !finding.names.contains(sender.member)
-                && view.member(below: FeatureLevel.findings) != nil
-            return present.contains(finding) && !isLeftToRules ? sender.alert(about: finding) : former
+            return present.contains(finding) ? sender.alert(about: finding) : former
         }
     }
 }

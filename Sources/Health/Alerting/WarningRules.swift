@@ -1,4 +1,4 @@
-public import ClusterHealth
+import ClusterHealth
 import Findings
 import RaftCore
 import StatusDocuments
@@ -85,7 +85,7 @@ struct WarningRules: Sendable {
     /// condition knows the time, so an adopted alert keeps its label.
     private func since(_ condition: Condition, at moment: Moment) -> String {
         if let held = moment.held(condition.subject) { return held.labels["since"] }
-        guard moment.view.identifiesOutages, !sender.isImmediate else { return "" }
+        guard !sender.isImmediate else { return "" }
         return WallTime(milliseconds: moment.wall.milliseconds &- Int64(clamping: moment.time.millisecondsSince(condition.since)))
             .alertLabel
     }
@@ -122,10 +122,4 @@ struct WarningRules: Sendable {
             downSince: warning.row.standsInForPage ? moment.view.outage(ofTargetAt: warning.position)?.since : nil)
         return (condition, sender.warning(warning, facts, continuing: held))
     }
-}
-
-extension ClusterHealthView {
-    /// Whether every member would take over the alerts about warnings after becoming leader, by renewing and later resolving them. A leader
-    /// of version 0.2.0 ignores such alerts, so they expire.
-    public var supportsWarningAlerts: Bool { member(below: FeatureLevel.warningAlerts) == nil }
 }

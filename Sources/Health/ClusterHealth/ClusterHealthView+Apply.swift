@@ -83,7 +83,6 @@ extension ClusterHealthView {
             outcome.events = news.events
             outcome.divergence = outcome.divergence ?? news.divergence
         }
-        if !targetSet.warnings.targets.isEmpty { targetSet.warnings.keep(knownWarnings) }
         recordUptime(after: round, succession, isNew: hasNewHistory, expired: expired)
         return outcome
     }

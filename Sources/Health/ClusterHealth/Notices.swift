@@ -37,8 +37,6 @@ public struct Notices: Equatable, Sendable {
     }
 
     public enum Refusal: Error, Equatable, Sendable {
-        /// The named member runs a program that is below `FeatureLevel.notices`.
-        case memberTooOld(String)
         case tooMany
         case notActive(id: UInt32?)
         case ambiguous([UInt32])

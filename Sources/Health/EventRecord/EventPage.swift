@@ -17,7 +17,6 @@ public struct EventPage: Codable, Equatable, Sendable {
 
     public enum Absence: String, Codable, Sendable {
         case silent, busy
-        case tooOld = "too_old"
         case noRecord = "no_record"
 
         /// The reason in words, to follow the node's name in a sentence.
@@ -25,7 +24,6 @@ public struct EventPage: Codable, Equatable, Sendable {
             switch self {
             case .silent: "does not respond, so its events are missing"
             case .busy: "is busy, so its events are missing; try again"
-            case .tooOld: "runs a version before 0.5.0, which keeps no record"
             case .noRecord: "keeps no record at present, so its events may be missing"
             }
         }

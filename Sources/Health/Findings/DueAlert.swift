@@ -28,7 +28,7 @@ public struct DueAlert: Sendable {
         var isOptional: Bool = false
         /// The lowest `FeatureLevel` at which a new leader can take over this alert, keep it firing and resolve it. The alert is posted
         /// only if all members have that level.
-        var level: UInt32 = 0
+        var level: UInt32 = FeatureLevel.oldestPeer
 
         public func applies(in view: ClusterHealthView, sendsWarnings: Bool) -> Bool {
             (sendsWarnings || !isOptional) && view.member(below: level) == nil
@@ -126,9 +126,7 @@ extension DueAlert {
 }
 
 extension WarningRow {
-    public var posting: DueAlert.Posting {
-        DueAlert.Posting(isOptional: !standsInForPage, level: standsInForPage ? FeatureLevel.waits : FeatureLevel.warningAlerts)
-    }
+    public var posting: DueAlert.Posting { DueAlert.Posting(isOptional: !standsInForPage) }
 }
 
 extension Target {

@@ -15,7 +15,7 @@ public struct FindingRow: Sendable {
     public var alert: String? = FindingRow.sharedAlert
     /// The lowest `FeatureLevel` at which a new leader can take over the alert and keep it firing. The cluster posts the alert only if all
     /// members have that level.
-    var postedFrom: UInt32 = FeatureLevel.findings
+    var postedFrom: UInt32 = FeatureLevel.oldestPeer
     /// How long the finding must last before it is shown or logged. This is for conditions that are normal for a moment.
     var settlingSeconds: UInt64 = 0
     /// How long the finding must last before it alerts. An `--alert.for` below 30 s shortens this and `lingeringSeconds` in proportion. A

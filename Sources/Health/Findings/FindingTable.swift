@@ -111,7 +111,7 @@ extension Finding {
             // A cluster that grows, or replaces a member, has two voters for a while. Unlike a hold, no flag shortens the settling time.
             FindingRow(
                 scope: .cluster, title: "There are only two voters, so the quorum is lost if either fails.", advice: thirdVoterAdvice,
-                postedFrom: FeatureLevel.twoVoters, settlingSeconds: 300)
+                settlingSeconds: 300)
         case .historyReplaced:
             FindingRow(
                 scope: .member, title: "Committed changes that \(subject) had were lost within the last day, because stores went back.",
@@ -143,7 +143,7 @@ extension Finding {
         case .certificateExpiring:
             FindingRow(
                 scope: .member, title: "A certificate of \(subject) \(names.isEmpty ? "expires soon" : "has expired").",
-                advice: SetupDocument.renewal, alert: "QuorumCertificateEnds", postedFrom: FeatureLevel.outageIdentity, outlastsMember: true
+                advice: SetupDocument.renewal, alert: "QuorumCertificateEnds", outlastsMember: true
             )
         case .webCertificateExpiring:
             FindingRow(
@@ -166,7 +166,7 @@ extension Finding {
             FindingRow(
                 scope: .member, title: "Prober \(subject) is \(names.first ?? "impaired").",
                 advice: "If one more prober fails, there may be no data about the targets.", alert: "QuorumProberImpaired",
-                postedFrom: FeatureLevel.warningAlerts, holdSeconds: 120, explainedBy: [.linkBroken])
+                holdSeconds: 120, explainedBy: [.linkBroken])
         case .proberNotReady:
             FindingRow(
                 scope: .member, title: "The other probers decide without \(subject).",
@@ -210,7 +210,7 @@ extension Finding {
         case .alertmanagerFailing:
             FindingRow(
                 scope: .alertmanager, title: "Alerts from \(Words.list(names)) fail at Alertmanager \(subject).", inquiry: askFirstName,
-                alert: "QuorumAlertmanagerFailing", postedFrom: FeatureLevel.outageIdentity, lingeringSeconds: 30)
+                alert: "QuorumAlertmanagerFailing", lingeringSeconds: 30)
         case .alertsUnconfirmed:
             FindingRow(
                 scope: .alertmanager, title: "Not all alerts from \(Words.list(names)) are confirmed by \(subject).", inquiry: askFirstName,
@@ -224,7 +224,7 @@ extension Finding {
         case .outagesInhibited:
             FindingRow(
                 scope: .cluster, title: "An inhibit rule of Alertmanager lets one dead target mute the outages of others.",
-                advice: "Add `member` to the rule's list `equal`.", inquiry: askFirstName, postedFrom: FeatureLevel.waits,
+                advice: "Add `member` to the rule's list `equal`.", inquiry: askFirstName,
                 lingeringSeconds: 120)
         case .alertSettingsDiffer:
             FindingRow(
@@ -267,7 +267,7 @@ extension Finding {
             FindingRow(
                 scope: .member, title: "The target list of \(subject) is held.",
                 inquiry: "It is no edit of the active list. On \(subject): \(HeldListDocument.waysOut(isReadOnly: !names.isEmpty))",
-                alert: "QuorumWatchListHeld", postedFrom: FeatureLevel.outageIdentity, isAboutFiles: true)
+                alert: "QuorumWatchListHeld", isAboutFiles: true)
         case .listDiffers:
             FindingRow(
                 scope: .member, title: "The target list of \(subject) differs from the active one.",

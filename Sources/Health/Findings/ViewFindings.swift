@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 public import StatusDocuments
 
-// The findings that follow from the view alone. No member has to report them, so they also cover members of earlier versions.
+// The findings that follow from the view alone. No member has to report them.
 
 extension ClusterHealthView {
     var evidentFindings: [Finding] { brokenLinks + memberFindings + twoVoters + setupFindings + waitingLabels }
@@ -55,16 +55,12 @@ extension ClusterHealthView {
         found += (setup.outdatedFiles ?? []).map {
             Finding(.filesOutdated, of: $0.member, cause: "Version \($0.version) wrote them, with Alertmanager's routes and template")
         }
-        // Version 0.4 has one alert for all of a member's certificates. So the web certificate gets a separate alert only once all members
-        // run a newer version.
-        let knowsWeb: Bool = FindingKind.webCertificateExpiring.row.isPosted(in: self)
-        return found + (setup.expiringCertificates ?? []).map { Finding($0, tellsWebApart: knowsWeb) }
+        return found + (setup.expiringCertificates ?? []).map { Finding($0) }
     }
 
     private var waitingLabels: [Finding] {
         let labels: [String] =
             (targetSet.hasWaitingProbers ? [Target.probersLabel] : []) + (targetSet.hasWaitingChecks ? [Target.Check.status.rawValue] : [])
-            + (targetSet.ownHolds.isEmpty || appliesOwnHolds ? [] : [OwnHolds.label])
         return labels.isEmpty ? [] : [Finding(.labelsWaiting, names: labels)]
     }
 }
@@ -72,9 +68,9 @@ extension ClusterHealthView {
 extension Finding {
     /// Creates the finding for an expiring certificate. If the certificate has already expired, the member is put into `names`, which makes
     /// the title say "has expired" instead of "expires soon".
-    public init(_ expiring: SetupDocument.Certificate, tellsWebApart: Bool = true) {
+    public init(_ expiring: SetupDocument.Certificate) {
         self.init(
-            tellsWebApart && expiring.certificate == MemberSetup.webCertificate ? .webCertificateExpiring : .certificateExpiring,
+            expiring.certificate == MemberSetup.webCertificate ? .webCertificateExpiring : .certificateExpiring,
             of: expiring.member, names: expiring.isExpired ? [expiring.member] : [], cause: expiring.summary)
     }
 }

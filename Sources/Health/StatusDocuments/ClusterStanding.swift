@@ -79,7 +79,7 @@ public struct ClusterStanding: Sendable {
         member.state == "up" && LogLag.estimated(applied: member.sample?.raft?.appliedIndex ?? view.index, of: view.index).isBehind
     }
 
-    /// Derives the broken links from the view, because a leader before 0.5.0 does not report them.
+    /// Derives the broken links from the view, for the time until a new leader has reported them.
     private static func brokenLinks(in view: ViewDocument) -> [[String]] {
         let voters: [String] = view.members.filter { $0.role == "voter" }.map(\.member)
         let lost: [[String]] = BrokenLink.all(among: view.links).map(\.ends)

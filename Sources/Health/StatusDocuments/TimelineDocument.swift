@@ -45,7 +45,7 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
     /// A node whose events may be missing.
     public struct Missing: Codable, Equatable, Sendable {
         public var node: String
-        /// Why the node's events may be missing: `silent`, `busy`, `too_old` or `no_record`.
+        /// Why the node's events may be missing: `silent`, `busy` or `no_record`.
         public var reason: String
         public var text: String
 

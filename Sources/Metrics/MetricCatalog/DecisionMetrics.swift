@@ -41,7 +41,7 @@ extension Catalog {
             "quorum_page_own_hold",
             help: "1 for a target whose page waits for a hold while its label quorum_alert_for is in effect; absent otherwise",
             .by("member", "role") { view -> [([String], Bool?)] in
-                let holds: OwnHolds = view.facts.view.activeOwnHolds
+                let holds: OwnHolds = view.facts.view.targetSet.ownHolds
                 guard !holds.isEmpty else { return [] }
                 return view.openOutages.targets.compactMap { item -> ([String], Bool?)? in
                     let isHeld: Bool = item.details.wait == .hold || item.details.wait == .flapping

@@ -15,7 +15,7 @@ extension Catalog {
                 }
             }),
         .gauge(
-            "quorum_alert_findings_enabled",
-            help: "Whether --alert.warnings is set and all members are new enough to post all findings", .value { $0.postsFindings }),
+            "quorum_alert_findings_enabled", help: "Whether --alert.warnings is set, so that the cluster posts its findings",
+            .value { $0.postsWarnings }),
     ]
 }

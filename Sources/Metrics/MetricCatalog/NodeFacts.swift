@@ -64,7 +64,6 @@ public struct NodeFacts: Sendable {
     public var alerting: AlertingFacts?
     /// Whether `--alert.warnings` is in effect; nil without an Alertmanager.
     public var postsWarnings: Bool?
-    public var postsFindings: Bool?
     /// The findings of the whole cluster that are shown. `dueFindings` has the ones whose alert is due.
     public var findings: [Finding] = []
     public var dueFindings: [Finding] = []

@@ -14,7 +14,7 @@ extension Documents {
     func page(ofTargetAt position: Int, _ view: ClusterHealthView, _ titles: TargetTitles, dependents: Int? = nil) -> PageDocument? {
         var document: PageDocument? = page(
             of: view.outage(ofTargetAt: position), parent: view.targetSet.dependencies.parent(of: position).map { titles.all[$0] },
-            ownHold: view.targetSet.rows[position].isUp == true ? nil : view.activeOwnHolds.text(at: position))
+            ownHold: view.targetSet.rows[position].isUp == true ? nil : view.targetSet.ownHolds.text(at: position))
         guard let dependents else { return document }
         document?.waitingTargets = dependents
         document?.text = "\(Words.number(dependents)) \(dependents == 1 ? "target waits" : "targets wait") behind it."
@@ -56,7 +56,7 @@ extension ClusterHealthView {
     func hold(ofTargetAt position: Int) -> String? {
         guard targetSet.targets[position].label(OwnHolds.label) != nil else { return nil }
         guard let own = targetSet.ownHolds.text(at: position) else { return "--alert.for, because the label \(OwnHolds.label) is invalid" }
-        return appliesOwnHolds ? "\(own) before it pages" : "--alert.for until every member is upgraded, and then \(own)"
+        return "\(own) before it pages"
     }
 
     /// When and why a target went down; nil if the target is not down. Both values normally come from its `Outage`. A target that failed

@@ -32,7 +32,7 @@ extension EndToEnd {
         }
 
         private static let overview = [
-            "status", "view?proven=false", "targets?state=down,unknown,flapping,maintenance&fold=true&limit=20&state=warning",
+            "status", "view?proven=false", "targets?state=down,unknown,flapping,maintenance,warning&fold=true&limit=20",
         ]
 
         /// Commands, each with all paths that it asks for.

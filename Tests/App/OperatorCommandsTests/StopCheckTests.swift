@@ -15,7 +15,7 @@ import Testing
         var down: [String] = []
         var isStale: Bool = false
         var tolerance: Int = 1
-        /// Nil under a leader before 0.5.0, which tells no broken links either.
+        /// Nil until the leader's first heartbeat.
         var lagging: [String]? = []
         var brokenLinks: [[String]] = []
         var isolated: [String] = []
@@ -29,8 +29,9 @@ import Testing
             shown.members = names.map { MemberDocument(member: $0, id: $0, role: $0 == "l" ? "learner" : "voter", address: "", webURL: "") }
             shown.peers = names.filter { $0 != asked }.map { PeerDocument(member: $0, id: $0, isLinkUp: !unreached.contains($0)) }
             var told: ToleranceDocument = ToleranceDocument(quorum: tolerance)
-            (told.lagging, told.brokenLinks) = (lagging, lagging == nil ? nil : brokenLinks)
-            shown.tolerance = told
+            told.lagging = lagging
+            told.brokenLinks = brokenLinks
+            shown.tolerance = lagging == nil ? nil : told
             var seen: ViewDocument = view(leader: "a", names.map { member($0, state: down.contains($0) ? "down" : "up") })
             seen.isStale = isStale
             seen.members[voters.count].role = "learner"
@@ -59,16 +60,16 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true]) func `only a voter that does not keep up can stop`(isFormerLeader: Bool) {
-        #expect(Cluster(lagging: isFormerLeader ? nil : []).reasons == all)
-        let cluster: Cluster = Cluster(down: ["c"], tolerance: 0, lagging: isFormerLeader ? nil : ["c"])
+    @Test(arguments: [false, true]) func `only a voter that does not keep up can stop`(isNewLeader: Bool) {
+        #expect(Cluster(lagging: isNewLeader ? nil : []).reasons == all)
+        let cluster: Cluster = Cluster(down: ["c"], tolerance: 0, lagging: isNewLeader ? nil : ["c"])
         #expect(cluster.reasons == onlyC && cluster.verdict(on: "l").canStop)
         #expect(cluster.verdict(on: "b").message == "b cannot stop safely: the quorum needs it, because c does not keep up")
     }
 
-    @Test(arguments: ["a", "b"], [false, true]) func `either end of a broken link can stop`(asked: String, isFormerLeader: Bool) {
+    @Test(arguments: ["a", "b"], [false, true]) func `either end of a broken link can stop`(asked: String, isNewLeader: Bool) {
         let cluster: Cluster = Cluster(
-            asked: asked, unreached: asked == "b" ? ["c"] : [], tolerance: isFormerLeader ? 1 : 0, lagging: isFormerLeader ? nil : [],
+            asked: asked, unreached: asked == "b" ? ["c"] : [], tolerance: isNewLeader ? 1 : 0, lagging: isNewLeader ? nil : [],
             brokenLinks: [["b", "c"]])
         #expect(cluster.reasons == [.needed, .quorumHolds, .quorumHolds])
         #expect(cluster.verdict(on: "a").message.hasSuffix("because b and c cannot reach each other"))
@@ -78,11 +79,7 @@ import Testing
 
     @Test func `a learner blames no voter for its own link`() { #expect(Cluster(asked: "l", unreached: ["b"]).reasons == all) }
 
-    @Test func `a fault that an older leader does not name may be any voter's`() {
-        #expect(Cluster(tolerance: 0, lagging: nil).reasons == [.needed, .needed, .needed])
-    }
-
-    @Test func `a stale view under an older leader is no permission`() {
+    @Test func `a stale view under a new leader is no permission`() {
         #expect(Cluster(isStale: true, lagging: nil).verdict(on: "b").reason == .needed)
     }
 

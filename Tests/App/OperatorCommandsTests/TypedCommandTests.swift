@@ -111,7 +111,10 @@ import Testing
     func `a new list of servers is sent once`(flags: [String], timeouts: [String]) async throws {
         try scratch.file("list.yml", "- targets: [db1:5432]\n- targets: [db2:5432]\n")
         let changes = TargetChangesDocument(added: 2, removed: 1, changed: 0)
-        let answers: [String: any Encodable] = ["targets HTTP": OutcomeDocument(message: "2 targets are active", changes: changes)]
+        let answers: [String: any Encodable] = [
+            "targets/settings": ListSettingsDocument(modules: nil),
+            "targets HTTP": OutcomeDocument(message: "2 targets are active", changes: changes),
+        ]
         let bodyBytes = try JSONEncoder().encode(WatchCommand.read([scratch.path + "/list.yml"], allowsEmpty: false).list).count
         let node = try AnsweringNode(at: socket, answers, requests: 2, bodyBytes: bodyBytes)
         let files = ["list.yml", "more-*.yml"].map { "tcp=" + scratch.path + "/" + $0 }
@@ -119,13 +122,6 @@ import Testing
         #expect(lines == ["warning: \(files[1]): no file has this name", "adds 2, removes 1", "2 targets are active"])
         #expect(node.asked == ["GET /api/v1/targets/settings", "POST /api/v1/targets"])
         #expect(node.timeouts.sorted() == timeouts)
-    }
-
-    @Test func `a node that would ignore a module is not sent one`() async throws {
-        try scratch.file("list.yml", "- targets: [db1]\n")
-        let node = try AnsweringNode(at: socket, [:], requests: 1)
-        let lines = try await typed(["watch", "apply", "ssh_banner=\(scratch.path)/list.yml", "--admin.socket", socket])
-        #expect(lines.first?.contains("too old") == true && node.asked == ["GET /api/v1/targets/settings"])
     }
 
     @Test func `an empty list of servers is applied only when that is wanted`() async throws {
@@ -136,7 +132,10 @@ import Testing
                 "\(scratch.path)/list.yml: the list is empty. --empty removes all targets", "ends with 1",
             ])
         let removal = TargetChangesDocument(added: 0, removed: 3, changed: 0)
-        let answers: [String: any Encodable] = ["targets HTTP": OutcomeDocument(message: "no target is watched", changes: removal)]
+        let answers: [String: any Encodable] = [
+            "targets/settings": ListSettingsDocument(modules: nil),
+            "targets HTTP": OutcomeDocument(message: "no target is watched", changes: removal),
+        ]
         let node = try AnsweringNode(at: socket, answers, requests: 2, bodyBytes: #"{"targets":[]}"#.utf8.count)
         #expect(try await typed(words + ["--empty"]) == ["removes 3", "no target is watched"])
         #expect(node.timeouts == ["30.0", "150.0"])

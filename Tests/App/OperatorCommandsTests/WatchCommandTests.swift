@@ -216,7 +216,7 @@ import Testing
         let node = try Listener(at: .socket(path: scratch.path + "/s"))
         Thread.detachNewThread {
             let answer = "HTTP/1.1 200 OK\r\n\r\n{\"added\":\(added),\"removed\":0,\"changed\":0,\"message\":\"done\"}"
-            node.answerOnce("HTTP/1.1 404 Not Found\r\n\r\n", afterBodyOf: 0)
+            node.answerOnce("HTTP/1.1 200 OK\r\n\r\n{\"module_file\":false}", afterBodyOf: 0)
             for _ in queries { node.answerOnce(answer, afterBodyOf: bodyBytes) }
         }
         let command = try WatchCommand.parseAsRoot(["apply", scratch.path + "/list.yml", "--admin.socket", scratch.path + "/s"] + flags)

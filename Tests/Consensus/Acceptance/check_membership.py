@@ -10,8 +10,7 @@ from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from alertmanagers import Alertmanager
-from programs import ROOT, Cluster, eventually, free_addresses, start
+from programs import ROOT, eventually, free_addresses, start
 from restores import Restorable
 from sites import Sites
 from slow_disks import slow_down
@@ -182,28 +181,6 @@ def test_the_installer_takes_no_silence_for_permission(start_led_by_a):
     cluster.running["b"].send_signal(signal.SIGCONT)
     cluster.succeed("members", "remove", "c")
     assert check("a") == "passed yes" and "fewer than three voters" in refusal(cluster, "can-stop", "a")
-
-
-def test_two_voters_are_posted_beside_the_former_release_and_the_advice_works(cleanup, tmp_path, binary):
-    """The finding takes five minutes."""
-    swap = ["sh", "-c", 'shift; exec "$0" "$@"', os.path.abspath(os.environ["FORMER_BINARY"])]
-    alertmanager = Alertmanager(cleanup, tmp_path / "am", None)
-    cluster = Cluster(cleanup, tmp_path, binary, "--alert.warnings", "--alert.for=2s", f"--alert.alertmanager={alertmanager.url}",
-                      launcher=lambda name: swap if name == "c" else [])
-    cluster.succeed("transfer-leadership", "--to=a")
-    cluster.succeed("members", "demote", "c")
-
-    def posted():
-        return [alert for alert in alertmanager.alerts("QuorumFinding") if alert["labels"]["kind"] == "two_voters"]
-
-    def advice():
-        assert (alerts := posted())
-        return re.search("The learner c has no vote. Run 'quorum-exporter (.*?)'", alerts[0]["annotations"]["description"])[1]
-    cluster.succeed(*eventually(advice, seconds=420).split())
-
-    def is_resolved():
-        assert posted() == []
-    eventually(is_resolved)
 
 
 def test_stores_heal_beside_the_former_release_which_can_read_them(cleanup, tmp_path, binary):

@@ -135,7 +135,7 @@ import WireFormat
         #expect(state.position.index == LogIndex(123))
         let down: [OpenOutages.Item] = OpenOutages(undecided: view).targets
         #expect(down.map { view.targetSet.targets[$0.position].name } == ["dead", "hasty", "patient"])
-        #expect(down.map { view.activeOwnHolds.milliseconds(at: $0.position) } == [nil, 1_000, 3_600_000])
+        #expect(down.map { view.targetSet.ownHolds.milliseconds(at: $0.position) } == [nil, 1_000, 3_600_000])
         #expect(down.map { $0.details.page != nil } == [true, true, false])
     }
 

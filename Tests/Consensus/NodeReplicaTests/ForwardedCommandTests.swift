@@ -170,19 +170,6 @@ import WireFormat
             #expect(OperatorOutcome(reply) == outcome)
         }
     }
-
-    /// A follower of version 0.5.0 compares these words, and a leader of that version sends nothing else.
-    @Test func theReleasedWordsStayAndMeanTheirCodes() {
-        let add: OperatorRequest.Command = .changeMembership(.add(TestedNode.own))
-        let released: [(RequestOutcome, String, RefusalCode)] = [
-            (.membershipRefused(.alreadyMember), "a is a member already", .alreadyMember),
-            (.targetSetRefused(.noPlanWaiting), "no plan from --at is waiting", .noPlanWaiting),
-        ]
-        for (refusal, words, code) in released {
-            #expect(OperatorWords(membership: nil).outcome(refusal, of: add) == .refused(words, code: code))
-            #expect(OperatorOutcome(OperatorReply(sequence: 1, refusal: words, index: .zero)) == .refused(words, code: code))
-        }
-    }
 }
 
 extension [NodeEffect] {

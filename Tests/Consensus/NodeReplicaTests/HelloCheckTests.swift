@@ -30,14 +30,18 @@ struct HelloCheckTests {
     }
 
     @Test func `a program that does not understand the log is refused and told which version to install`() {
-        var older = Guests.hello("b", incarnation: 2)
-        older.featureLevel = 0
-        older.programVersion = "0.0.9"
-        #expect(cause(older) == nil)
-        let check = HelloCheck(own: Guests.hello("a", incarnation: 1), requiredLevel: FeatureLevel.targets, expected: nil)
-        #expect(check.refusal(of: older)?.cause == .protocolVersion)
-        #expect(check.refusal(of: older)?.text.contains("version 0.0.9 does not support targets") == true)
-        #expect(check.refusal(of: Guests.hello("b", incarnation: 2)) == nil)
+        let check = HelloCheck(own: Guests.hello("a", incarnation: 1), requiredLevel: FeatureLevel.own + 1, expected: nil)
+        var hello = Guests.hello("b", incarnation: 2)
+        #expect(check.refusal(of: hello)?.cause == .protocolVersion && check.refusal(of: hello)?.text.contains("lacks a feature") == true)
+        hello.featureLevel += 1
+        #expect(check.refusal(of: hello) == nil)
+    }
+
+    @Test(arguments: 0...FeatureLevel.own) func `a program before the oldest peer is refused, whatever the log has`(level: UInt32) {
+        var hello = Guests.hello("b", incarnation: 2)
+        hello.featureLevel = level
+        let refusal = HelloCheck(own: Guests.hello("a", incarnation: 1), expected: nil).refusal(of: hello)
+        #expect(refusal?.text.contains(#"install 1.5.0 on "a" first"#) == (level < 11 ? true : nil))
     }
 
     @Test func `another cluster is refused by name, and by identity when both have one`() {

@@ -14,13 +14,13 @@ import WireFormat
         private let append: Frame
         private var seen: Int = 0
 
-        init(leaderLevel: UInt32 = FeatureLevel.own) throws {
+        init() throws {
             let leader: Membership.Member = Membership.Member(id: NodeID(2), name: "b", role: .voter, address: "b:1", webURL: "")
             node = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [leader, TestedNode.own])])
             connection = node.meet(Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID))
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
-            round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: leaderLevel)
+            round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "")
             let entry: LogEntry = LogEntry(index: LogIndex(2), term: Term(2), content: .command(HealthRoundCoding.encode(round)))
             let request = AppendRequest(previousIndex: LogIndex(1), previousTerm: Term(1), entries: [entry], commit: LogIndex(2))
             append = .raft(Message(term: Term(2), body: .append(request)), nil)
@@ -80,6 +80,7 @@ import WireFormat
         #expect(follower.requests(within: 2).isEmpty)
         let second: [OperatorRequest] = follower.requests(within: 2)
         #expect(second.map(\.command) == [offer(list)])
+        try follower.hear(uploader: TestedNode.own.id)
         try follower.answer(second.first, leaderGetsIt ? .done(nil) : OperatorOutcome(.listNeeded))
         #expect(follower.requests(within: 4).map(\.command) == (leaderGetsIt ? [] : [upload(list)]))
     }
@@ -105,17 +106,5 @@ import WireFormat
         let first: [OperatorRequest] = follower.requests()
         try follower.answer(first.first, OperatorOutcome(.listNeeded))
         #expect(follower.requests().map(\.command) == [offer(Self.list(3))])
-    }
-
-    @Test func anOlderLeaderGetsTheListAndNoSecondCopyWhileTheFirstTravels() throws {
-        var follower: Follower = try Follower(leaderLevel: FeatureLevel.plans)
-        let list: TargetList = Self.list(2)
-        follower.pong()
-        _ = follower.requests(within: 1)
-        follower.node.take(.ownList(list))
-        #expect(follower.requests(within: 55).map(\.command) == [upload(list)])
-        follower.pong()
-        #expect(follower.requests(within: 10).isEmpty, "the leader has its whole time")
-        #expect(follower.requests(within: 15).map(\.command) == [upload(list)])
     }
 }

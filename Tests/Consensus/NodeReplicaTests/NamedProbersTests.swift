@@ -12,16 +12,11 @@ import WireFormat
         return TargetList([Target(name: "p", address: "p:80", labels: [label]), Target(name: "w", address: "w:80")])
     }
 
-    private func node(level: UInt32, rounds: [HealthRound] = []) throws -> TestedNode {
-        var tested: TestedNode = try TestedNode(
-            stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])], rounds: rounds)
-        _ = install(level, on: &tested)
+    private func node(rounds: [HealthRound] = []) throws -> TestedNode {
+        var tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])], rounds: rounds)
+        tested.take(.sample(HealthSample(measuredAt: WallTime(milliseconds: 1), version: "test")))
+        tested.pass(.seconds(3))
         return tested
-    }
-
-    private func install(_ level: UInt32, on tested: inout TestedNode) -> [NodeEffect] {
-        tested.take(.sample(HealthSample(measuredAt: WallTime(milliseconds: 1), version: "test", featureLevel: level)))
-            + tested.pass(.seconds(3))
     }
 
     /// The names of the targets in each order.
@@ -30,27 +25,14 @@ import WireFormat
     }
 
     @Test func aNodeProbesWhatNamesItOrNobody() throws {
-        var tested: TestedNode = try node(level: FeatureLevel.own)
+        var tested: TestedNode = try node()
         for (probers, expected) in [("b", ["w"]), ("b, a", ["p", "w"]), ("c", ["w"]), ("", ["p", "w"])] {
             let effects: [NodeEffect] = tested.take(.ownList(list(probers))) + tested.pass(.seconds(6))
             #expect(probed(effects) == [expected])
         }
     }
 
-    @Test func listsAndPollsWithTheLabelWaitForTheLastUpgrade() throws {
-        var tested: TestedNode = try node(level: FeatureLevel.plans)
-        tested.take(.ownList(list("b")))
-        tested.take(.polled(SourcePoll(source: "P", interval: .seconds(30), result: .listed(list("b")))))
-        tested.pass(.seconds(2))
-        for refusal in [tested.node.ownListRefusal, tested.node.sourceRefusal] {
-            #expect(refusal?.contains("member a is too old for the label quorum_probers") == true)
-        }
-        #expect(tested.node.published.view.targetSet.isUnused)
-        let effects: [NodeEffect] = install(FeatureLevel.probers, on: &tested)
-        #expect(probed(effects) == [["w"]] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.probers)
-    }
-
-    @Test func aLabelThatAnOlderLeaderHasAcceptedTakesEffectAfterTheLastUpgrade() throws {
+    @Test func aLabelThatWaitsInAnOldStoreTakesEffect() throws {
         var change: TargetSetChange = TargetSetChange()
         change.added = list("b").targets
         var round: HealthRound = HealthRound(
@@ -58,9 +40,7 @@ import WireFormat
         round.targetSet = TargetSetRound(change: change)
         round.samples[TestedNode.own.id] = HealthSample(
             measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: FeatureLevel.plans)
-        var tested: TestedNode = try node(level: FeatureLevel.plans, rounds: [round])
-        #expect(probed(tested.effects) == [["p", "w"]] && tested.node.published.view.targetSet.hasWaitingProbers)
-        let effects: [NodeEffect] = install(FeatureLevel.probers, on: &tested)
-        #expect(probed(effects) == [["w"]] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.probers)
+        let tested = try node(rounds: [round])
+        #expect(probed(tested.effects).last == ["w"] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.probers)
     }
 }

@@ -1,8 +1,8 @@
-import ClusterHealth
 import RaftCore
 import Testing
 import WireFormat
 
+@testable import ClusterHealth
 @testable import NodeReplica
 
 /// A node's own list of servers to watch, on its way to the leader.
@@ -78,25 +78,26 @@ import WireFormat
         let connection = tested.meet(Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID))
         var round = HealthRound(
             clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
-        round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "older", featureLevel: 0)
+        round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "older")
         let entry = LogEntry(index: LogIndex(2), term: Term(2), content: .command(HealthRoundCoding.encode(round)))
         let append = AppendRequest(previousIndex: LogIndex(1), previousTerm: Term(1), entries: [entry], commit: LogIndex(2))
         tested.take(.network(.frame(.raft(Message(term: Term(2), body: .append(append)), nil), on: connection)))
         #expect(tested.node.published.status.leader == leader.id)
-        let effects = tested.take(.command(.changeTargetSet(.apply(one, at: "a")), ticket: 1, within: .seconds(60)))
-        let reason = "the program of member b is too old to probe targets. Install this version there first"
+        var later = one
+        later.awaitedLevel = FeatureLevel.own + 1
+        let effects = tested.take(.command(.changeTargetSet(.apply(later, at: "a")), ticket: 1, within: .seconds(60)))
+        let reason = "the program of member b is too old for this change. Install this version there first"
         #expect(effects == [.answerCommand(ticket: 1, .refused(reason))])
     }
 
     /// The view has the list's checksum, and no SHA-256.
-    @Test(arguments: [(FeatureLevel.plans, 0), (FeatureLevel.own, 1)])
-    func aListThatAnEarlierVersionHasRecordedIsToldOnceToALeaderThatCanUseIt(level: UInt32, times: Int) throws {
+    @Test func aListInAnOldStoreIsToldOnce() throws {
         let leader = Membership.Member(id: NodeID(2), name: "b", role: .voter, address: "b:1", webURL: "")
         var tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [leader, TestedNode.own])])
         let connection = tested.meet(Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID))
         var round = HealthRound(
             clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
-        round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: level)
+        round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "")
         round.targetSet = TargetSetRound(change: TargetSetChange())
         round.targetSet?.change?.file = TargetSetChange.File(node: TestedNode.own.id, digest: ListDigest(checksum: one.digest.checksum))
         let entry = LogEntry(index: LogIndex(2), term: Term(2), content: .command(HealthRoundCoding.encode(round)))
@@ -112,7 +113,7 @@ import WireFormat
             }
             effects = tested.pass(.milliseconds(200))
         }
-        #expect(told == times)
+        #expect(told == 1)
     }
 
     @Test func aListThatIsRefusedAgainIsSentLessAndLessOften() throws {

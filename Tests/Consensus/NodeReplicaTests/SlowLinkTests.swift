@@ -80,15 +80,13 @@ import WireFormat
         #expect(asks == [true, false, true])
     }
 
-    @Test(arguments: [FeatureLevel.plans, FeatureLevel.own]) func onlyALeaderOfThisVersionHearsOfProgress(level: UInt32) throws {
+    @Test func theLeaderHearsOfProgress() throws {
         let other = Membership.Member(id: NodeID(8), name: "b", role: .voter, address: "b:1", webURL: "")
         var node = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own, other])])
-        var hello = Guests.hello("b", incarnation: 8, clusterID: TestedNode.clusterID)
-        hello.featureLevel = level
-        let connection = node.meet(hello)
+        let connection = node.meet(Guests.hello("b", incarnation: 8, clusterID: TestedNode.clusterID))
         node.take(
             .network(.frame(.raft(Message(term: Term(1), body: .heartbeat(Heartbeat(commit: .zero, round: 1))), nil), on: connection)))
         let isTold = node.take(.network(.progress(connection, nil))).contains { if case .send = $0 { true } else { false } }
-        #expect(isTold == (level == FeatureLevel.own))
+        #expect(isTold)
     }
 }

@@ -13,13 +13,9 @@ private struct Importer {
     /// The names of all targets. A missing one has a question mark.
     var names: String { zip(targetSet.targets, targetSet.rows).map { $0.name + ($1.isMissing ? "?" : "") }.sorted().joined(separator: " ") }
 
-    init(level: UInt32 = FeatureLevel.own) throws {
+    init() throws {
         tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])])
-        install(level)
-    }
-
-    mutating func install(_ level: UInt32) {
-        tested.take(.sample(HealthSample(measuredAt: WallTime(milliseconds: 1), version: "test", featureLevel: level)))
+        tested.take(.sample(HealthSample(measuredAt: WallTime(milliseconds: 1), version: "test")))
         tested.pass(.seconds(3))
     }
 
@@ -146,18 +142,6 @@ private struct Importer {
         node.perform("file f1 f2", thenWait: 1)
         #expect(node.targetSet.rows.count == TargetList.maximumTargets && node.targetSet.sources.map(\.skipped) == [1])
         #expect(node.tested.node.ownListRefusal?.contains("there would be 20001 targets") == true)
-    }
-
-    @Test func modulesAndSourcesWaitForTheLastUpgrade() throws {
-        var node = try Importer(level: FeatureLevel.targets)
-        for step in ["file f1", "P w1", "wait 60"] { node.perform(step) }
-        for refusal in [node.tested.node.ownListRefusal, node.tested.node.sourceRefusal] {
-            #expect(refusal?.contains("member a is too old for modules") == true && node.targetSet.isUnused)
-        }
-        node.install(FeatureLevel.modules)
-        #expect(node.names == "f1" && node.targetSet.requiredLevel == FeatureLevel.modules)
-        node.perform("P w1")
-        #expect(node.names == "f1 w1" && node.tested.node.sourceRefusal == nil)
     }
 
     @Test func aChangeOfTimingKeepsTheRowAndReachesTheProber() throws {

@@ -110,26 +110,4 @@ import WireFormat
         cluster.tell(follower, .changeTargetSet(.apply(TargetList([]), at: "m1"), ticket: 7))
         #expect(cluster.nodes[follower]?.outcomes[7] == .targetSetRefused(.notLeader))
     }
-
-    @Test func aMemberWithAnOlderProgramKeepsTheClusterFromWatching() throws {
-        var cluster = try VirtualCluster(count: 3)
-        #expect(cluster.run(for: .seconds(10)) { $0.leader != nil })
-        let leader = try #require(cluster.leader)
-        _ = cluster.run(for: .seconds(2))
-        for node in cluster.nodes.nodes {
-            cluster.damageView(of: node) { view in
-                guard let sample = view.rows[NodeID(2)]?.sample else { return }
-                var older = sample
-                older.featureLevel = 0
-                var round = HealthRound(
-                    clusterTime: view.clusterTime ?? ClusterTime(milliseconds: 0), wallTime: sample.measuredAt, ruleVersion: 0,
-                    settings: VerdictSettings())
-                round.samples[NodeID(2)] = older
-                _ = view.apply(round)
-            }
-        }
-        cluster.tell(leader, .changeTargetSet(.apply(list, at: "m1"), ticket: 1))
-        #expect(cluster.run(for: .milliseconds(300)) { $0.nodes[leader]?.outcomes[1] != nil })
-        #expect(cluster.nodes[leader]?.outcomes[1] == .targetSetRefused(.memberTooOld("m2")))
-    }
 }

@@ -1,8 +1,8 @@
-import ClusterHealth
 import RaftCore
 import Testing
 import WireFormat
 
+@testable import ClusterHealth
 @testable import NodeReplica
 
 /// A label such as `quorum_status` in a cluster of one, whose program is upgraded.
@@ -13,7 +13,7 @@ import WireFormat
 
     init() throws {
         tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])])
-        _ = install(FeatureLevel.checks - 1)
+        _ = install(FeatureLevel.own)
     }
 
     private mutating func install(_ level: UInt32) -> [NodeEffect] {
@@ -26,21 +26,20 @@ import WireFormat
         effects.compactMap { if case .watch(let order) = $0 { order.share.targets(of: order.targetSet).map(\.1.hasChecks) } else { nil } }
     }
 
-    @Test mutating func aListWaits() {
-        tested.take(.ownList(TargetList([target])))
+    @Test mutating func aListWaitsForALaterLevel() {
+        var list = TargetList([target])
+        list.awaitedLevel = FeatureLevel.own + 1
+        tested.take(.ownList(list))
         tested.pass(.seconds(2))
-        #expect(
-            tested.node.ownListRefusal?.contains("member a is too old for checks") == true && tested.node.published.view.targetSet.isUnused)
-        let effects: [NodeEffect] = install(FeatureLevel.checks)
-        #expect(checks(effects) == [[true]])
+        #expect(tested.node.ownListRefusal?.contains("member a is too old") == true && tested.node.published.view.targetSet.isUnused)
+        let effects: [NodeEffect] = install(FeatureLevel.own + 1)
+        #expect(checks(effects) == [[true]] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.checks)
     }
 
-    @Test mutating func anImportIsProbedWithoutThemUntilThen() {
+    @Test mutating func theChecksOfAnImportTakeEffect() {
         target.source = "job"
         let poll: SourcePoll = SourcePoll(source: "P", interval: .seconds(30), result: .listed(TargetList([target])))
-        let before: [NodeEffect] = tested.take(.polled(poll)) + tested.pass(.seconds(2))
-        #expect(checks(before) == [[false]] && tested.node.published.view.targetSet.hasWaitingChecks)
-        let after: [NodeEffect] = install(FeatureLevel.checks)
-        #expect(checks(after) == [[true]] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.checks)
+        let effects: [NodeEffect] = tested.take(.polled(poll)) + tested.pass(.seconds(3))
+        #expect(checks(effects).last == [true] && tested.node.published.view.targetSet.requiredLevel == FeatureLevel.checks)
     }
 }

@@ -30,12 +30,4 @@ import Testing
         let resolve: Alert = world.rules.resolved(Alert(labels: firing.labels, annotations: reworded))
         #expect(resolve.annotations["summary"] == "host at host:22 is down: first connection refused, then open, now shut")
     }
-
-    @Test mutating func anAlertOfTheFormerVersionIsResolvedInThePastToo() throws {
-        let texts: [Target.Label] = [Target.Label(name: "cause", value: "first status 503, now times out")]
-        let former: Alert = Alert(labels: try alert(then: "silent").labels, annotations: texts)
-        world.holds = nil
-        world.decide(nil, ["host"])
-        #expect(world.rules.resolved(former).annotations["summary"] == "host at host:22 is down: first status 503, then timed out")
-    }
 }

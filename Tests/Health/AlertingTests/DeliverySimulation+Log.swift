@@ -114,7 +114,7 @@ extension DeliverySimulation {
             targetSet: recorder.targetSet, uptime: recorder.uptime)
         var round = HealthRound(clusterTime: time(now), wallTime: wall(now), ruleVersion: 0, settings: VerdictSettings())
         round.targetSet = part
-        round.planOutages(after: recorder, holds: holds, reports: reports ?? promptReports)
+        round.outages = OutageRound(after: recorder, holds: holds, reports: reports ?? promptReports, at: round.clusterTime)
         if reports == nil {
             round.outages?.notes = listed.filter { $1.downSince != nil }.map { OutageRound.Note($0.id, .fails(reason: $1.reason)) }
         }

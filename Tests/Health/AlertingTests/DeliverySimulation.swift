@@ -23,8 +23,6 @@ struct DeliverySimulation {
     var site: Site?
     var probers: SiteProbers = SiteProbers()
     var holds: PageHolds = PageHolds(usual: .milliseconds(Self.hold))
-    /// The `FeatureLevel` of the members.
-    var level = FeatureLevel.own
     var sendsWarnings = false
     /// The receivers that fail, and since when.
     var broken: [String: Int64] = [:]
@@ -259,7 +257,7 @@ struct DeliverySimulation {
         var rows = NodeMap<MemberRow>()
         for (number, one) in (nodes.indices.map { Subject(name: "n\($0)", isCritical: true) } + members).enumerated() {
             var row = MemberRow(name: one.name, role: number < nodes.count ? .voter : .learner, address: "", webURL: "")
-            var sample = HealthSample(measuredAt: wall(now), version: "", featureLevel: level)
+            var sample = HealthSample(measuredAt: wall(now), version: "")
             if number < nodes.count {
                 nodes[number].delivery.describe(in: &sample, at: instant)
                 if sendsWarnings {

@@ -51,17 +51,6 @@ struct DeliveryStoryTests {
         }
     }
 
-    @Test func anOpenAlertKeepsItsLabelsThroughAnUpgrade() {
-        calm { world in
-            world.level = FeatureLevel.probers
-            world.set("m0", isDown: true, for: 30)
-            world.level = FeatureLevel.own
-            world.loseLeader(for: 1_000)
-            world.set("m1", isDown: true, for: 30)
-            #expect(world.notified(.nodeDown).map { $0["since"].isEmpty } == [true, false] && world.stored(.nodeDown).count == 2)
-        }
-    }
-
     @Test func eachLossOfTheQuorumPagesOnceAlsoWhenASurvivorRestarts() {
         calm { world in
             for count in 1...2 {

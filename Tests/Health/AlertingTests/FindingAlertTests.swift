@@ -156,21 +156,6 @@ import Testing
         #expect(cluster.messages == begun + ["-QuorumWatchListRefused b"])
     }
 
-    @Test func furtherKindsWaitForTheLastUpgradeAndExplainNothingUntilThen() {
-        var cluster = Cluster()
-        cluster.start("a", level: FeatureLevel.checks)
-        cluster.lost = [("b", "c")]
-        cluster.report(failing, by: "b")
-        cluster.wait(400)
-        #expect(cluster.messages == [])
-        cluster.report(Finding(.alertmanagerFailing, of: failing.subject, names: ["a"]), by: "c")
-        cluster.wait(5)
-        #expect(cluster.messages == ["+QuorumAlertmanagerFailing "])
-        cluster.start("a")
-        cluster.wait(5)
-        #expect(cluster.messages.dropFirst() == ["+link_broken:b,c"])
-    }
-
     @Test(arguments: [(1, []), (2, ["+two_voters"]), (3, [])]) func onlyExactlyTwoVotersWarn(voters: Int, messages: [String]) {
         var cluster = Cluster()
         for name in ["a", "b", "c"].dropFirst(voters) { cluster.rows[name] = nil }
@@ -210,15 +195,15 @@ import Testing
         #expect(cluster.messages == ["+two_voters", "-two_voters"])
     }
 
-    @Test func twoVotersArePostedOnlyWhileAllMembersKnowTheKind() {
+    @Test func aNewKindIsPostedOnlyWhileAllMembersKnowIt() {
         var cluster = Cluster()
-        cluster.rows["c"] = nil
-        cluster.start("b", level: FeatureLevel.ownHolds)
+        cluster.start("b", level: FeatureLevel.oldestPeer)
+        cluster.report(Finding(.secretPublished), by: "a")
         cluster.wait(400)
         #expect(cluster.messages == [])
         cluster.start("b")
         cluster.wait(5)
-        #expect(cluster.messages == ["+two_voters"])
+        #expect(cluster.messages == ["+secret_published"])
     }
 
     @Test func maintenanceHidesNoRefusedFileAndASupersededFileIsNotPosted() {

@@ -176,22 +176,6 @@ struct PageWaitTests {
         #expect(world.pages == ["gateway 460"])
     }
 
-    @Test mutating func aDowngradeTurnsTheWarningBehindAParentInMaintenanceIntoAPage() {
-        world.maintain("gateway", until: 4_000)
-        world.decide(.silent, ["gateway", "host"])
-        world.wait(until: 400)
-        world.commit { $0.samples[NodeID(1)] = HealthSample(measuredAt: $0.wallTime, version: "", featureLevel: FeatureLevel.waits - 1) }
-        world.restsOnProbes = false
-        for isAboutTargets in [true, false] {
-            world.commit { [view = world.view] round in
-                round.planOutages(after: view, holds: PageHolds(), reports: [])
-                #expect((round.targetSet != nil) == isAboutTargets)
-            }
-        }
-        world.wait(until: 500)
-        #expect(world.pages == ["host 430"])
-    }
-
     @Test mutating func theWarningOfARenamedTargetGoesOnUnderItsNewName() throws {
         world.decide(.silent, ["gateway", "host"])
         world.wait(until: 400)
@@ -221,7 +205,7 @@ struct PageWaitTests {
         var report = TargetReport(observer: NodeID(1), isFit: true, knownThrough: last)
         report.answers = [WantedProbe(target: world.id("gateway"), askedAt: ClusterTime(milliseconds: askedAt * 1_000))]
         let round = OutageRound(after: world.view, holds: PageHolds(), reports: [report], at: ClusterTime(milliseconds: 11_000))
-        #expect(round?.answered == (isAnswered ? [world.id("host")] : []))
+        #expect(round.answered == (isAnswered ? [world.id("host")] : []))
     }
 
     @Test mutating func eachWaitForProbesHasABound() {

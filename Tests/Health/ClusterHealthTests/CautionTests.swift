@@ -60,15 +60,6 @@ struct CautionTests {
             #expect(cluster.leader.view.outage(ofTargetAt: 0)?.lastReason == expected)
         }
     }
-
-    @Test func `the history keeps no details beside an earlier version`() {
-        var cluster = ProbingCluster(targets: 4)
-        cluster.runRounds(seconds: 2)
-        #expect(cluster.leader.view.keepsOutageDetails)
-        cluster.leader.level = FeatureLevel.findings
-        for _ in 0..<2 { cluster.leader.apply(nil) }
-        #expect(!cluster.leader.view.keepsOutageDetails && cluster.leader.view.targetSet.requiredLevel == FeatureLevel.targets)
-    }
 }
 
 extension TargetProblem {

@@ -21,25 +21,12 @@ import Testing
         #expect(cluster.view.targetSet.requiredLevel == next)
     }
 
-    @Test(arguments: [
-        ("builtin:postgres_ping", FeatureLevel.ownHolds, TargetSetRefusal.memberLacksDatabases("m2")),
-        ("builtin:mysql_ping", FeatureLevel.ownHolds, .memberLacksDatabases("m2")),
-        ("builtin:redis_ping", FeatureLevel.ownHolds, .memberLacksDatabases("m2")),
-        ("builtin:redis_ping", FeatureLevel.own, nil), ("redis_ping", FeatureLevel.ownHolds, nil),
-    ])
-    func `a list with a database module waits for all members, and stores no new level`(
-        module: String, level: UInt32, refusal: TargetSetRefusal?
-    ) {
+    @Test(arguments: 0...FeatureLevel.own) func `the last sample of an old store holds nothing back that every peer knows`(level: UInt32) {
         var cluster = TargetSetFixture(targets: 3)
         let wall = WallTime(milliseconds: 0)
         var round = HealthRound(clusterTime: ClusterTime(milliseconds: 0), wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
-        round.samples[NodeID(2)] = HealthSample(measuredAt: wall, version: "", featureLevel: level)
+        round.samples[NodeID(2)] = HealthSample(measuredAt: wall, version: "", featureLevel: 0)
         _ = cluster.view.apply(round)
-        var target = Target(name: "db", address: "db:1")
-        target.module = module
-        for command in [TargetSetCommand.apply(TargetList([target]), at: "m1"), .file(TargetList([target]), of: NodeID(1), name: "m1")] {
-            #expect(cluster.view.levelRefusal(of: command) == refusal)
-            #expect(command.requiredLevel == FeatureLevel.modules)
-        }
+        #expect(cluster.view.member(below: level) == (level > 11 ? "m2" : nil))
     }
 }

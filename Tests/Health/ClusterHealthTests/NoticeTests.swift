@@ -48,15 +48,4 @@ import Testing
         for text in ["b", "c", "d", "e"] { try add(text, at: 60) }
         #expect(throws: TargetSetRefusal.notice(.tooMany)) { try add("f", at: 60) }
     }
-
-    @Test func `an older member keeps the cluster from having notices`() {
-        var view: ClusterHealthView = TargetSetFixture(voters: 3, list: TargetList([TargetSetFixture.target("a", rack: "r1")])).view
-        let command: TargetSetCommand = .notice(.add(text: "a", target: "", seconds: nil))
-        #expect(view.levelRefusal(of: command) == nil)
-        var round: HealthRound = HealthRound(
-            clusterTime: ClusterTime(milliseconds: 5_000), wallTime: wall(0), ruleVersion: 0, settings: VerdictSettings())
-        round.samples[NodeID(2)] = HealthSample(measuredAt: wall(0), version: "", featureLevel: FeatureLevel.plans)
-        _ = view.apply(round)
-        #expect(view.levelRefusal(of: command) == .notice(.memberTooOld("m2")))
-    }
 }

@@ -320,13 +320,4 @@ private func list(_ racks: KeyValuePairs<String, String>) -> TargetSetCommand {
         try leader.take(list(["a": "r1", "b": "r1"]))
         #expect(leader.reasons == [:] && leader.view.targetSet.schedule.plans == [])
     }
-
-    @Test mutating func anOlderMemberKeepsTheClusterFromPlanning() {
-        var round = HealthRound(clusterTime: leader.time, wallTime: leader.wall, ruleVersion: 0, settings: VerdictSettings())
-        round.samples[NodeID(2)] = HealthSample(measuredAt: leader.wall, version: "", featureLevel: FeatureLevel.modules)
-        _ = leader.view.apply(round)
-        for command in [TargetSetCommand.plan(plan(rack("r1"), 1..<2)), .windows([])] {
-            #expect(leader.view.levelRefusal(of: command) == .memberLacksPlans("m2"))
-        }
-    }
 }

@@ -60,7 +60,9 @@ struct TargetSetFixture {
             settings: VerdictSettings())
         round.targetSet = part
         for voter in voters { round.samples[voter] = level.map { HealthSample(measuredAt: wall, version: "", featureLevel: $0) } }
-        round.outages = OutageRound(after: view, holds: PageHolds(), reports: planner.agedReports(at: now), at: round.clusterTime)
+        if level != nil {
+            round.outages = OutageRound(after: view, holds: PageHolds(), reports: planner.agedReports(at: now), at: round.clusterTime)
+        }
         planner.targetSetChanged(at: now)
         return view.apply(round)
     }

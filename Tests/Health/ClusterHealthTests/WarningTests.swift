@@ -172,39 +172,6 @@ import Testing
         }
         #expect(quality.opinion(stage: nil, at: now).raises == .fallback)
     }
-
-    @Test func `a fallback warns only while all members know that warning`() {
-        var leader = TargetSetFixture(targets: 1)
-        for level in [FeatureLevel.findings, FeatureLevel.own, FeatureLevel.findings] {
-            leader.level = level
-            for turn in 0..<5 {
-                for voter in leader.voters {
-                    var report = TargetReport(observer: voter, isFit: true, knownThrough: leader.view.targetSet.lastID)
-                    report.opinions = WarningOpinions()
-                    report.opinions?.append(WarningOpinion(raises: [.fallback, .slow]), of: TargetID(1))
-                    leader.planner.received(report, at: leader.now)
-                }
-                let round = leader.plan()
-                #expect(turn < 4 || round?.warnings == nil)
-                leader.apply(round)
-                leader.pass(seconds: 3)
-            }
-            #expect(leader.view.targetSet.warnings.targets.map(\.kinds) == [level == FeatureLevel.own ? [.fallback, .slow] : .slow])
-        }
-    }
-
-    @Test func `an upgraded prober is told the warnings again`() {
-        var leader = TargetSetFixture(targets: 1)
-        for (hasOpinions, isTold) in [(false, false), (true, true), (true, false)] {
-            for voter in leader.voters {
-                var report = TargetReport(observer: voter, isFit: true, knownThrough: leader.view.targetSet.lastID)
-                report.opinions = hasOpinions ? WarningOpinions() : nil
-                leader.planner.received(report, at: leader.now)
-            }
-            #expect((leader.plan()?.warnings != nil) == isTold)
-            leader.pass(seconds: 2)
-        }
-    }
 }
 
 extension ProbingCluster {

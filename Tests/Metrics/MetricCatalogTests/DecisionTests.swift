@@ -27,15 +27,8 @@ struct DecisionTests {
         #expect(!(waiting + series("quorum_alert_due")).contains { $0["member"] == "db1:5432" })
     }
 
-    @Test(arguments: [("10m", FeatureLevel.ownHolds, ["db2:5432"]), ("soon", FeatureLevel.ownHolds, []), ("10m", FeatureLevel.waits, [])])
-    func `Only a valid label that all members know is an own hold`(hold: String, level: UInt32, held: [String]) {
-        var facts: ViewFacts = ExampleFacts.watchingView(ownHold: hold)
-        var rows = facts.view.rows
-        rows[ExampleFacts.beta]?.sample?.featureLevel = level
-        facts.view = ClusterHealthView(
-            membership: facts.view.membership, rows: rows, clusterTime: facts.view.clusterTime, wallTime: facts.view.wallTime,
-            transitions: [], links: facts.view.links
-        ).watching(facts.view.targetSet)
+    @Test(arguments: [("10m", ["db2:5432"]), ("soon", [])]) func `Only a valid label is an own hold`(hold: String, held: [String]) {
+        let facts: ViewFacts = ExampleFacts.watchingView(ownHold: hold)
         #expect(series("quorum_page_own_hold", of: facts).compactMap { $0["member"] } == held)
     }
 

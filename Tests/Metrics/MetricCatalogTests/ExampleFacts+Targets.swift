@@ -41,7 +41,6 @@ extension ExampleFacts {
         facts.proberHealth.servesProbeRoute = true
         facts.proberHealth.probeBytes = [.init(label: "received", count: 24_000), .init(label: "sent", count: 700)]
         facts.postsWarnings = true
-        facts.postsFindings = true
         (facts.findings, facts.dueFindings) = ([Finding(.diskLow, of: "b")], [Finding(.diskLow, of: "b")])
         var failing = AlertingFacts.Alertmanager(url: "http://b:9093")
         (failing.isUp, failing.isConfirmed, failing.errors, failing.sent, failing.queued) = (false, false, 4, 20, 2)

@@ -100,7 +100,7 @@ def site(stack, tmp_path_factory, binary):
     cluster.run("maintenance", "on", "hush2", "--for", "1h", "--reason", "hushreason", name="hushnode").check_returncode()
     wait_for(url, {"Shop": "up", "Search": "down", "Mail": "maintenance", MARKUP: "up", "Sign-in": "up"})
     added = cluster.succeed("notice", "add", "Orders were\ndelayed: /?token=hush", "--for", "1s", name="hushnode")
-    assert "is masked" in added and "no such page" not in added and "go back to version 0.2.0" in added
+    assert "is masked" in added and "no such page" not in added
     assert "top of the public page" in cluster.succeed("notice", "add", NOTICE, "--target", "hush1", "--for", "2h", name="hushnode")
     wait_for_notices(url, [(NOTICE, True), ("Orders were delayed: /?token=xxxxx", False)])
 

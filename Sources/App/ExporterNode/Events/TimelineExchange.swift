@@ -87,8 +87,6 @@ actor TimelineExchange: Service {
 
     private func page(_ query: EventQuery, of peer: NodeID, _ snapshot: ReplicaSnapshot) async -> EventPage {
         guard snapshot.peers[peer]?.isUp == true else { return EventPage(absence: .silent) }
-        // A peer before 0.5 ignores the frame. Ask it anyway, because without a quorum its version in the view may be out of date.
-        let isOld: Bool = snapshot.view.rows[peer]?.sample.map { $0.version.starts(with: #/0\.[0-4]\./#) } ?? false
         // The sequence number is random, so that a late reply to this node's former process matches nothing.
         let sequence: UInt64 = UInt64.random(in: 0 ... .max)
         let (replies, reply) = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingOldest(1))
@@ -100,7 +98,7 @@ actor TimelineExchange: Service {
             awaited[sequence] = (peer, reply)
             await driver.send(TimelineFrame(sequence: sequence, isReply: false, content: content), to: peer)
             let timeout: Task<Void, any Error> = Task {
-                try await Task.sleep(for: isOld ? Self.replyTimeout / 4 : Self.replyTimeout)
+                try await Task.sleep(for: Self.replyTimeout)
                 reply.finish()
             }
             defer { timeout.cancel() }
@@ -108,7 +106,7 @@ actor TimelineExchange: Service {
         } catch {
             logger.debug("got no events from node \(peer): \(error)")
         }
-        return EventPage(absence: isOld ? .tooOld : .silent)
+        return EventPage(absence: .silent)
     }
 
     /// Handles a received frame. A reply is passed to the request that waits for it. A request gets an empty reply, which means "busy", if

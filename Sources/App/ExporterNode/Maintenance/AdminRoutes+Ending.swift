@@ -44,7 +44,7 @@ extension AdminRoutes {
             !snapshot.view.member(leader, hasLevel: FeatureLevel.keptPlans)
         else { return await driver.request(command, within: budget) }
 
-        // An older leader would cancel the plans if no maintenance is running, so work out the steps here and send them one by one.
+        // A leader of 1.5.0 would cancel the plans if no maintenance is running, so work out the steps here and send them one by one.
         guard snapshot.caughtUp else { return .unavailable(notCaughtUp.document.message) }
         let ending: MaintenanceEnding
         do throws(TargetSetRefusal) {

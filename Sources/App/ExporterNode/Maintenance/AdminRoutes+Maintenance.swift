@@ -43,10 +43,9 @@ extension AdminRoutes {
         guard !behind.isEmpty else { return "" }
         let who: String = behind.count == 1 ? "1 target depends" : "\(Words.number(behind.count)) targets depend"
         let areParentsCritical: Bool = behind.compactMap(targetSet.dependencies.parent(of:)).allSatisfy { targetSet.targets[$0].isCritical }
-        let doAllWait: Bool = areParentsCritical && view.member(below: FeatureLevel.waits) == nil
         let effect: String =
             ": while the parent is down, a target that is not in maintenance itself warns after five minutes, and does not page"
-        return "; \(who) on \(chosen.count == 1 ? "it" : "them")\(doAllWait ? effect : "")"
+        return "; \(who) on \(chosen.count == 1 ? "it" : "them")\(areParentsCritical ? effect : "")"
     }
 
     var notCaughtUp: HTTPError {

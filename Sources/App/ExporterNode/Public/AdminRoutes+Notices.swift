@@ -37,11 +37,10 @@ extension AdminRoutes {
         let command: TargetSetCommand = .notice(.add(text: text, target: target, seconds: seconds))
         let outcome: OperatorOutcome = await driver.request(.changeTargetSet(command), within: budget(of: request))
         let length: String = seconds.map { "for \(Words.span(seconds: Double($0)))" } ?? "until 'quorum-exporter notice end'"
-        let wayBack: String = targetSet.requiredLevel < FeatureLevel.notices ? ". The cluster can no longer go back to version 0.2.0" : ""
         let asked: String = request.queryValue("text") ?? ""
         let masked: String = Redaction.text(asked) == asked ? "" : ". Warning: what looks like a credential is masked, so it reads: \(text)"
         let unseen: String = servesPublicPage ? "" : ". Warning: this node has no such page, without --web.public-listen-address"
-        return try answer(outcome, done: "the text is public now, at the top of the public page \(length)\(wayBack)\(unseen)\(masked)")
+        return try answer(outcome, done: "the text is public now, at the top of the public page \(length)\(unseen)\(masked)")
     }
 
     private func endNotice(_ request: WebRequest) async throws -> WebResponse {

@@ -93,8 +93,7 @@ struct NodeFactsSource: Sendable {
             facts.proberHealth.maintenanceFilesDiffer = !windows.differingVoters(in: snapshot.view, own: member).isEmpty
         }
         facts.alerting = deliveries?.facts
-        facts.postsWarnings = sendsWarnings.map { $0 && snapshot.view.supportsWarningAlerts }
-        facts.postsFindings = sendsWarnings.map { $0 && snapshot.view.member(below: FeatureLevel.findings) == nil }
+        facts.postsWarnings = sendsWarnings
         let tracker: FindingTracker = findings.tracker
         (facts.findings, facts.dueFindings) = (isStale ? tracker.shownWithoutView : tracker.shown, tracker.due)
         facts.targetListDiffers = ownList.differ(from: snapshot.view.targetSet.list?.digest)

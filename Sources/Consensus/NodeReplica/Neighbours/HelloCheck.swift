@@ -78,15 +78,21 @@ struct HelloCheck {
     }
 
     private func levelRefusal(_ hello: Hello) -> Refusal? {
-        if hello.featureLevel >= requiredLevel { return nil }
-        guard hello.featureLevel < FeatureLevel.targets else {
-            let text = "version \(hello.programVersion) lacks a feature that this cluster uses. Install version \(own.programVersion) there"
-            return Refusal(cause: .protocolVersion, text: text)
+        if hello.featureLevel < FeatureLevel.oldestPeer {
+            // This node has been upgraded already, so the advice must not stop another node that the quorum needs.
+            let old: String = "\"\(hello.memberName)\""
+            let new: String = "\"\(own.memberName)\""
+            return Refusal(
+                cause: .protocolVersion,
+                text: """
+                    \(old) runs version \(hello.programVersion), and \(new) runs \(own.programVersion), which needs 1.5.0 or later on all \
+                    nodes. If most voters run a version before 1.5.0, install 1.5.0 on \(new) first, and then on the others, one at a \
+                    time. Otherwise upgrade \(old). Or stop all nodes, and upgrade them together. Their data is kept
+                    """)
         }
-        return Refusal(
-            cause: .protocolVersion,
-            text: "version \(hello.programVersion) does not support targets, and this cluster has some. Install version "
-                + "\(own.programVersion) there")
+        if hello.featureLevel >= requiredLevel { return nil }
+        let text = "version \(hello.programVersion) lacks a feature that this cluster uses. Install version \(own.programVersion) there"
+        return Refusal(cause: .protocolVersion, text: text)
     }
 
     private func nameRefusal(_ hello: Hello) -> Refusal? {

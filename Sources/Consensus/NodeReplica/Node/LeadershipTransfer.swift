@@ -16,8 +16,8 @@ struct LeadershipTransfer: Equatable, Sendable {
     private let target: NodeID?
     private let formerLeader: NodeID?
     private let formerTerm: Term
-    /// The voters that already lagged before the transfer. The response does not wait for them to follow the new leader. Nil if the leader
-    /// is older than 0.5.0, and so does not report lagging voters.
+    /// The voters that already lagged before the transfer. The response does not wait for them to follow the new leader. Nil if this node
+    /// has had no heartbeat from the leader yet.
     private let excused: [NodeID]?
     /// The requested voter, once it has won the election.
     private var winner: NodeID?

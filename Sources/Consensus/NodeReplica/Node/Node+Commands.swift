@@ -68,7 +68,7 @@ extension Node {
         guard case .membershipRefused(let refusal)? = outcome, let request = commands.requests.first(where: { $0.ticket == ticket }),
             let command = request.command, let end = request.retriesUntil, now < end
         else { return false }
-        return refusal == .changePending || (refusal == .behind && replacementByMember(in: command) != nil)
+        return refusal == .changePending || (refusal == .behind && isReplacementByMember(command))
     }
 
     mutating func retry(_ ticket: UInt64) {
@@ -76,10 +76,10 @@ extension Node {
         hand(command.input(ticket: ticket))
     }
 
-    /// The two nodes of a `replace` command whose successor is already a member. Nil for any other command.
-    func replacementByMember(in command: OperatorRequest.Command) -> (old: NodeID, successor: NodeID)? {
-        guard case .changeMembership(.replace(let old, let successor)) = command else { return nil }
-        return replica.membership?.member(successor.id).map { (old, $0.id) }
+    /// Whether the command is a `replace` whose successor is already a member.
+    private func isReplacementByMember(_ command: OperatorRequest.Command) -> Bool {
+        guard case .changeMembership(.replace(_, let successor)) = command else { return false }
+        return replica.membership?.member(successor.id) != nil
     }
 
     /// Delivers a command's outcome. If an operator's `add` was refused as `alreadyMember`, and the member has the requested address, the
@@ -128,24 +128,18 @@ extension Node {
     private mutating func forward(
         _ command: OperatorRequest.Command, to leader: NodeID, for asker: Commands.Asker, within budget: Duration
     ) {
-        // Refuse here, because a leader of an older version would ignore the command, and the outcome would be unknown.
+        // Refuse here, because a leader that is too old for it would ignore the command, and the outcome would be unknown.
         if case .changeTargetSet(let change) = command, let refusal = published.view.levelRefusal(of: change) {
             let words = OperatorWords(membership: published.status.membership)
             return answer(asker, words.outcome(.targetSetRefused(refusal), of: command))
         }
         guard commands.forwarded.count < Commands.maximumRequests else { return answer(asker, .unavailable(OperatorWords.tooMany)) }
         guard published.peers[leader]?.isUp == true else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
-        let sent: OperatorRequest.Command
-        do {
-            sent = try adapted(command)
-        } catch {
-            return answer(asker, OperatorWords(membership: published.status.membership).outcome(.membershipRefused(error), of: command))
-        }
         let sequence = commands.nextNumber()
         commands.forward(
-            Commands.Forwarded(sequence: sequence, leader: leader, command: sent, asker: asker, sentAt: now, deadline: now + budget))
+            Commands.Forwarded(sequence: sequence, leader: leader, command: command, asker: asker, sentAt: now, deadline: now + budget))
         timers.set(.commandForwarded(sequence), at: now + budget)
-        emit(.send(.operatorRequest(OperatorRequest(sequence: sequence, command: sent)), to: leader))
+        emit(.send(.operatorRequest(OperatorRequest(sequence: sequence, command: command)), to: leader))
     }
 
     mutating func received(_ reply: OperatorReply, from sender: NodeID) {
@@ -153,11 +147,6 @@ extension Node {
             let waiting = commands.takeForwarded(reply.sequence)
         else { return }
         timers.cancel(.commandForwarded(reply.sequence))
-        // A leader before 0.5.0 refuses a `replace` if the new node has joined while the command was in transit. The refusal has changed
-        // nothing, so it is safe to try again. On the retry, `adapted` turns the `replace` into a removal of the old member.
-        if reply.refusal != nil, followsFormerVersion, replacementByMember(in: waiting.command) != nil {
-            return begin(waiting.command, for: waiting.asker, within: waiting.deadline - now)
-        }
         conclude(waiting.command, for: waiting.asker, OperatorOutcome(reply))
     }
 

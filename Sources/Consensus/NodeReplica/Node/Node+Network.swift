@@ -26,9 +26,7 @@ extension Node {
         case .contact(let connection, let roundTrip):
             if let peer = neighbours[connection]?.id { hand(.contact(peer, roundTrip: roundTrip)) }
         case .progress(let connection, let part):
-            // Ignore this event if the peer runs 0.2.0. A follower reacts to a partly received frame with a heartbeat reply, and that reply
-            // would make a 0.2.0 leader send everything again.
-            guard let hello = neighbours[connection]?.greeting.hello, hello.featureLevel >= FeatureLevel.decisions else { return }
+            guard let hello = neighbours[connection]?.greeting.hello else { return }
             hand(.receiving(from: hello.incarnation))
             uploads.receiving(from: hello.incarnation, published.status, at: now)
             if let part { watchLeadersLink(part, from: hello.incarnation, on: connection) }

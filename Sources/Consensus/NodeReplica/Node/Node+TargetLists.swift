@@ -30,8 +30,7 @@ extension Node {
     }
 
     mutating func ownListAnswered(_ outcome: OperatorOutcome) {
-        // A leader before 0.5.0 gives no turns, so the node need not wait for one.
-        carryOut(ownList.answered(outcome, hasUploadTurn: uploads.isTurn(of: own.id) || followsFormerVersion))
+        carryOut(ownList.answered(outcome, hasUploadTurn: uploads.isTurn(of: own.id)))
     }
 
     private mutating func carryOut(_ step: OwnList.Step) {

@@ -42,7 +42,7 @@ extension OperatorOutcome {
             self = reply.ended.map { .ended(reply.index, $0) } ?? .done(reply.index > .zero ? reply.index : nil)
             return
         }
-        let code: RefusalCode = reply.code ?? RefusalCode(formerWords: reason)
+        let code: RefusalCode = reply.code ?? .other
         self = reply.isUnavailable ? .unavailable(reason, code: code) : .refused(reason, code: code)
     }
 
@@ -158,25 +158,12 @@ public struct OperatorWords: Equatable, Sendable {
             "the list has a target named \(name), which is the name of a member. Give the target another name by the label 'member'"
         case .tooLarge: "the list is too long for one entry of the log. Shorten its labels, or list fewer targets"
         case .unreadable(let flaw): "the list does not fit the format of the log: \(flaw)"
-        case .memberTooOld(let name):
-            "the program of member \(name) is too old to probe targets. Install this version there first"
-        case .memberLacksModules(let name):
-            "the program of member \(name) is too old for modules, timing labels, targets from Prometheus and lists above 2 MiB. "
-                + "Install this version there first"
-        case .memberLacksPlans(let name):
-            "the program of member \(name) is too old for planned maintenance. Install this version there first"
-        case .memberLacksProbers(let name):
-            "the program of member \(name) is too old for the label \(Target.probersLabel). Install this version there first"
-        case .memberLacksChecks(let name):
-            "the program of member \(name) is too old for checks such as \(Target.Check.status.rawValue). Install this version there first"
-        case .memberLacksDatabases(let name):
-            "the program of member \(name) is too old for postgres_ping, mysql_ping and redis_ping. Install this version there first"
+        case .memberTooOld(let name): "the program of member \(name) is too old for this change. Install this version there first"
         case .tooManyPlans: "\(MaintenanceSchedule.maximumPlans) maintenances are planned, the maximum. Use --label for groups of targets"
         case .planIsOver: "the maintenance would have ended already, by the leader's clock"
         case .noSuchPlan: "the planned maintenance has just begun or was cancelled: see 'quorum-exporter maintenance list'"
         case .listNeeded: "the leader lacks the list"
         case .noPlanWaiting: "no plan from --at is waiting"
-        case .notice(.memberTooOld(let name)): "the program of member \(name) is too old for notices. Install this version there first"
         case .notice(.tooMany): "\(Notices.maximumActive) notices are active, the maximum. End one first: see 'quorum-exporter notice list'"
         case .notice(.notActive(let id)): "no active notice\(id.map { " has the ID \($0)" } ?? ""): see 'quorum-exporter notice list'"
         case .notice(.ambiguous(let ids)): "several notices are active; give an ID: \(ids.map { "\($0)" }.joined(separator: ", "))"

@@ -6,7 +6,7 @@ import WireFormat
 ///
 /// The cluster remembers which list each node last reported, and a node's files take effect when they differ from that list. So an
 /// unchanged old copy on another machine cannot undo a newer list. A follower offers the content's digest, and uploads the content only
-/// when the leader asks for it. A leader that is too old for offers gets the content at once.
+/// when the leader asks for it.
 struct OwnList: Equatable, Sendable {
     private let owner: Membership.Member
     /// The list that the files contain, or nil if the node has no target files.
@@ -90,7 +90,7 @@ struct OwnList: Equatable, Sendable {
         awaitsUpgrade = state.view.member(below: content.awaitedLevel) != nil
         // If a member's version is too old for the list, use `.file` with the whole list instead of `.offer` with its digest. This node can
         // then see that the list needs a newer version, and refuses the command without sending it.
-        let offers: Bool = !isNeeded && !awaitsUpgrade && leader != owner.id && state.view.member(leader, hasLevel: FeatureLevel.decisions)
+        let offers: Bool = !isNeeded && !awaitsUpgrade && leader != owner.id
         return .send(offers ? .offer(content.digest, of: owner.id) : .file(content, of: owner.id, name: owner.name))
     }
 
@@ -143,10 +143,9 @@ struct OwnList: Equatable, Sendable {
     private func isKnown(in state: ReplicaSnapshot) -> Bool {
         guard let digest = content?.digest else { return true }
         guard let known = state.view.targetSet.files[owner.id], known.checksum == digest.checksum else { return false }
-        // If this node's view was loaded from a 0.2.0 snapshot, `known` has no SHA-256, although the leader's view may have one. In that
-        // case, the list counts as known once the leader has confirmed its digest.
-        if known == digest || (known.sha256 == nil && confirmed == digest) { return true }
-        return !(state.status.leader.map { state.view.member($0, hasLevel: FeatureLevel.decisions) } ?? false)
+        // If this node's view was loaded from an old store, `known` has no SHA-256, although the leader's view may have one. In that case,
+        // the list counts as known once the leader has confirmed its digest.
+        return known == digest || (known.sha256 == nil && confirmed == digest)
     }
 
     private func reasonToHold(in state: ReplicaSnapshot) -> String? {

@@ -44,7 +44,6 @@ public struct Delivery: Sendable {
         let healing: HealingDocument?
         /// The wall-clock time of the last round in the node's latest view.
         let lastRound: WallTime?
-        let identifiesOutages: Bool
         let targets: [Target]
 
         public init(
@@ -52,7 +51,8 @@ public struct Delivery: Sendable {
             healing: HealingDocument? = nil
         ) {
             self.healing = healing
-            (lastRound, identifiesOutages, targets) = (lastView.wallTime, lastView.identifiesOutages, lastView.targetSet.targets)
+            lastRound = lastView.wallTime
+            targets = lastView.targetSet.targets
             (self.sender, self.isLeader, self.hasView, self.unreachedWithoutView) = (sender, isLeader, hasView, unreachedWithoutView)
         }
     }
@@ -295,9 +295,7 @@ public struct Delivery: Sendable {
             couriers[position].readAgain()
         }
         guard let clock = couriers[position].clock?.time(0, from: now) else { return }
-        let since: String = alarm.identity(
-            listed: listed, heartbeats: couriers.compactMap(\.heartbeat.newest), isWanted: standing.identifiesOutages, clock: clock, at: now
-        )
+        let since: String = alarm.identity(listed: listed, heartbeats: couriers.compactMap(\.heartbeat.newest), clock: clock, at: now)
         let canRead: Bool = couriers[position].read.trouble == nil
         let own: Alert = standing.sender.noLeader(
             unreached: unreached, reachesMajority: standing.reachesMajority, healing: standing.healing, canRead: canRead

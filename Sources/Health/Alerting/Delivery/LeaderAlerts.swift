@@ -102,9 +102,7 @@ struct LeaderAlerts: Sendable {
             rules.counterpart(of: twin).flatMap { $0.labels == twin.labels ? nil : Alert(labels: twin.labels, annotations: $0.annotations) }
         }
         var further: [Alert] = twins
-        if case let view = rules.annotator.view, view.identifiesOutages, let wall = view.wallTime {
-            further += receivers.evaluate(findings, wall: wall, at: now)
-        }
+        if let wall = rules.annotator.view.wallTime { further += receivers.evaluate(findings, wall: wall, at: now) }
         let all: [Alert] = further.isEmpty ? own : Self.distinct(own + further)
         defer { firing = all }
         return Decision(found: ripe, recalled: recalled, isNews: all != firing || !ripe.isEmpty)

@@ -37,13 +37,13 @@ struct LeaderlessAlarm: Sendable {
     }
 
     /// - Parameter clock: the time of an Alertmanager.
-    mutating func identity(listed: [Alert], heartbeats: [Sign], isWanted: Bool, clock: WallTime, at now: MonotonicInstant) -> String {
+    mutating func identity(listed: [Alert], heartbeats: [Sign], clock: WallTime, at now: MonotonicInstant) -> String {
         if let since { return since }
         let adopted: String? = listed.filter { $0.name == .noLeader }.map { $0.labels["since"] }.filter { !former.contains($0) }.min()
         let own: [String] = [heartbeats, lastRound.map { [$0] } ?? []].compactMap { signs in
             signs.filter { now - $0.seenAt < Self.signCounts }.map(\.wall).max()?.alertLabel
         }
-        let chosen: String = adopted ?? (!isWanted ? "" : own.first { !former.contains($0) } ?? clock.alertLabel)
+        let chosen: String = adopted ?? own.first { !former.contains($0) } ?? clock.alertLabel
         since = chosen
         return chosen
     }

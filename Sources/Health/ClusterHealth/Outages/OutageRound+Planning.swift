@@ -1,38 +1,21 @@
 import RaftCore
 
-extension HealthRound {
-    /// Adds the leader's `OutageRound` to this round. Call this after `targetSet` is set.
-    ///
-    /// If a member is downgraded to version 0.6.0, that version's page rule applies again, and a page that has been waiting for a parent
-    /// may become due. The old rule examines such pages only in a round that has a `TargetSetRound`, so this method adds an empty
-    /// `TargetSetRound` if needed.
-    public mutating func planOutages(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport]) {
-        outages = OutageRound(after: view, holds: holds, reports: reports, at: clusterTime)
-        guard targetSet == nil, outages?.restsOnProbes == false, let ledger = view.uptime?.targets else { return }
-        if ledger.open.contains(where: { ledger.tracks[$0].details?.isBehind == true }) { targetSet = TargetSetRound() }
-    }
-}
-
 extension OutageRound {
     /// A new estimate of a recovery's time is ignored unless it is later by more than this, because reports are about a second old.
     private static let recoveryPrecisionMilliseconds: Int64 = 2_000
 
-    /// Plans the `OutageRound` of the leader's next round. Returns nil while any member is too old to apply it, because that member's
-    /// history would then differ from the others'.
+    /// Plans the `OutageRound` of the leader's next round.
     ///
     /// - Parameters:
     ///   - reports: the probers' fresh reports.
     ///   - time: the cluster time of the round.
     /// - Complexity: O(open outages × reports × log targets)
-    public init?(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport], at time: ClusterTime) {
-        guard view.member(below: FeatureLevel.outages) == nil, view.rows.values.contains(where: { $0.sample != nil }) else { return nil }
+    public init(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport], at time: ClusterTime) {
         self.init(holds: holds)
-        restsOnProbes = view.member(below: FeatureLevel.waits) == nil
-        appliesOwnHolds = view.appliesOwnHolds
         guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.targetSet.isBlind else { return }
         let all: ProberSet = ProberSet(names: nil, in: view.membership)
         let ready: [TargetReport] = reports.filter { $0.isReady && all.voters.contains($0.observer) }
-        if restsOnProbes { weigh(ready, after: view, all: all, at: time) }
+        weigh(ready, after: view, all: all, at: time)
         let now: Int64 = ledger.timeline.now + Int64(clamping: time.millisecondsSince(view.clusterTime ?? time)).packable
         for index in ledger.open where notes.count < Self.maximumNotes && ledger.tracks[index].isDown {
             let id: TargetID = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))

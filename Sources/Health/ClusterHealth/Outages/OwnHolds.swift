@@ -37,11 +37,3 @@ public struct OwnHolds: Equatable, Sendable {
         return hold(parent) >= hold(position) + PageRule.parentMilliseconds
     }
 }
-
-extension ClusterHealthView {
-    /// Whether the label `quorum_alert_for` has an effect. The leader writes this into its next `OutageRound`.
-    public var appliesOwnHolds: Bool { member(below: FeatureLevel.ownHolds) == nil }
-
-    /// The holds of `TargetSet.ownHolds`, or none while a member is too old for them.
-    public var activeOwnHolds: OwnHolds { appliesOwnHolds ? targetSet.ownHolds : OwnHolds([]) }
-}

@@ -26,8 +26,7 @@ extension ClusterHealthView {
     fileprivate func targetsThatPage(within milliseconds: UInt64, holds: PageHolds) -> [TargetID] {
         guard let ledger = uptime?.targets, !ledger.open.isEmpty, let time = clusterTime else { return [] }
         let later = ClusterTime(milliseconds: time.milliseconds &+ milliseconds)
-        let rule = PageRule(holds: holds, restsOnProbes: member(below: FeatureLevel.waits) == nil, time: later)
-        let ownHolds: OwnHolds = activeOwnHolds
+        let rule = PageRule(holds: holds, restsOnProbes: true, time: later)
         return ledger.open.compactMap { index in
             let id = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
             guard let details = ledger.tracks[index].details, details.page == nil, !details.isCovered, details.wait != .maintenance,
@@ -36,7 +35,7 @@ extension ClusterHealthView {
             let situation = PageRule.Situation(
                 isInMaintenance: false, hasData: true, isFlapping: targetSet.rows[position].isFlapping(at: later),
                 intervalMilliseconds: targetSet.targets[position].intervalMilliseconds,
-                ownHoldMilliseconds: ownHolds.milliseconds(at: position))
+                ownHoldMilliseconds: targetSet.ownHolds.milliseconds(at: position))
             return rule.mayPageWithoutNewProbe(details, situation) ? id : nil
         }
     }

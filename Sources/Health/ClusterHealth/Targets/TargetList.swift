@@ -6,8 +6,9 @@ public struct TargetList: Equatable, Sendable {
     public let digest: ListDigest
     /// The least `FeatureLevel` that can hold the list.
     public let requiredLevel: UInt32
-    /// The least `FeatureLevel` that can also probe each target. The list becomes active only when all members have that level.
-    public let awaitedLevel: UInt32
+    /// The least `FeatureLevel` that can also probe each target. The list becomes active only when all members have that level. Raise it
+    /// for a new kind of probe that needs no new encoding.
+    public internal(set) var awaitedLevel: UInt32
     /// The sum of `Target.size`.
     public let size: Int
 
@@ -37,7 +38,7 @@ public struct TargetList: Equatable, Sendable {
         let plainLevel: UInt32 = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.targets : FeatureLevel.modules
         let levelWithoutChecks: UInt32 = sorted.contains { $0.proberNames != nil } ? FeatureLevel.probers : plainLevel
         requiredLevel = sorted.contains(where: \.hasChecks) ? FeatureLevel.checks : levelWithoutChecks
-        awaitedLevel = sorted.contains { $0.database != nil } ? FeatureLevel.databases : requiredLevel
+        awaitedLevel = requiredLevel
     }
 
     public var isWithinLimits: Bool { targets.count <= TargetList.maximumTargets && size <= TargetList.maximumBytes }

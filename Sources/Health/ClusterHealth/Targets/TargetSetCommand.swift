@@ -6,7 +6,7 @@ public enum TargetSetCommand: Equatable, Sendable {
     /// before, or if no list is active.
     case file(TargetList, of: NodeID, name: String)
     /// Like `file`, but with only the list's digest. If the list would become active, the leader refuses with
-    /// `TargetSetRefusal.listNeeded`. The leader must have `FeatureLevel.decisions`.
+    /// `TargetSetRefusal.listNeeded`.
     case offer(ListDigest, of: NodeID)
     /// An operator makes a list the active list. `at` is the name of the node that received the command.
     case apply(TargetList, at: String)
@@ -18,10 +18,9 @@ public enum TargetSetCommand: Equatable, Sendable {
     case dropSource(String)
     /// An operator plans maintenance.
     case plan(MaintenancePlan)
-    /// An operator ends or cancels maintenance, as `MaintenanceEnding` decides. Needs a leader of `FeatureLevel.decisions`.
+    /// An operator ends or cancels maintenance, as `MaintenanceEnding` decides.
     case end(MaintenancePlan.Subject, onlyPlans: Bool)
-    /// An operator cancels plans. It is sent instead of `end` if the leader, or the node that received the operator's command, is below
-    /// `FeatureLevel.decisions`.
+    /// An operator cancels plans. It is sent instead of `end` if the leader is below `FeatureLevel.keptPlans`.
     case cancel([MaintenancePlan])
     /// Reports the running and upcoming occurrences of a node's recurring maintenance windows. The leader sets `of` to the sender.
     case windows([MaintenancePlan], of: NodeID? = nil)
@@ -48,25 +47,15 @@ public enum TargetSetRefusal: Error, Equatable, Sendable {
     case tooLarge
     /// The members would be unable to decode the list, for example because a text in it is longer than the wire format allows.
     case unreadable(String)
-    /// The program of this member is too old to support targets.
+    /// The program of this member is too old for the command.
     case memberTooOld(String)
     /// A target has the same name as a member, so their time series would collide.
     case nameOfMember(String)
     case notInMaintenance(String)
-    /// The program of this member is below `FeatureLevel.modules`.
-    case memberLacksModules(String)
     case noSuchSource(String)
     case tooManySources
     /// The list and the imported targets together exceed the limit. The value is their total.
     case tooManyTargets(Int)
-    /// The program of this member is below `FeatureLevel.plans`.
-    case memberLacksPlans(String)
-    /// The program of this member is below `FeatureLevel.probers`.
-    case memberLacksProbers(String)
-    /// The program of this member is below `FeatureLevel.checks`.
-    case memberLacksChecks(String)
-    /// The program of this member is below `FeatureLevel.databases`.
-    case memberLacksDatabases(String)
     case tooManyPlans
     case planIsOver
     /// The plan to cancel has already begun, or was already cancelled.
@@ -146,8 +135,8 @@ extension TargetSet {
     /// Whether the node has earlier reported files with a digest other than `digest`. The caller has checked that `digest` is not that of
     /// the active list.
     private func isEdit(_ digest: ListDigest, of node: NodeID) -> Bool {
-        // The second condition catches an edit that version 0.2.0 has missed. That version compared only checksums, so it overlooked an
-        // edit that had the same checksum as the active list.
+        // The second condition catches an edit that an old store has missed. Such a store has only checksums, so it lacks an edit that
+        // had the same checksum as the active list.
         files[node].map { $0.differs(from: digest) || list?.digest == ListDigest(checksum: digest.checksum) } ?? false
     }
 

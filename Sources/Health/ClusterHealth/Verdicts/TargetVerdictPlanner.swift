@@ -101,7 +101,7 @@ public struct TargetVerdictPlanner: Equatable, Sendable {
             lastView = now
             round.warnings = warner.plan(
                 targetSet, reports: fresh.map(\.value.report), juries: juries, voters: voters,
-                down: voters.filter { view.rows[$0]?.isUp == false }, time: time, known: view.knownWarnings, at: now)
+                down: voters.filter { view.rows[$0]?.isUp == false }, time: time, at: now)
         }
         return round == TargetSetRound() ? nil : round
     }

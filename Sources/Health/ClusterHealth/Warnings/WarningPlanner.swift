@@ -21,8 +21,6 @@ struct WarningPlanner: Equatable, Sendable {
     private var seen: NodeMap<SeenTrouble> = NodeMap()
     /// The prober sets in which at least one prober is absent or abstains.
     private var incomplete: [Gap] = []
-    /// The probers whose version is too old to store warnings. When such a prober is upgraded, the leader sends all warnings again.
-    private var outdated: NodeMap<Bool> = NodeMap()
 
     private struct SeenTrouble: Equatable, Sendable {
         let trouble: ProberTrouble?
@@ -45,8 +43,7 @@ struct WarningPlanner: Equatable, Sendable {
     /// - Complexity: O(targets × probers), at most once a second.
     mutating func plan(
         _ targetSet: TargetSet, reports: [TargetReport], juries: [TargetVerdictRule.Jury], voters: [NodeID], down: [NodeID],
-        time: ClusterTime,
-        known: TargetWarnings, at now: MonotonicInstant
+        time: ClusterTime, at now: MonotonicInstant
     ) -> ClusterWarnings? {
         guard now >= nextLook ?? now else { return nil }
         incomplete = juries.filter { $0.probers.count < $0.set.voters.count }.map { jury in
@@ -64,13 +61,12 @@ struct WarningPlanner: Equatable, Sendable {
         if now >= nextChange ?? now {
             warnings.targets = juries.flatMap { jury in
                 let awaitsProber: Bool = incomplete.contains { $0.set.isSame(as: jury.set) && now < $0.since + timing.restartGrace }
-                return judge(targetSet, jury, known, awaitsProber: awaitsProber, time: time)
+                return judge(targetSet, jury, awaitsProber: awaitsProber, time: time)
             }.sorted { $0.target < $1.target }
             if warnings.targets != targetSet.warnings.targets { nextChange = now + timing.second * (2 + warnings.targets.count / 500) }
         }
-        let isNews: Bool = noteVersions(of: reports) || warnings != targetSet.warnings
         nextLook = now + timing.second
-        return isNews ? warnings : nil
+        return warnings == targetSet.warnings ? nil : warnings
     }
 
     private func trouble(_ report: TargetReport?, votes: Bool) -> ProberTrouble? {
@@ -90,10 +86,8 @@ struct WarningPlanner: Equatable, Sendable {
     }
 
     private func judge(
-        _ targetSet: TargetSet, _ jury: TargetVerdictRule.Jury, _ known: TargetWarnings, awaitsProber: Bool, time: ClusterTime
-    )
-        -> [ClusterWarnings.Item]
-    {
+        _ targetSet: TargetSet, _ jury: TargetVerdictRule.Jury, awaitsProber: Bool, time: ClusterTime
+    ) -> [ClusterWarnings.Item] {
         let (voting, majority): ([TargetReport], Int) = (jury.probers.map(\.report), jury.set.majority)
         let minute: UInt64 = UInt64((timing.second * 60).wholeNanoseconds / 1_000_000)
         var cursors: [TargetReport.Cursor] = voting.map { _ in TargetReport.Cursor() }
@@ -110,7 +104,7 @@ struct WarningPlanner: Equatable, Sendable {
             // If no source lists the target any more (`isMissing`), judge only its certificate. It was probably switched off on purpose.
             let isJudged: Bool =
                 row.isUp != false && !targetSet.isBlind && !row.isMissing && targetSet.maintenance(of: row.id, at: time) == nil
-            let judged: TargetWarnings = !isJudged ? .certificate : row.isUp == nil || row.hasNoData ? [.certificate, .partial] : known
+            let judged: TargetWarnings = !isJudged ? .certificate : row.isUp == nil || row.hasNoData ? [.certificate, .partial] : .all
             let age: UInt64 = time.millisecondsSince(row.since)
             let mayClear: Bool = former.map { time.millisecondsSince($0.raisedAt) >= minute } ?? false
             var kinds: TargetWarnings = former?.kinds ?? []
@@ -136,23 +130,11 @@ struct WarningPlanner: Equatable, Sendable {
         }
         return items
     }
-
-    /// - Returns: whether a prober has been upgraded.
-    private mutating func noteVersions(of reports: [TargetReport]) -> Bool {
-        let known: NodeMap<SeenTrouble> = seen
-        outdated.keep { node, _ in known.contains(node) }
-        var isUpgraded: Bool = false
-        for report in reports where report.isReady {
-            isUpgraded = isUpgraded || (report.opinions != nil && outdated.contains(report.observer))
-            outdated[report.observer] = report.opinions == nil ? true : nil
-        }
-        return isUpgraded
-    }
 }
 
 extension TargetReport {
-    /// The prober's opinion of `target`. The caller must look up targets in ascending order. A prober of version 0.1.0 reports only whether
-    /// it reaches the target.
+    /// The prober's opinion of `target`. The caller must look up targets in ascending order. A report without opinions says only
+    /// whether the prober reaches the target.
     fileprivate func opinion(of target: TargetID, from next: inout Cursor) -> WarningOpinion {
         guard target <= knownThrough, !skips(target, from: &next) else { return WarningOpinion() }
         return opinions?.opinion(of: target, from: &next.opinion)

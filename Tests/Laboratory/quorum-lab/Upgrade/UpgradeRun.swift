@@ -7,16 +7,10 @@ import ScrapeHistory
 struct UpgradeRun {
     private let cluster: HarnessCluster
     private let watch: Watch
-    private let former: String
-    private let new: String
-    /// Whether the former program can watch servers. It then does so from the start.
-    private var formerWatches = false
-    /// Whether it has modules, sources and a history. These too are then used from the start.
-    private let formerHasModules: Bool
     /// When the outage of the target that is down began, by its history.
     private var outageStarts: [String]?
-    /// What the former program has planned; nil when it cannot plan.
-    private var plans: [PlannedWork.Plan]?
+    /// What the former program has planned.
+    private var plans: [PlannedWork.Plan] = []
     private var course: Course
     private var steps: [(what: String, began: ContinuousClock.Instant)] = []
 
@@ -28,43 +22,33 @@ struct UpgradeRun {
         var settings = try HarnessCluster.Settings(count: 3, binary: former)
         // Snapshots follow each other within ten seconds.
         settings.flags = ["--health.interval=100ms", "--raft.snapshot-entries=100"]
-        func hasFlag(_ flag: String) -> Bool {
-            (try? SystemCommand.run(["sh", "-c", #""$0" serve --help | grep -q -e "$1""#, former, flag])) != nil
-        }
-        let hasModules: Bool = hasFlag("--watch.prometheus")
-        let planned: PlannedWork? = hasFlag("--maintenance.file") ? try PlannedWork() : nil
-        defer { planned?.tearDown() }
-        if let planned { settings.flags.append("--maintenance.file=\(planned.file)") }
-        let imported: ImportedTarget? = hasModules ? try ImportedTarget() : nil
-        defer { imported?.tearDown() }
-        if let imported { settings.flags.append("--watch.prometheus=\(imported.url)") }
+        let planned: PlannedWork = try PlannedWork()
+        defer { planned.tearDown() }
+        let imported: ImportedTarget = try ImportedTarget()
+        defer { imported.tearDown() }
+        settings.flags += ["--maintenance.file=\(planned.file)", "--watch.prometheus=\(imported.url)"]
         let cluster = try HarnessCluster(settings)
         defer { cluster.tearDown() }
         try await cluster.startAll()
-        var run = UpgradeRun(cluster, former: former, new: new, formerHasModules: hasModules)
+        var run = UpgradeRun(cluster)
         do {
-            // A program without this command ends with another status.
-            run.formerWatches = try await run.applyList(at: cluster.nodes[0], withModule: hasModules).status == 0
-            if hasModules { try await run.expectHistory() }
-            run.plans = try await planned?.begin(at: cluster.nodes[0])
+            try await run.applyList(at: cluster.nodes[0])
+            try await run.expectHistory()
+            run.plans = try await planned.begin(at: cluster.nodes[0])
             try await run.roll(to: new, "from the former program to the new one")
             try await run.roll(to: former, "back")
             try await run.roll(to: new, "to the new one again")
-            if !run.formerHasModules { try await run.useNewFeature() }
         } catch {
             await run.watch.stop()
             throw HarnessError((["\(error)"] + run.broken.prefix(20) + [cluster.logs]).joined(separator: "\n"))
         }
         await run.watch.stop()
-        if run.formerWatches { try await MixedProbers.check(former: former, new: new) }
+        try await MixedProbers.check(former: former, new: new)
         return run
     }
 
-    private init(_ cluster: HarnessCluster, former: String, new: String, formerHasModules: Bool) {
+    private init(_ cluster: HarnessCluster) {
         self.cluster = cluster
-        self.formerHasModules = formerHasModules
-        self.former = former
-        self.new = new
         watch = cluster.watch(every: .milliseconds(200))
         course = Course(voters: cluster.nodes.map(\.name))
     }
@@ -87,9 +71,8 @@ struct UpgradeRun {
             try await start(node)
             try await cluster.settled()
             if number == 0 { try await untilSnapshot("received", of: node) }
-            if formerHasModules { try await expectHistory() } else if formerWatches { try await untilServersAreUp() }
-            if let plans { try await PlannedWork.expect(plans, in: cluster) }
-            if !formerHasModules, number == 0, program == new { try await expectNoList(at: node) }
+            try await expectHistory()
+            try await PlannedWork.expect(plans, in: cluster)
         }
     }
 
@@ -145,27 +128,17 @@ extension UpgradeRun {
         let labels: [String: String]
     }
 
-    /// The nodes watch each other's web ports.
-    ///
-    /// - Parameter withModule: adds a target that is down, because a web port does not speak TLS.
-    private func applyList(at node: HarnessNode, withModule: Bool = false) async throws -> HarnessNode.CommandResult {
+    /// The nodes watch each other's web ports. One more target is down, because a web port does not speak TLS.
+    private func applyList(at node: HarnessNode) async throws {
         let path = cluster.folder + "/servers.json"
         let ports = cluster.nodes.map { "\($0.host):\($0.webPort)" }
-        var list = [Group(targets: ports, labels: ["rack": "r1"])]
-        if withModule { list.append(Group(targets: [ports[0]], labels: ["module": "tls_connect", "member": "tls"])) }
-        try JSONEncoder().encode(list).write(to: URL(filePath: path))
-        return try await node.command(["watch", "apply", path], within: .seconds(60))
+        let down: Group = Group(targets: [ports[0]], labels: ["module": "tls_connect", "member": "tls"])
+        try JSONEncoder().encode([Group(targets: ports, labels: ["rack": "r1"]), down]).write(to: URL(filePath: path))
+        let applied: HarnessNode.CommandResult = try await node.command(["watch", "apply", path], within: .seconds(60))
+        guard applied.status == 0 else { throw HarnessError("watch apply: \(applied.text)") }
     }
 
-    /// While a member has the former program, no list that it cannot read becomes active.
-    private func expectNoList(at node: HarnessNode) async throws {
-        let refused = try await applyList(at: node, withModule: formerWatches)
-        guard refused.status == 1, refused.text.contains(formerWatches ? "is too old for modules" : "is too old to probe targets") else {
-            throw HarnessError("watch apply with older members, status \(refused.status): \(refused.text)")
-        }
-    }
-
-    private func untilServersAreUp(_ up: Double = 3, down: Double = 0) async throws {
+    private func untilServersAreUp(_ up: Double, down: Double) async throws {
         try await eventually("\(Int(up)) targets up and \(Int(down)) down", within: .seconds(60), every: .milliseconds(200)) {
             let found = try await samples(of: try await cluster.leader())
             return ["up", "down"].map { found.value("quorum_targets", ["state": $0]) } == [up, down] ? () : nil
@@ -188,48 +161,6 @@ extension UpgradeRun {
                 let starts: [String]? = (try? JSONDecoder().decode(TargetPage.self, from: body))?.history.outages.map(\.start)
                 return starts?.count == 1 && starts == known ?? starts ? starts : nil
             }
-        }
-    }
-
-    /// A node that was away while the cluster began to use targets or modules is refused with the former program:
-    ///
-    /// 1. Its store has nothing about them yet. The other nodes refuse its connections.
-    /// 2. It has been back with the new program, so its store has them. The former program refuses the store, and leaves it unchanged.
-    private mutating func useNewFeature() async throws {
-        begin("\(formerWatches ? "a module is used" : "targets are probed"), and the former program is refused")
-        let node = cluster.nodes[2]
-        try await stop(node)
-        let applied = try await applyList(at: cluster.nodes[0], withModule: formerWatches)
-        guard applied.status == 0 else { throw HarnessError("watch apply: \(applied.text)") }
-        node.install(former)
-        let refused = try node.start()
-        try await expectLine(
-            formerWatches ? "lacks a feature that this cluster uses" : "does not support targets, and this cluster has some", of: node)
-        refused.signal(SIGTERM)
-        _ = try await refused.waitForEnd(within: .seconds(20))
-        try await returnWithNew(node)
-
-        try await stop(node)
-        node.install(former)
-        let store = URL(filePath: node.storagePath + "/quorum.sqlite")
-        let before = try Data(contentsOf: store)
-        let ending = try await node.start().waitForEnd(within: .seconds(20))
-        guard ending != .exited(0) else { throw HarnessError("the former program exited with status 0") }
-        try await expectLine("made by a later version", of: node)
-        guard try Data(contentsOf: store) == before else { throw HarnessError("the former program changed the store that it refused") }
-        try await returnWithNew(node)
-    }
-
-    private mutating func returnWithNew(_ node: HarnessNode) async throws {
-        node.install(new)
-        try await start(node)
-        try await cluster.settled()
-        try await untilServersAreUp(down: formerWatches ? 1 : 0)
-    }
-
-    private func expectLine(_ words: String, of node: HarnessNode) async throws {
-        try await eventually("a line of \(node.name) that says: \(words)", within: .seconds(20)) {
-            node.log.contains(words) ? () : nil
         }
     }
 }

@@ -63,33 +63,21 @@ struct WarningAlertTests {
         #expect(try leader.summaries(at: 1_000, expiry: left.map { $0 + 1_000 }) == ["The certificate of Shop \(text)"])
     }
 
-    @Test func `warnings need the flag and all members, and a downgrade resolves them`() throws {
+    @Test func `warnings need the flag`() throws {
         var without: Leader = Leader(sendsWarnings: false, warnings: ["slow"])
         #expect(try without.summaries(at: 0) == [])
         var leader: Leader = Leader(warnings: ["slow"])
-        for (seconds, older, count) in [(0, ["c"], 0), (5, [], 1), (10, ["b"], 0)] as [(Int, Set<String>, Int)] {
-            leader.world.olderMembers = older
-            #expect(try leader.summaries(at: seconds).count == count)
-        }
+        #expect(try leader.summaries(at: 0).count == 1)
     }
 
-    @Test(arguments: [(FeatureLevel.waits, ["waiting"]), (FeatureLevel.waits - 1, [])])
-    func `only the warning that stands in for a page needs no flag, and it needs all members`(level: UInt32, posted: [String]) {
-        var row: MemberRow = MemberRow(name: "a", role: .voter, address: "a:10311", webURL: "")
-        row.sample = HealthSample(measuredAt: WallTime(milliseconds: 0), version: "", featureLevel: level)
-        var rows: NodeMap<MemberRow> = NodeMap()
-        rows[NodeID(1)] = row
-        let member: Membership.Member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: row.address, webURL: "")
-        let view: ClusterHealthView = ClusterHealthView(
-            membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]), rows: rows, clusterTime: nil, wallTime: nil,
-            transitions: [])
-        #expect(WarningRow.all.filter { $0.posting.applies(in: view, sendsWarnings: false) }.map(\.kind) == posted)
+    @Test func `only the warning that stands in for a page needs no flag`() {
+        #expect(WarningRow.all.filter { $0.posting.applies(in: ClusterHealthView(), sendsWarnings: false) }.map(\.kind) == ["waiting"])
     }
 
     @Test(arguments: [(0, 30), (30, 120), (3_600, 120)])
-    func `a blind cluster pages without the flag, also beside older members`(hold: Int, wait: Int) throws {
+    func `a blind cluster pages without the flag`(hold: Int, wait: Int) throws {
         var leader: Leader = Leader(sendsWarnings: false, hold: .seconds(hold))
-        (leader.world.servers.isBlind, leader.world.olderMembers) = (true, ["c"])
+        leader.world.servers.isBlind = true
         #expect(try leader.summaries(at: 0) + leader.summaries(at: wait - 1) == [])
         #expect(try leader.summaries(at: wait) == ["Cluster c has no data about its targets"])
     }

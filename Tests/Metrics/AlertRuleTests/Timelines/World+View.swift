@@ -38,8 +38,7 @@ extension World {
             row.sinceWall = wall(standing.since)
             row.observersReaching = standing.state.up == 1 ? 1 : 0
             row.downReason = DownReason.allCases.first { $0.label == standing.state.reason }
-            let level: UInt32 = olderMembers.contains(member.name) ? FeatureLevel.plans : FeatureLevel.own
-            row.sample = HealthSample(measuredAt: wall(clock), version: "", featureLevel: level)
+            row.sample = HealthSample(measuredAt: wall(clock), version: "")
             rows[NodeID(UInt64(number + 1))] = row
         }
         let servers = seen.servers

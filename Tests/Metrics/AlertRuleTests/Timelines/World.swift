@@ -113,8 +113,6 @@ struct World {
     var history: ClusterHealthView?
     /// Metrics that the nodes lack, as those of an earlier release do.
     var lacks: Set<String> = []
-    /// Members that run version 0.2.0.
-    var olderMembers: Set<String> = []
     /// Why the cluster lets a page wait beyond its hold, by member or target.
     var waits: [String: String] = [:]
     /// False behind federation, where a series that has ended stays visible for five minutes.
