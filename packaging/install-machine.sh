@@ -226,10 +226,6 @@ recall_address() {
 		given=
 	elif [ -z "$given" ] && [ -e $remembered ]; then
 		given=$(awk -v host="$host" '$1 == host { print $2 }' $remembered)
-	elif [ -z "$given" ] && grep -qsF "//$host:9093" $flags; then
-		# The installer of 0.3 left it only in Alertmanager's flags.
-		given=$(sed -n 's/.*--cluster.advertise-address=\[\?\([0-9a-fA-F:.]*\)\]\?:9094.*/\1/p' $flags)
-		[ "$given" != "$( (find_address) 2>/dev/null || true)" ] || given=
 	fi
 }
 

@@ -22,15 +22,10 @@
       version may refuse the settings or the store of this one. Follow docs/downgrading.md.
   when: step.stdout == 'downgrade'
 
-# The package restarts its node. The new program asks, because an installed 0.4 lacks can-stop.
-- name: Unpack the new program
-  ansible.builtin.command: {cmd: dpkg-deb --extract new.deb new, chdir: "{{ work.path }}"}
-  when: step.stdout == 'restart'
-  changed_when: false
+# The package restarts its node.
 - name: Check that the cluster keeps its quorum without this node
   ansible.builtin.command:
-    argv: [new/usr/bin/quorum-exporter, members, can-stop, --json, --storage.path, /var/lib/quorum-exporter, "{{ member }}"]
-    chdir: "{{ work.path }}"
+    argv: [quorum-exporter, members, can-stop, --json, --storage.path, /var/lib/quorum-exporter, "{{ member }}"]
   register: verdict
   until: (verdict.stdout | default('{}', true) | from_json).reason | default('') in ['quorum_holds', 'too_few_voters']
   retries: 10

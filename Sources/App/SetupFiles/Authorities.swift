@@ -43,7 +43,7 @@ struct Authorities {
         recorded = try AuthorityFingerprints(in: directory)
         try load(.cluster, name: plan.cluster, trustedAs: "authority.pem")
         guard plan.runsAlertmanager else { return }
-        // Version 0.3 had one CA for Alertmanager's API and its gossip.
+        // An old set-up has one CA for Alertmanager's API and its gossip.
         // Keep that, because a new CA would cut the peers off from each other.
         let hasOwn: Bool = directory.has(Kind.gossip.path + ".pem") || recorded?.byDirectory[Kind.gossip.directory] != nil
         let isShared: Bool = directory.has(Kind.alertmanager.path + ".pem") && !hasOwn

@@ -45,7 +45,6 @@ extension SetupChange {
         let next: String = plan.usesDocker ? "Next:" : "Next, as root:"
         switch occasion {
         case .creation: return "Wrote \(directory.path), for \(names). \(next)"
-        case .takeover: return "Wrote \(plan.path) from the files of version 0.3, and updated \(names). \(next)"
         case .update where names.isEmpty && plan.usesDocker:
             return "The machines' directories are up to date. The upgrade in docs/docker.md copies them to the machines."
         case .update where names.isEmpty: return "The machines' directories are up to date. Each one's install shows if its machine is."
@@ -87,9 +86,7 @@ extension SetupChange {
                 + "\n     'quorum-exporter recover' on the one with the newest data (docs/recovery.md)."
         }
         let added: [String] = plan.machines.filter { !formerMachines.contains($0.name) }.map(\.host)
-        if occasion == .takeover {
-            steps.append("Upgrade the package on one machine at a time: apt install ./quorum-exporter_*.deb")
-        } else if !added.isEmpty, !plan.usesDocker {
+        if !added.isEmpty, !plan.usesDocker {
             steps.append("On \(added.joined(separator: ", ")): " + packages)
         }
         if hasChanged("prometheus") {
@@ -141,11 +138,6 @@ extension SetupChange {
     private var notes: [String] {
         var notes: [String] = generator.authorities.warnings + nobodyIsNotified
         notes += generator.authorities.created.filter { $0.path.hasSuffix(".pem") }.map { "Created the CA \(directory.shown($0.path))." }
-        if occasion == .takeover, written.contains(where: { $0.path == SetupDescription.fileName && $0.hasWebhook }) {
-            notes.append(
-                "Webhooks stay as they were. For today's settings, write their plain URLs under notify and heartbeat in \(plan.path). "
-                    + "A redirect is then a failure, and the heartbeat's failures are counted apart.")
-        }
         for machine in plan.machines
         where occasion == .update && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {
             notes.append("Edit \(SetupPlan.targetsPath) on \(machine.host). If it is missing there, install fills it from the cluster.")
@@ -170,8 +162,4 @@ extension SetupChange {
         let isPlain: Bool = text.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
         return isPlain ? text : "'" + text.replacing("'", with: #"'\''"#) + "'"
     }
-}
-
-extension SetupFile {
-    fileprivate var hasWebhook: Bool { String(decoding: bytes, as: UTF8.self).contains("webhook_configs") }
 }

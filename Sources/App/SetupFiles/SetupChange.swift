@@ -1,6 +1,6 @@
 /// What `quorum-exporter init` writes and removes. Creating this value changes nothing on disk.
 ///
-///     let change = try SetupChange(updating: SetupDirectory(path: "setup"), version: "0.4.0", now: now)
+///     let change = try SetupChange(updating: SetupDirectory(path: "setup"), version: "2.0.0", now: now)
 ///     print(change.nextSteps)
 public struct SetupChange {
     /// The files to write, in order. Files that the directory already has with the same content are left out.
@@ -29,7 +29,7 @@ public struct SetupChange {
     /// Resolves a host to its IP addresses. Returns an empty list if it has none.
     public typealias Lookup = (_ host: String) -> [String]
 
-    enum Occasion { case creation, takeover, update }
+    enum Occasion { case creation, update }
 
     static let recordName: String = ".generated"
 
@@ -43,22 +43,18 @@ public struct SetupChange {
     public init(
         updating directory: SetupDirectory, addsDocker: Bool = false, version: String, now: Int64, lookUp: Lookup = { _ in [] }
     ) throws {
-        guard !directory.has(SetupDescription.fileName) else {
-            let edited: SetupFile? = addsDocker ? try SetupDescription.addingDocker(in: directory) : nil
-            try self.init(.update, directory, adding: edited.map { [$0] } ?? [], version: version, now: now, lookUp: lookUp)
-            return
+        guard directory.has(SetupDescription.fileName) else {
+            throw SetupError(
+                "\(directory.path) has no setup.yml. Name the set-up with --output. If this set-up never had that file, "
+                    + "run 'init --update' once with version 1.5.0, which writes it")
         }
-        var takeover: Takeover = try Takeover(of: directory)
-        guard !addsDocker else { throw SetupError("--docker needs setup.yml, so first run 'init --update' without it") }
-        try self.init(.takeover, directory, adding: try takeover.files(), version: version, now: now, lookUp: lookUp) {
-            try takeover.check($0, $1)
-        }
+        let edited: SetupFile? = addsDocker ? try SetupDescription.addingDocker(in: directory) : nil
+        try self.init(.update, directory, adding: edited.map { [$0] } ?? [], version: version, now: now, lookUp: lookUp)
     }
 
-    private init(
-        _ occasion: Occasion, _ stored: SetupDirectory, adding sources: [SetupFile], version: String, now: Int64, lookUp: Lookup,
-        check: ([SetupFile], SetupGenerator) throws -> Void = { _, _ in }
-    ) throws {
+    private init(_ occasion: Occasion, _ stored: SetupDirectory, adding sources: [SetupFile], version: String, now: Int64, lookUp: Lookup)
+        throws
+    {
         var directory: SetupDirectory = stored
         directory.pending = sources
         let name: String = SetupDescription.fileName
@@ -85,7 +81,6 @@ public struct SetupChange {
         }
         var generator: SetupGenerator = try SetupGenerator(plan, in: directory, version: version, now: now)
         let files: [SetupFile] = try generator.files()
-        try check(files, generator)
         if generator.allSkipped.isEmpty {
             try SetupChange.refuseEdits(in: directory, recorded: recorded, generated: files)
             try ComposeFile.refuseOwn(in: directory, recorded: recorded, generated: files)

@@ -1,10 +1,9 @@
 import DocumentFiles
 
-/// Writes the first setup.yml of a directory, from the flags of `init` or from the files of version 0.3. `SetupPlan` reads it.
+/// Writes the first setup.yml of a directory, from the flags of `init`. `SetupPlan` reads it.
 public struct SetupDescription: Sendable {
     let cluster: String
     let machines: [Machine]
-    var initialMembers: [String]
     public var usesDocker: Bool = false
     /// The values to write, by their keys in setup.yml. For a missing key, the file gets a commented example. The heading `settings:` is
     /// never commented out.
@@ -15,17 +14,14 @@ public struct SetupDescription: Sendable {
     static let fileName: String = "setup.yml"
     private static let dockerPart: String = "\n\n# The machines run Docker, so each gets compose.yaml and .env.\ndocker: true"
 
-    init(cluster: String, machines: [Machine]) {
-        (self.cluster, self.machines, initialMembers) = (cluster, machines, machines.map(\.name))
-    }
-
     /// Validates the flags of `init`, and turns them into the content of setup.yml.
     ///
     /// - Parameter machines: each `HOST` or `NAME=HOST`.
     public init(
         machines: [String], cluster: String, notify: [String], formats: [String], heartbeat: String?, alertmanagers: [String]
     ) throws(SetupError) {
-        self.init(cluster: cluster, machines: try Machine.all(machines))
+        self.cluster = cluster
+        self.machines = try Machine.all(machines)
         try SetupPlan.check(cluster: cluster, flag: "--cluster.name")
         let receivers: [Receiver] = try Receiver.all(notify, formats: formats)
         let url: ReceiverURL? = try heartbeat.map { text throws(SetupError) in try ReceiverURL(text, flag: "--heartbeat") }
@@ -80,14 +76,14 @@ public struct SetupDescription: Sendable {
         \(machines.map { "  \(YAMLValue.text($0.name).flow): \(YAMLValue.text($0.host).flow)" }.joined(separator: "\n"))
 
         # These bootstrap the cluster, and later machines only join it. Once it runs, leave this line as it is.
-        initial-members: \(YAMLValue.texts(initialMembers).flow)
+        initial-members: \(YAMLValue.texts(machines.map(\.name)).flow)
 
         # Who gets pages. Each file has a URL as for `init --notify`, or receivers in Alertmanager's syntax. Both may also stand here
         # in place of the file, but then keep this file out of git. With existing-alertmanagers, `receiver: NAME` names one of yours.
         \(part("notify", example: ["- file: secrets/pager.url"]))
 
         # Who gets warnings, if not the same. An empty list tells nobody.
-        \(part("warnings", example: ["- file: secrets/chat.url"], isAlwaysThere: parts["warnings"] != nil))
+        \(part("warnings", example: ["- file: secrets/chat.url"]))
 
         # A team gets the pages about its targets instead, by any label of the target list. The first match wins.
         # With the key warnings, it gets the warnings about them too.
@@ -134,8 +130,7 @@ public struct SetupDescription: Sendable {
     /// Renders one key of setup.yml with its value and a commented example. The user only has to remove the `#` to enable the example.
     private func part(_ key: String, example: [String], isAlwaysThere: Bool = false) -> String {
         let value: YAMLValue = parts[key] ?? .nothing
-        let heading: String =
-            (value.isEmpty && !isAlwaysThere ? "#" : "") + key + (isAlwaysThere && value.isEmpty && value.isList ? ": []" : ":")
+        let heading: String = (value.isEmpty && !isAlwaysThere ? "#" : "") + key + ":"
         return ([heading] + (value.isEmpty ? [] : value.lines.map { "  " + $0 }) + example.map { "#  " + $0 }).joined(separator: "\n")
     }
 }

@@ -32,13 +32,6 @@ enum Bundled {
     static var targetsDashboard: String { EmbeddedFile("quorum-targets.json").text }
     static var installer: String { EmbeddedFile("install-machine.sh").text }
     static var compose: String { EmbeddedFile("machine.yaml").text }
-    /// The routes that version 0.3 generated. Comparing a user's files with these and the other `former` values reveals the user's edits.
-    static var formerRoutes: String { EmbeddedFile("routes-0.3.yml").text }
-    static var formerRuleLines: [String] {
-        let lines: [Substring] = EmbeddedFile("rules-0.3.txt").text.split(separator: "\n").filter { !$0.hasPrefix("#") }
-        return lines.flatMap { $0.split(separator: " ") }.map { String($0) }
-    }
-    static var formerTemplate: String { EmbeddedFile("template-0.3.tmpl").text }
 }
 
 /// A YAML list on one line.

@@ -73,7 +73,7 @@ extension SetupPlan {
         #   labels: {module: icmp}
         """
 
-    /// Whether a file has the unedited template. Before 1.5, its databases had the module `tcp_connect`.
+    /// Whether a file has the unedited template. On a machine that was set up long ago, it has `tcp_connect` for the databases.
     static func isTargetsTemplate(_ text: String?) -> Bool {
         text?.replacing("module: tcp_connect,", with: "module: postgres_ping,") == targetsTemplate + "\n"
     }

@@ -68,7 +68,7 @@ struct InitCommand: ParsableCommand {
         help: ArgumentHelp(
             """
             Writes the machines' directories again, from setup.yml. It keeps the CAs, and issues the certificates that are missing or \
-            expire soon. In a directory of version 0.3, it first writes setup.yml.
+            expire soon.
             """))
     var update: Bool = false
 

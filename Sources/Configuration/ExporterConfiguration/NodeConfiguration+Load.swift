@@ -89,7 +89,6 @@ extension NodeConfiguration {
                 let settings = source.settings.merging(outer) { $1 }
                 reader = SettingsReader(settings: settings, mistakes: reader.mistakes + source.mistakes)
                 reader.missingFiles = MissingFiles.remarks(in: settings)
-                reader.isFileGenerated = bytes.starts(with: Setup.heading.utf8)
                 file = source
             } catch {
                 reader.note(path.place, path.value, error.text, allowed: "a readable YAML file")

@@ -8,12 +8,9 @@ extension NodeConfiguration {
         /// The name of each node's Docker container, in which `{member}` stands for the member's name.
         public let container: String?
 
-        /// How a generated configuration file begins. Files from version 0.3 have no other mark.
-        static let heading: String = "# Written by `quorum-exporter init`"
-
         static func read(_ reader: inout SettingsReader) -> Setup {
             Setup(
-                version: reader.value(of: OptionTable.setupVersion)?.value ?? (reader.isFileGenerated ? "0.3" : nil),
+                version: reader.value(of: OptionTable.setupVersion)?.value,
                 certificates: reader.values(of: OptionTable.setupCertificate)?.map(\.value) ?? [],
                 container: reader.value(of: OptionTable.setupContainer)?.value)
         }
@@ -27,7 +24,7 @@ extension OptionTable {
         "setup.version", "VERSION", help: "Version of the `init` that wrote this machine's files, so `status` can report old files.",
         parse: { (text: String) throws(ValueProblem) -> String in
             guard text.wholeMatch(of: /[0-9]{1,4}(\.[0-9]{1,4}){1,2}/.matchingSemantics(.unicodeScalar)) != nil else {
-                throw ValueProblem(found: "is not a version", allowed: "two or three numbers, such as 0.4.0")
+                throw ValueProblem(found: "is not a version", allowed: "two or three numbers, such as 2.0.0")
             }
             return text
         })

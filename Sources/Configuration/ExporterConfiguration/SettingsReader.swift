@@ -8,8 +8,6 @@ struct SettingsReader {
     var missingFiles: [Remark] = []
     /// Warnings about environment variables that look like misspelt options, from `MisspeltVariable`.
     var misspeltVariables: [Remark] = []
-    /// Whether `init` has written the configuration file.
-    var isFileGenerated: Bool = false
     private let settings: [String: [Located<String>]]
 
     /// Creates a reader for the merged settings.

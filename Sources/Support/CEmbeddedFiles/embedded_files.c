@@ -15,15 +15,6 @@ static const unsigned char quorum_cluster_json[] = {
 static const unsigned char quorum_targets_json[] = {
 #embed "../../../grafana/quorum-targets.json"
 };
-static const unsigned char routes_0_3_yml[] = {
-#embed "../../../packaging/former/routes-0.3.yml"
-};
-static const unsigned char rules_0_3_txt[] = {
-#embed "../../../packaging/former/rules-0.3.txt"
-};
-static const unsigned char template_0_3_tmpl[] = {
-#embed "../../../packaging/former/template-0.3.tmpl"
-};
 static const unsigned char install_machine_sh[] = {
 #embed "../../../packaging/install-machine.sh"
 };
@@ -120,9 +111,6 @@ static const struct {
     {"runbooks.md", runbooks_md, sizeof runbooks_md},
     {"quorum-cluster.json", quorum_cluster_json, sizeof quorum_cluster_json},
     {"quorum-targets.json", quorum_targets_json, sizeof quorum_targets_json},
-    {"routes-0.3.yml", routes_0_3_yml, sizeof routes_0_3_yml},
-    {"rules-0.3.txt", rules_0_3_txt, sizeof rules_0_3_txt},
-    {"template-0.3.tmpl", template_0_3_tmpl, sizeof template_0_3_tmpl},
     {"install-machine.sh", install_machine_sh, sizeof install_machine_sh},
     {"machine.yaml", machine_yaml, sizeof machine_yaml},
     {"alertmanager.example.yml", alertmanager_example_yml, sizeof alertmanager_example_yml},

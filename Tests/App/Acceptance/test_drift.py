@@ -52,7 +52,7 @@ def alertmanagers(stack, tmp_path_factory, webhook):
 
 @pytest.fixture(scope="module")
 def cluster(stack, tmp_path_factory, binary, alertmanagers):
-    """Machine c is a replacement from an old directory: it has the files of version 0.3, and no password."""
+    """Machine c is a replacement from an old directory: it has outdated files, and no password."""
     directory = tmp_path_factory.mktemp("drift")
     (directory / "web.yml").write_text(PASSWORD)
     version = re.match(r"[\d.]+", subprocess.check_output([binary, "--version"], text=True))[0]
@@ -62,9 +62,9 @@ def cluster(stack, tmp_path_factory, binary, alertmanagers):
             run_last_year(directory, binary, "certificates", *words)
         issue(directory, f"api-{name}.pem", 31)
         (directory / f"{name}.yml").write_text(
-            "# Written by `quorum-exporter init`. All options: man quorum-exporter\n"
             f"cluster: {{tls-certificate: {name}.pem, tls-key: {name}.key, tls-authority: authority.pem}}\n"
-            f"setup.certificate: [api-{name}.pem]\n" + ("" if name == "c" else f"setup.version: {version}\nweb.config.file: web.yml\n"))
+            f"setup.certificate: [api-{name}.pem]\n"
+            + ("setup.version: '0.3'\n" if name == "c" else f"setup.version: {version}\nweb.config.file: web.yml\n"))
     flags = ["--alert.warnings", "--alert.for=0s", *(f"--alert.alertmanager={one.url}" for one in alertmanagers)]
     return Cluster(stack, directory, binary, *flags, launcher=lambda name: ["env", f"QUORUM_CONFIG_FILE={name}.yml"])
 

@@ -4,15 +4,22 @@ import random
 import re
 import shutil
 import subprocess
-import tarfile
-from pathlib import Path
 
 import pytest
 
-# What `init a.example b.example c.example` of 0.3 writes, with Slack and a heartbeat, and without keys and certificates.
-FORMER = Path(__file__).parent / "release-0.3.0/setup.tar.xz"
 NODE, ROUTES = "etc/quorum-exporter", "etc/prometheus/alertmanager.yml"
 WEB = "basic_auth_users: {reader: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}\n"
+# A machine keeps the template of the version that set it up.
+OLD_TEMPLATE = """\
+# The targets to probe, in the format of Prometheus's file_sd_configs. A change reaches the whole cluster, without a restart.
+#
+# - targets: ["https://www.example.com/"]
+#   labels: {module: http_2xx}
+# - targets: ["db1.example:5432", "db2.example:5432"]
+#   labels: {module: tcp_connect, team: db}
+# - targets: ["router.example"]
+#   labels: {module: icmp}
+"""
 
 
 class Setup:
@@ -56,16 +63,6 @@ class Setup:
 def new(binary, tmp_path):
     setup = Setup(binary, tmp_path)
     setup.run("init", "a.example", "--notify", "https://hooks.example/s3cret")
-    return setup
-
-
-@pytest.fixture
-def former(binary, tmp_path):
-    setup = Setup(binary, tmp_path)
-    with tarfile.open(FORMER) as archive:
-        archive.extractall(tmp_path)
-    for kind, name in [("cluster", "default"), ("alertmanager", "default-alertmanager")]:
-        setup.run("certificates", "create-authority", f"--folder=setup/ca/{kind}", f"--cluster.name={name}")
     return setup
 
 
@@ -158,56 +155,22 @@ def test_a_damaged_file_is_read_or_refused(new):
     assert statuses == {0, 1}
 
 
-def test_a_former_directory_keeps_its_receivers_routes_settings_and_cas(former):
-    former.edit(f"*/{ROUTES}", '# - {matchers: [team="db"]', '- {matchers: [team="db"]')
-    former.edit(f"*/{ROUTES}", "  - name: nobody", "  - name: nobody\n  - name: db-pager\n    pagerduty_configs: [{routing_key: s3cret}]")
-    former.edit(f"*/{ROUTES}", "group_wait: 7s", "group_wait: 2s")
-    former.edit(f"*/{NODE}/config.yml", "\nalert:", "\nweb.config.file: /etc/quorum-exporter/web.yml\nalert:")
-    former.edit(f"b/{NODE}/config.yml", "\nalert:", "\nlog: {level: debug}\nalert:")
+def test_a_directory_without_its_description_is_refused(new):
+    (new.path / "setup.yml").unlink()
+    assert "version 1.5.0" in new.refusal()
+
+
+def test_an_old_setup_keeps_its_one_ca_for_alertmanager(binary, tmp_path):
+    setup = Setup(binary, tmp_path)
+    setup.run("init", "a.example", "b.example", "c.example")
+    shutil.rmtree(setup.path / "ca/gossip")
+    (setup.path / "ca.fingerprints").unlink()
     for name in "abc":
-        (former.path / name / NODE / "web.yml").write_text(WEB)
-    authorities = {path: content for path, content in former.files().items() if path.startswith("ca/")}
-    former.update()
-    assert {path: content for path, content in former.files().items() if path.startswith("ca/")} == authorities
-    assert former.receivers("alertname=QuorumServerDown", "team=db") == "db-pager" and former.text("web.yml") == WEB
-    routes = former.text(f"c/{ROUTES}")
-    assert all(part in routes for part in ["group_wait: 2s", "routing_key: s3cret", "B0/s3cret", "switch.example/s3cret", "fallback"])
-    for name in "abc":
-        configuration = former.text(f"{name}/{NODE}/config.yml")
-        assert "watch.protect: true" in configuration and "web.yml" in configuration and ("debug" in configuration) == (name == "b")
-        assert "follow-redirects" not in configuration and "url-interval" not in configuration, "a takeover changes no verdict"
-        assert "events.responses" not in configuration, "and stores nothing that may be secret"
-    assert "up to date" in former.update()
-
-
-@pytest.mark.parametrize(("pattern", "old", "text", "message"), [
-    (f"b/{ROUTES}", "B0/s3cret", "B1/s3cret", rf"b/{ROUTES}:\d+: .*hooks.slack.com"),
-    (f"*/{ROUTES}", '[alertname="QuorumAtRisk"]', '[alertname="Other"]', "removed or moved"),
-    (f"a/{NODE}/config.yml", "/var/lib/quorum-exporter", "/data", r"config.yml:\d+: path: /data"),
-    ("a/etc/prometheus/alertmanager.tmpl", "{{ define", "ours {{ define", r"alertmanager.tmpl:\d+: ours"),
-])
-def test_an_edit_that_cannot_be_carried_over_is_shown(former, pattern, old, text, message):
-    former.edit(pattern, old, text)
-    assert re.search(message, former.refusal())
-
-
-def test_only_the_edited_lines_of_the_former_rules_are_shown(former):
-    former.edit("prometheus/quorum.rules.yml", "groups:\n", "groups:\n  - {name: ours, rules: []}\n")
-    assert re.findall(r"rules.yml:\d* ?:? (.*)", former.refusal()) == ["- {name: ours, rules: []}"]
-    former.edit("prometheus/quorum.rules.yml", "- {name: ours", "# - {name: ours")
-    former.update()
-
-
-def test_a_former_webhook_and_its_heartbeat_get_what_they_got(former):
-    for path in former.path.glob(f"*/{ROUTES}"):
-        path.write_text(re.sub(r"(?m)^    slack_configs:\n(      .*\n)+", "    webhook_configs: [{url: 'https://hooks.example/s3cret'}]\n",
-                               path.read_text()))
-    assert "Webhooks stay as they were" in former.update()
-    routes = former.text(f"a/{ROUTES}")
-    assert "hooks.example/s3cret" in routes and "switch.example/s3cret" in routes and routes.count("webhook_configs") == 3
-    assert not any(word in routes for word in ["max_alerts", "follow_redirects", "discord"])
-    former.edit("setup.yml", "\nmachines:", "\nheartbeat: https://switch.example/s3cret\nmachines:")
-    assert "Remove one of the two" in former.refusal()
+        shutil.rmtree(setup.path / name)
+    setup.update()
+    copies = {path.read_text() for path in setup.path.glob("?/etc/prometheus/**/*authority.pem")}
+    assert copies == {setup.text("ca/alertmanager/authority.pem")} and not (setup.path / "ca/gossip").exists()
+    assert "up to date" in setup.update()
 
 
 def test_the_machine_that_gets_the_target_file_is_named(new):
@@ -236,9 +199,7 @@ def test_the_template_of_each_release_is_no_list_of_the_users(new, is_former, ad
     """An installer that took it for the user's list would remove all targets."""
     targets = new.path / f"a/{NODE}/targets.yml"
     if is_former:
-        with tarfile.open(FORMER) as archive:
-            [member] = [member for member in archive if member.name.endswith("targets.yml")]
-            targets.write_bytes(archive.extractfile(member).read())
+        targets.write_text(OLD_TEMPLATE)
     targets.write_text(targets.read_text() + addition)
     functions = re.findall(r"(?ms)^template\(\) \{.*?^\}$|^is_template\(\) [^\n]*", new.text("a/install"))
     asked = subprocess.run(["sh", "-c", "\n".join([f"targets={targets}", *functions, "is_template"])], timeout=150)

@@ -12,10 +12,6 @@ RUNBOOKS: Path = ROOT / "docs/runbooks.md"
 RELEASED: dict[str, list[str]] = {
     "changing": ["A lost CA", "Replacing a machine"],
     "checks": [],
-    "containers": [
-        "Compose", "Kubernetes", "kube-prometheus-stack and the Prometheus Operator", "Security of the pods", "Updating", "Five nodes",
-        "Backup", "Recovering from a backup", "Rare cases", "A lost volume", "Recovering from a surviving pod", "Other names in Kubernetes",
-        "What is tested"],
     "limits": ["The rules"],
     "operating": ["Adding a machine", "Certificates", "When a disk fails"],
     "probes": [],

@@ -103,13 +103,13 @@ def the_tag_latest_without_its_pull_policy_gets_a_warning(kubelet, capfd):
 def a_ready_pod_stays_without_permission(kubelet: Kubelet) -> None:
     kubelet.change("args", ["serve", "--log.level=debug"])
     # The last one is kubectl's own failure.
-    for script in [verdict("needed"), verdict("no_response"), verdict("no_quorum"), "exit 1"]:
+    for script in [verdict("needed"), verdict("no_response"), verdict("no_quorum"), "exit 2", "exit 1"]:
         kubelet.plane.serve_exec(NAMES[0], script)
         assert kubelet.update(patience=3) == (1, []), script
 
 
-def a_lost_quorum_too_few_voters_and_an_old_image_hold_up_nothing(kubelet: Kubelet) -> None:
-    for name, script in zip(NAMES, [verdict("no_quorum"), verdict("too_few_voters"), "exit 2"], strict=True):
+def a_lost_quorum_too_few_voters_and_a_pod_that_is_no_member_hold_up_nothing(kubelet: Kubelet) -> None:
+    for name, script in zip(NAMES, [verdict("no_quorum"), verdict("too_few_voters"), verdict("no_such_member")], strict=True):
         kubelet.plane.serve_exec(name, script)
     assert kubelet.update() == (0, [(name, 2) for name in NAMES])
 
@@ -127,5 +127,5 @@ def test_updates_with_wrong_flags_and_each_verdict_of_a_node(kubelet, capfd):
     pods_that_are_all_unready_are_replaced_together(kubelet)
     the_tag_latest_without_its_pull_policy_gets_a_warning(kubelet, capfd)
     a_ready_pod_stays_without_permission(kubelet)
-    a_lost_quorum_too_few_voters_and_an_old_image_hold_up_nothing(kubelet)
+    a_lost_quorum_too_few_voters_and_a_pod_that_is_no_member_hold_up_nothing(kubelet)
     a_user_who_may_not_exec_relies_on_the_budget(kubelet)

@@ -72,7 +72,7 @@ SUITES: dict[str, Suite] = {
         0.5, (*MACHINES, PACKAGE_TESTS,
               *python("check_guide check_installer check_first_year check_team check_service_advice check_packages")),
         examples=GUIDES),
-    "test-kubernetes": Suite(0.8, (*MACHINES, *KUBERNETES), examples=("docs/containers.md", "docs/kubernetes.md"), is_local=True),
+    "test-kubernetes": Suite(0.8, (*MACHINES, *KUBERNETES), examples=("docs/kubernetes.md",), is_local=True),
     "test-docker": Suite(1, (*MACHINES, PACKAGE_TESTS, "docs/docker.md", *python("check_docker check_docker_*")), is_local=True),
     "test-stores": Suite(
         0.17, (STORES, DASHBOARD_TESTS, "packaging/config.yml"),
@@ -91,7 +91,7 @@ SUITES: dict[str, Suite] = {
     "test-page-waits": Suite(0.3, python("check_page_waits")),
     "test-rule-notifications": Suite(0.2, (MANIFEST, *SWIFT_TESTS)),
     "test-findings": Suite(0.1, python("check_findings")),
-    "test-repairs": Suite(0.5, python("check_addresses check_advice check_old_member check_restores check_supervised")),
+    "test-repairs": Suite(0.5, python("check_addresses check_advice check_restores check_supervised")),
     "test-large": Suite(1, python("check_large_site")),
     "test-mixed-versions": Suite(
         0.3, (*python("check_membership check_spanning_outage check_former_defaults check_former_rules check_upgraded_lists"),

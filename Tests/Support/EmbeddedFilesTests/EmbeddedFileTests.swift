@@ -9,7 +9,7 @@ import Testing
             "docs/runbooks.md", "packaging/install-machine.sh", "rules/alertmanager.example.yml", "rules/alertmanager.tmpl",
             "rules/quorum.rules.yml", "grafana/quorum-cluster.json", "grafana/quorum-targets.json", "packaging/compose/machine.yaml",
         ]
-        for folder in ["packaging/former", "Sources/Web/PublicPage/Resources", "Sources/Web/StatusPage/Resources"] {
+        for folder in ["Sources/Web/PublicPage/Resources", "Sources/Web/StatusPage/Resources"] {
             paths += try FileManager.default.contentsOfDirectory(atPath: Repository.root.appending(path: folder).path)
                 .filter { !$0.hasPrefix(".") }.map { "\(folder)/\($0)" }
         }

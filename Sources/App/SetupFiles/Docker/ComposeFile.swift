@@ -3,8 +3,6 @@ enum ComposeFile {
     static let name: String = "compose.yaml"
     static let nodeContainer: String = "quorum-node"
 
-    /// The fingerprint of version 1.3.0's compose.yaml, which users copied by hand.
-    private static let formerFingerprint: String = "68888530d4e3b4df"
     private static let usualHealthCheck: String = "http://127.0.0.1:10310/-/healthy"
     private static let alertmanagerServices: [String] = ["alertmanager", "check-address", "check-alertmanager"]
 
@@ -13,11 +11,11 @@ enum ComposeFile {
         return SetupFile(machine.name + "/" + name, plan.runsAlertmanager ? text : withoutAlertmanager(text))
     }
 
-    /// Throws if the update would overwrite a compose.yaml that the user has written. An unedited copy of a released file may be replaced.
+    /// Throws if the update would overwrite a compose.yaml that the user has written. An unedited copy of the bundled file may be replaced.
     static func refuseOwn(in directory: SetupDirectory, recorded: [String: String], generated: [SetupFile]) throws(SetupError) {
         var lines: [String] = []
         for file in generated where file.path.drop(while: { $0 != "/" }) == "/" + name && recorded[file.path] == nil {
-            let known: [String] = [formerFingerprint, fingerprint(Array(Bundled.compose.utf8)), fingerprint(file.bytes)]
+            let known: [String] = [fingerprint(Array(Bundled.compose.utf8)), fingerprint(file.bytes)]
             if let bytes = try directory.read(file.path), !known.contains(fingerprint(bytes)) {
                 lines.append("  " + directory.shown(file.path))
             }

@@ -14,6 +14,7 @@ from installation import (
     KUBECTL,
     SECOND,
     SURVIVOR,
+    TAG,
     THIRD,
     blocks,
     containers,
@@ -25,9 +26,6 @@ from installation import (
 from programs import ROOT, eventually
 
 pytest_plugins = ["kubernetes_fixtures"]
-
-# The last release whose manifests had the tag `latest`, and were applied by the client.
-RELEASE_1_2_0 = "06b0a91f"
 
 
 def add_300_kib_to_the_list(site):
@@ -114,54 +112,26 @@ def test_a_pod_with_a_damaged_or_emptied_volume_or_a_dead_worker_joins_again(sit
     assert site.wait_until_whole({FIRST: "up"}) == identity
 
 
-def test_an_installation_of_1_2_0_follows_latest_and_then_takes_the_new_manifests(site, kubernetes, binary):
-    def released(path):
-        return subprocess.check_output(["git", "show", f"{RELEASE_1_2_0}:{path}"], cwd=ROOT, text=True)
-
-    def images():
-        return {one["status"]["containerStatuses"][0]["imageID"] for one in site.pods().values()}
-
+def test_an_installation_of_the_former_release_is_upgraded(site, kubernetes, binary):
     def page():
         due = [series for series in site.metrics("quorum_alert_due") if f'member="{DEAD}"' in series]
         assert len(due) == 1
         return re.sub(r',?quorum_\w+="[^"]*"', "", due[0])
-
-    def take_new(*names):
-        for name in names:
-            shutil.copy(ROOT / "packaging/kubernetes" / name, site.manifests / name)
-    former = os.environ["FORMER_BINARY"]
-    kubernetes.push("latest", former)
-    for name in ["kustomization.yaml", "base/statefulset.yaml"]:
-        (site.manifests / name).write_text(released(f"packaging/kubernetes/{name}"))
+    kubernetes.push("former", os.environ["FORMER_BINARY"])
+    site.edit("kustomization.yaml", f"newTag: {TAG}", "newTag: former")
     site.list_targets(FIRST, DEAD)
-    site.run(blocks("Kubernetes", released("docs/containers.md"))[0])
+    site.install()
     site.wait_until_whole({FIRST: "up", DEAD: "down"})
     put_into_maintenance(site, FIRST)
     targets = {FIRST: "maintenance", DEAD: "down"}
     identity, claims, labels = site.wait_until_whole(targets), site.identities("pvc"), eventually(page, pause=2)
 
-    # With the user's own kustomization.yaml, and the commands of 1.2.0.
-    take_new("base/statefulset.yaml")
-    update = "export SETTLE=1\n" + blocks("Updating", released("docs/containers.md"))[0]
-    assert "imagePullPolicy" not in site.run(update)
-    (old,) = images()
-    kubernetes.push("latest", former)
-    site.run(update)
-    (new,) = images()
-    assert new != old
-
-    # Back to the StatefulSet of 1.2.0, so that the changelog's command has to remove that version's fields.
-    (site.manifests / "base/statefulset.yaml").write_text(released("packaging/kubernetes/base/statefulset.yaml"))
-    site.run("kubectl apply --kustomize packaging/kubernetes")
-    assert "emptyDir" in json.dumps(site.get("statefulset quorum-exporter")["spec"])
-    take_new("kustomization.yaml", "base/statefulset.yaml")
+    site.edit("kustomization.yaml", "newTag: former", f"newTag: {TAG}")
     add_300_kib_to_the_list(site)
     assert re.findall("Replacing (.*)", site.follow("Updating")) == list(map(pod, range(3)))
     assert site.wait_until_whole(targets) == identity and site.identities("pvc") == claims and eventually(page, pause=2) == labels
     version = subprocess.check_output([binary, "--version"], text=True)
-    for number, one in enumerate(site.pods().values()):
-        assert site.execute(number, "--version") == version
-        assert one["spec"]["containers"][0]["imagePullPolicy"] == "IfNotPresent" and "emptyDir" not in json.dumps(one["spec"])
+    assert [site.execute(number, "--version") for number in range(3)] == [version] * 3
     assert "Replacing" not in site.follow("Updating")
     site.follow("Certificates")
 
@@ -271,7 +241,6 @@ def test_a_backup_replaces_the_empty_cluster_that_follows_the_loss_of_all_volume
     output = site.run(BACKUP.strip() + " --yes")
     assert "belongs to another cluster" in output and "3 of the 3 stores are intact" in output
     site.wait_until_whole({FIRST: "maintenance"})
-    site.run(f"{KUBECTL} create --dry-run=server --validate=strict --warnings-as-errors --filename packaging/kubernetes/recover.yaml")
 
 
 def test_five_nodes_are_recovered_from_the_last_pod_and_from_a_backup(site, kubernetes):

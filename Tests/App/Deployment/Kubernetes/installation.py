@@ -20,9 +20,9 @@ TAG = re.search(r"newTag: (.*)", (ROOT / "packaging/kubernetes/kustomization.yam
 FIRST, SECOND, THIRD, DEAD = "10.200.0.1", "10.200.0.2", "10.200.0.3", "10.201.0.1"
 
 
-def blocks(heading, page=None):
+def blocks(heading):
     """The code blocks between a heading of the page and the next heading."""
-    parts = re.split(r"(?ms)(^```.*?^```$|^#+ [^\n]*)", page or (ROOT / "docs/kubernetes.md").read_text())
+    parts = re.split(r"(?ms)(^```.*?^```$|^#+ [^\n]*)", (ROOT / "docs/kubernetes.md").read_text())
     start = [part.lstrip("#") for part in parts].index(f" {heading}")
     found = []
     for part in parts[start + 1:]:
