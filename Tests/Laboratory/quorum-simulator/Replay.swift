@@ -1,10 +1,15 @@
+import CCommit
 import Foundation
 import NodeReplica
 import RaftCore
 
 /// A recording, replayed and told.
 enum Replay {
-    /// - Returns: the exit status: 0 when all of it came about again, 1 after a difference, 2 when the file cannot be read to its end.
+    /// The commit of this build. It follows the `+` in a recording's program version.
+    static let commit: String = unsafe String(cString: quorum_commit())
+
+    /// - Returns: the exit status: 0 when all of it came about again, 1 after a difference, 2 when the file cannot be read to its end,
+    ///   or is from another build.
     static func run(_ path: String, isQuiet: Bool) -> Int32 {
         let bytes: [UInt8]
         do {
@@ -24,6 +29,10 @@ enum Replay {
 
     private static func replay(_ bytes: [UInt8], isQuiet: Bool, _ inputs: inout Int) throws(RecordingError) -> Int32 {
         var replay = try RecordingReplay(bytes)
+        guard replay.head.programVersion.drop(while: { $0 != "+" }).dropFirst() == commit else {
+            tell("recorded by \(replay.head.programVersion); a recording replays only with the build that wrote it, and this is \(commit)")
+            return 2
+        }
         tell("node \(replay.head.id), program \(replay.head.programVersion), log after \(replay.head.recovered.start)")
         while let step = try replay.next() {
             switch step {

@@ -15,6 +15,7 @@ enum Worker {
             if options.hasRealStores || RealStores.isUsual(seed: seed) { request.makeStore = RealStores.maker(seed: seed) }
             if options.trace { request.trace = { line in tell(line) } }
             if let recording = options.recording { request.recording = recorder(of: recording.machine, to: recording.file) }
+            request.recording?.programVersion += "+" + Replay.commit
             let report = try simulate(request, announce: announce)
             tell("plan \(report.plan)")
             if let violation = report.violation {

@@ -8,7 +8,6 @@ public struct EffectMark: Equatable, Sendable {
     /// A checksum of the effect's content.
     public let sum: UInt32
 
-    /// The raw values are part of the recording format, and must not change.
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
         case write = 1
         case send, setDeadline, answerProof, publish, probe, connect, log, transition, stopAnnounced, transferRefused, answerRequest
@@ -45,11 +44,7 @@ public struct EffectMark: Equatable, Sendable {
 /// The view's checksum is cached, because it is slow to compute for a large view. The cache holds until the applied index changes, since
 /// only applying an entry or a snapshot changes the view.
 struct EffectMarker: Sendable {
-    private let format: UInt64
     private var view: (position: LogPosition, sum: UInt64)?
-
-    /// - Parameter format: the recording's format, which decides what a mark covers.
-    init(format: UInt64) { self.format = format }
 
     mutating func marks(of effects: [ReplicaEffect]) -> [EffectMark] { effects.map { mark(of: $0) } }
 
@@ -81,7 +76,7 @@ struct EffectMarker: Sendable {
         case .answerProof(_, .failed), .log, .transition, .stopAnnounced, .transferRefused, .answerRequest, .removed, .divergenceSuspected,
             .diverged, .unwatched, .targetSetEvent:
             // These effects are small or rare, so the checksum of their description is cheap enough.
-            sum.add(text: effect.recordedDescription)
+            sum.add(text: "\(effect)")
         }
     }
 
@@ -89,7 +84,7 @@ struct EffectMarker: Sendable {
         let position = LogPosition(index: snapshot.appliedIndex, term: snapshot.appliedTerm)
         sum.add(position)
         sum.add(viewSum(snapshot.view, at: position))
-        sum.add(snapshot.status, format: format)
+        sum.add(snapshot.status)
         sum.add(snapshot.counters)
         for (member, time) in snapshot.lastContact {
             sum.add(member.rawValue)
@@ -110,15 +105,5 @@ struct EffectMarker: Sendable {
         let sum = SnapshotCoding.digest(of: state, at: position.index).value
         view = (position, sum)
         return sum
-    }
-}
-
-extension ReplicaEffect {
-    /// The effect's description, whose checksum a recording stores. It contains the names of Swift types and cases, which are therefore
-    /// part of the recording format. That format calls the target set "roster", as `wire.proto` does.
-    var recordedDescription: String {
-        "\(self)".replacing("targetSetEvent(ClusterHealth", with: "rosterEvent(ClusterHealth")
-            .replacing("RequestOutcome.targetSet", with: "RequestOutcome.roster")
-            .replacing("ClusterHealth.TargetSet", with: "ClusterHealth.Roster")
     }
 }

@@ -6,8 +6,7 @@ extension ReplicaConfiguration {
         bytes.add(raft.heartbeatInterval)
         bytes.add(raft.electionTimeout)
         for limit in raft.limits.inOrder { bytes.add(signed: Int64(limit)) }
-        // The recording format has a fourth duration here, which readers ignore. So write a constant.
-        for duration in [observer.downAfter, observer.tickInterval, observer.refusalDelay, .seconds(2)] { bytes.add(duration) }
+        for duration in [observer.downAfter, observer.tickInterval, observer.refusalDelay] { bytes.add(duration) }
         for duration in [rounds.interval, rounds.minimumSpacing, rounds.reportFreshness, targetSet.interval] { bytes.add(duration) }
         for number in [verdict.upAfterMilliseconds, verdict.flapLimit, verdict.flapWindowMilliseconds] { bytes.add(UInt64(number)) }
     }
@@ -26,7 +25,7 @@ extension ReplicaConfiguration {
         let election = try cursor.duration("election timeout")
         let limits = try RaftConfiguration.Limits(from: &cursor)
         var watching: [Duration] = []
-        for _ in 0..<4 { watching.append(try cursor.duration("observer")) }
+        for _ in 0..<3 { watching.append(try cursor.duration("observer")) }
         var planning: [Duration] = []
         for _ in 0..<4 { planning.append(try cursor.duration("rounds")) }
         var judging: [UInt32] = []

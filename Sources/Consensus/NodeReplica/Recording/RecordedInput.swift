@@ -36,7 +36,6 @@ public enum RecordedInput: Sendable {
         }
     }
 
-    /// The raw values are part of the recording format, and must not change.
     private enum Kind: UInt8 {
         case start = 1
         case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, proofRequested, proofAbandoned, bootstrap

@@ -18,7 +18,7 @@ public enum RecordingEnd: UInt8, Equatable, Sendable, CaseIterable {
 /// recording also contains an input that crashed the process. The fingerprints of that input's effects (`EffectMark`) therefore go into the
 /// next record.
 public struct RecordingEncoder: Sendable {
-    private var marker = EffectMarker(format: RecordingEncoder.format)
+    private var marker = EffectMarker()
     /// The marks of the last input's effects, or nil while those effects are unknown.
     private var marks: [EffectMark]?
     private var lastMoment = Moment(monotonic: MonotonicInstant(nanoseconds: 0), wall: WallTime(milliseconds: 0))
@@ -26,9 +26,8 @@ public struct RecordingEncoder: Sendable {
 
     /// The magic bytes at the start of every recording.
     public static let mark: [UInt8] = Array("QREC\r\n".utf8)
-    /// The format version that this program writes, which is also the newest that it reads. The marks of format 1 leave out
-    /// the elections' causes.
-    static let format: UInt64 = 2
+    /// The version of the framing and of the head. A recording replays only with the build that wrote it, so nothing else needs one.
+    static let format: UInt64 = 3
     /// The size of the format version that follows the magic bytes.
     static let formatBytes = 2
     /// The overhead of each record: its length and its checksum.

@@ -13,8 +13,8 @@ public struct RecordingError: Error, Equatable, Sendable, CustomStringConvertibl
 public enum RecordingProblem: Error, Equatable, Sendable, CustomStringConvertible {
     /// The file does not begin with a recording's magic bytes.
     case notARecording
-    /// The recording has a newer format than this version of the program can read.
-    case newerFormat(found: UInt64, supported: UInt64)
+    /// Another version of the program has written the recording.
+    case otherFormat
     /// The file ends in the middle of a record, as when the process was killed during a write.
     case cutOff
     /// The record's checksum does not match its content and its number.
@@ -31,7 +31,7 @@ public enum RecordingProblem: Error, Equatable, Sendable, CustomStringConvertibl
     public var description: String {
         switch self {
         case .notARecording: return "not a recording"
-        case .newerFormat(let found, let supported): return "format \(found), where this version reads up to \(supported)"
+        case .otherFormat: return "recorded by another version; a recording replays only with the build that wrote it"
         case .cutOff: return "the file ends within a record"
         case .checksum: return "the record's checksum does not match"
         case .malformed(let field): return "\(field): not as a recorder writes it"

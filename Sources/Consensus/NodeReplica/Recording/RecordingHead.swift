@@ -4,7 +4,7 @@ public import WireFormat
 
 /// The first record of a recording. It has all that is needed to recreate the replica in its initial state.
 public struct RecordingHead: Equatable, Sendable {
-    /// The version of the program that made the recording, for display only.
+    /// The version of the program that made the recording.
     public var programVersion: String
     public var id: NodeID
     public var configuration: ReplicaConfiguration
@@ -41,7 +41,6 @@ public struct RecordingHead: Equatable, Sendable {
         bytes.add(signed: moment.wall.milliseconds)
         configuration.write(to: &bytes)
         recovered.write(to: &bytes)
-        // The following fields come last, so that older recordings without them stay readable.
         bytes.add(configuration.targetSet.timeout ?? .zero)
         bytes.add(configuration.targetSet.second)
         bytes.add(signed: Int64(configuration.inlineTargets))
@@ -61,14 +60,12 @@ public struct RecordingHead: Equatable, Sendable {
         )
         configuration = try ReplicaConfiguration(from: &cursor)
         recovered = try RecoveredState(from: &cursor)
-        let timeout = cursor.remaining > 0 ? try cursor.duration("probe timeout") : .zero
-        let second = cursor.remaining > 0 ? try cursor.duration("second") : .seconds(1)
+        let timeout = try cursor.duration("probe timeout")
+        let second = try cursor.duration("second")
         configuration = try configuration.with(probeTimeout: timeout > .zero ? timeout : nil, second: second)
-        if cursor.remaining > 0 { configuration.inlineTargets = Int(try cursor.signed("inline targets")) }
-        if cursor.remaining > 0 {
-            configuration.holds = PageHolds(
-                usual: try cursor.duration("hold"), stopped: try cursor.duration("hold"), interval: try cursor.duration("hold"))
-        }
+        configuration.inlineTargets = Int(try cursor.signed("inline targets"))
+        configuration.holds = PageHolds(
+            usual: try cursor.duration("hold"), stopped: try cursor.duration("hold"), interval: try cursor.duration("hold"))
     }
 }
 

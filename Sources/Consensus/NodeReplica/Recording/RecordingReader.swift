@@ -3,7 +3,6 @@ import RaftCore
 
 /// Reads a recording's records in order. Malformed input throws an error with its offset and cause, and never traps.
 struct RecordingReader {
-    let format: UInt64
     private let bytes: [UInt8]
     private var position = 0
     private var records: UInt64 = 0
@@ -25,9 +24,8 @@ struct RecordingReader {
         guard position <= bytes.count else { throw RecordingError(offset: mark.count, problem: .cutOff) }
         var cursor = RecordingCursor(bytes, mark.count..<position)
         do throws(RecordingProblem) {
-            format = try cursor.fixed("format", bytes: RecordingEncoder.formatBytes)
-            guard format > 0 else { throw .malformed("format") }
-            guard format <= RecordingEncoder.format else { throw .newerFormat(found: format, supported: RecordingEncoder.format) }
+            let format: UInt64 = try cursor.fixed("format", bytes: RecordingEncoder.formatBytes)
+            guard format == RecordingEncoder.format else { throw .otherFormat }
         } catch {
             throw RecordingError(offset: mark.count, problem: error)
         }

@@ -6,7 +6,7 @@ public struct RecordingReplay: Sendable {
     public let head: RecordingHead
     private var reader: RecordingReader
     private var replica: Replica
-    private var marker: EffectMarker
+    private var marker: EffectMarker = EffectMarker()
     private var due: (input: RecordedInput, moment: Moment)?
     /// The effects of the last input, until they have been compared.
     private var effects: [ReplicaEffect]?
@@ -20,7 +20,6 @@ public struct RecordingReplay: Sendable {
     /// - Throws: `RecordingError` when the bytes do not begin with a whole head.
     public init(_ bytes: [UInt8]) throws(RecordingError) {
         reader = try RecordingReader(bytes)
-        marker = EffectMarker(format: reader.format)
         let offset = reader.offset
         guard let first = try reader.next() else { throw RecordingError(offset: offset, problem: .cutOff) }
         guard case .head(let head) = first else { throw RecordingError(offset: offset, problem: .misplacedHead) }

@@ -49,14 +49,14 @@ extension WordChecksum {
         }
     }
 
-    mutating func add(_ status: RaftStatus, format: UInt64) {
+    mutating func add(_ status: RaftStatus) {
         for word in [status.id.rawValue, status.term.rawValue, UInt64(status.role.rawValue), status.leader?.rawValue ?? .max] { add(word) }
         for index in [status.commitIndex, status.lastLogIndex, status.firstLogIndex, status.snapshotIndex] { add(index.rawValue) }
         for number in [status.snapshotBytes, status.failureTolerance ?? -1, status.proposalsPending] {
             add(UInt64(bitPattern: Int64(number)))
         }
         if let membership = status.membership { for member in membership.members { add(member) } }
-        add(status.counters, format: format)
+        add(status.counters)
         for (peer, progress) in status.progress {
             add(peer.rawValue)
             add(progress.matchIndex.rawValue)
@@ -67,14 +67,14 @@ extension WordChecksum {
         }
     }
 
-    private mutating func add(_ counters: RaftStatus.Counters, format: UInt64) {
+    private mutating func add(_ counters: RaftStatus.Counters) {
         let counts = [
             counters.leaderChanges, counters.electionsStarted, counters.electionsWon, counters.proposals, counters.snapshotsTaken,
             counters.snapshotsTakenFailed, counters.snapshotsSent, counters.snapshotsSentFailed, counters.snapshotsReceived,
             counters.snapshotsReceivedFailed,
         ]
         for count in counts + counters.preVotesRefused + counters.stepDowns + counters.proposalsFailed { add(count) }
-        if format >= 2 { for count in counters.electionCauses { add(count) } }
+        for count in counters.electionCauses { add(count) }
     }
 
     mutating func add(_ counters: ReplicaCounters) {

@@ -39,11 +39,11 @@ import Testing
         }
     }
 
-    @Test func aLaterFormatIsRefusedByNumber() throws {
+    @Test(arguments: [2, 4]) func anotherFormatIsRefused(format: UInt8) throws {
         var bytes = try RecordingDamageTests.recording().bytes
-        bytes[6] = 3
+        bytes[6] = format
         let problem = RecordingDamageTests.read(bytes).problem
-        #expect(problem?.description == "byte 6: format 3, where this version reads up to 2")
+        #expect(problem == RecordingError(offset: 6, problem: .otherFormat))
     }
 
     @Test func nothingFollowsTheEnd() throws {

@@ -7,6 +7,8 @@ import RaftCore
 public struct RecordingRequest: Sendable {
     /// The machine, such as `m0`.
     public var machine: String
+    /// The build that the recording names as its writer.
+    public var programVersion: String = "simulated"
     /// Called with the number of a process on that machine, from 1, and the next bytes of its recording.
     public var write: @Sendable (_ boot: UInt32, _ bytes: [UInt8]) -> Void
 
@@ -20,6 +22,8 @@ extension Simulator {
     mutating func beginRecording(_ head: RecordingHead, on slot: Int) {
         guard let recording, recording.machine == machines[slot].name else { return }
         var recorder = RecordingEncoder()
+        var head: RecordingHead = head
+        head.programVersion = recording.programVersion
         recording.write(machines[slot].boot, recorder.begin(head))
         machines[slot].recorder = recorder
     }
