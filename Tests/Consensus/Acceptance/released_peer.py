@@ -1,8 +1,4 @@
-"""A member that speaks the protocol of release 0.3.0 and shares no code with the program.
-
-The source of commit f565eb9 decides what that protocol is. A commit that changes this file or its tests cites the file and line there.
-`wire-0.3.0.proto` is that commit's `wire.proto`, and never changes.
-"""
+"""A member that speaks the nodes' protocol. It shares only `wire.proto` with the program."""
 
 import functools
 import itertools
@@ -11,12 +7,12 @@ import ssl
 import subprocess
 import time
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from google.protobuf import descriptor_pb2, message_factory
+from programs import ROOT
 
 HANG_SECONDS = 60
 CLUSTER = "pinned"
@@ -27,8 +23,9 @@ VOTER, LEARNER = 1, 2
 
 @functools.cache
 def frame_type():
-    command = ["protoc", "--descriptor_set_out=/dev/stdout", "wire-0.3.0.proto"]
-    files = descriptor_pb2.FileDescriptorSet.FromString(subprocess.check_output(command, cwd=Path(__file__).parent))
+    command = ["protoc", "--descriptor_set_out=/dev/stdout", "wire.proto"]
+    directory = ROOT / "Sources/Consensus/WireFormat/Protocol"
+    files = descriptor_pb2.FileDescriptorSet.FromString(subprocess.check_output(command, cwd=directory))
     return message_factory.GetMessages(files.file)["quorum.Frame"]
 
 

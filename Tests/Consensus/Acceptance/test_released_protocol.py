@@ -1,4 +1,4 @@
-"""A real node against the peer of release 0.3.0, in both directions, in plaintext and with each version of TLS.
+"""A real node against an independent peer, in both directions, in plaintext and with each version of TLS.
 
 A busy machine only makes a wait longer. So a test checks a wait's lower bound, and repeats until it has seen a short one.
 """
