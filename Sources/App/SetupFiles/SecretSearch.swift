@@ -13,15 +13,14 @@ enum SecretSearch {
     ///
     /// - Parameter readsKeys: whether the values of YAML keys such as `password` count too.
     static func lines(in bytes: [UInt8], readsKeys: Bool) -> [Int]? {
-        var text: [UInt8] = bytes
-        if case .success(let decoded) = Result(catching: { try ListFile.decoded(bytes) }) { text = decoded }
         var found: Set<Int> = []
-        for (index, part) in text.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
+        // Without its zero bytes, a file that was saved as UTF-16 shows its secrets too.
+        for (index, part) in bytes.filter({ $0 != 0 }).split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
             let line: String = String(decoding: part, as: UTF8.self)
             let isKey: Bool = part.contains(UInt8(ascii: "-")) && line.contains("PRIVATE KEY-----")
             if isKey || Redaction.text(line) != line { found.insert(index + 1) }
         }
-        if readsKeys, case .success(let document) = Result(catching: { try YAMLValue.read(text, path: "") }) {
+        if readsKeys, case .success(let document) = Result(catching: { try YAMLValue.read(bytes, path: "") }) {
             found.formUnion(lines(in: document, under: ""))
         }
         return found.isEmpty ? nil : found.sorted()

@@ -47,7 +47,7 @@ public struct SetupDirectory: Sendable {
 
     func text(_ file: String) throws(SetupError) -> String? { try read(file).map { String(decoding: $0, as: UTF8.self) } }
 
-    /// Reads a file that people edit, in whichever encoding their editor has chosen.
+    /// Reads a file that people edit, which must be UTF-8.
     func decodedText(_ file: String) throws(SetupError) -> String? {
         guard let bytes = try read(file) else { return nil }
         do throws(ListProblem) {

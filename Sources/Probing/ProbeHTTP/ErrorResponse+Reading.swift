@@ -42,7 +42,7 @@ extension ErrorResponse {
         guard let plain = content?.prefix(Self.plainBytes), !plain.contains(0) else {
             return shownHead + ["", "(the body is not text)"]
         }
-        let text: [UInt8] = Array(masked(WesternText.decode(plain)).utf8)
+        let text: [UInt8] = Array(masked(String(decoding: plain, as: UTF8.self)).utf8)
         let isCut: Bool = text.count > Self.shownBytes || plain.count == Self.plainBytes
         let shown: String = String(decoding: text.prefix(Self.shownBytes), as: UTF8.self) + (isCut ? "…" : "")
         return shownHead + [""] + shown.split { $0 == "\n" || $0 == "\r\n" }.map { String($0) }

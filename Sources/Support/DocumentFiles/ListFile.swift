@@ -1,4 +1,5 @@
 import FileErrors
+import FoundationEssentials
 import Glibc
 
 /// The metadata of a file that shows whether its content may have changed.
@@ -35,7 +36,7 @@ public struct FileStamp: Equatable, Sendable {
     }
 }
 
-/// Reads files with a size limit, and decodes UTF-8 and UTF-16 text.
+/// Reads files with a size limit, and decodes their text.
 public enum ListFile {
     /// The size limit for all files of a target list together.
     public static let maximumBytes = 64 << 20
@@ -80,34 +81,17 @@ public enum ListFile {
         throw ListProblem(text: "is too large: the limit is \(maximum) bytes")
     }
 
-    /// Converts a file's content to UTF-8 without a byte-order mark. It accepts UTF-16, which Windows programs write, usually with such a
-    /// mark.
+    /// Checks that a file's content is UTF-8 text, and drops a byte-order mark. No text has a zero byte, but UTF-16 has many.
     public static func decoded(_ bytes: [UInt8]) throws(ListProblem) -> [UInt8] {
-        let head = bytes.prefix(2)
-        if head == [0xFF, 0xFE] { return try decodedUTF16(bytes.dropFirst(2), low: 0) }
-        if head == [0xFE, 0xFF] { return try decodedUTF16(bytes.dropFirst(2), low: 1) }
-        if head.count == 2, head[0] != 0, head[1] == 0 { return try decodedUTF16(bytes[...], low: 0) }
-        if head.count == 2, head[0] == 0, head[1] != 0 { return try decodedUTF16(bytes[...], low: 1) }
-        let text = bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? Array(bytes.dropFirst(3)) : bytes
-        guard String(validating: text, as: UTF8.self) != nil else {
-            let lines = String(decoding: text, as: UTF8.self).unicodeScalars.prefix { $0 != "\u{FFFD}" }
-                .split(separator: "\n", omittingEmptySubsequences: false)
-            let place = TextPlace(line: UInt32(clamping: lines.count), column: UInt32(clamping: (lines.last?.count ?? 0) + 1))
-            throw ListProblem(place: place, text: "is a character that is not UTF-8; allowed: UTF-8 or UTF-16")
+        if !bytes.contains(0), let text = String(bytes: bytes, encoding: .utf8) { return Array(text.utf8) }
+        var line: UInt32 = 1
+        var column: UInt32 = 1
+        _ = transcode(bytes.lazy.prefix { $0 != 0 }.makeIterator(), from: UTF8.self, to: UTF32.self, stoppingOnError: true) { scalar in
+            line += scalar == 0x0A ? 1 : 0
+            column = scalar == 0x0A ? 1 : column + (scalar == 0xFEFF ? 0 : 1)
         }
-        return text
-    }
-
-    /// Converts UTF-16 to UTF-8.
-    ///
-    /// - Parameter low: the index of the low byte in each pair.
-    private static func decodedUTF16(_ bytes: ArraySlice<UInt8>, low: Int) throws(ListProblem) -> [UInt8] {
-        let pairs = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2)
-        let units = pairs.map { UInt16(bytes[$0 + low]) | UInt16(bytes[$0 + 1 - low]) << 8 }
-        guard bytes.count.isMultiple(of: 2), let text = String(validating: units, as: UTF16.self) else {
-            throw ListProblem(text: "is not UTF-16 text, although it begins like one; allowed: UTF-8 or UTF-16")
-        }
-        return Array(text.utf8)
+        let found: String = bytes.contains(0) ? "is no text, as in a damaged file or in UTF-16" : "is a character that is not UTF-8"
+        throw ListProblem(place: TextPlace(line: line, column: column), text: found + "; save the file as UTF-8")
     }
 }
 

@@ -68,9 +68,11 @@ def new(binary, tmp_path):
 
 def test_an_update_without_an_edit_changes_nothing_however_the_file_was_saved(new):
     before, text = new.files(), new.text("setup.yml")
-    for saved in [text.encode(), b"\xef\xbb\xbf" + text.replace("\n", "\r\n").encode(), text.encode("utf-16")]:
+    for saved in [text.encode(), b"\xef\xbb\xbf" + text.replace("\n", "\r\n").encode()]:
         (new.path / "setup.yml").write_bytes(saved)
         assert "up to date" in new.update() and new.files() == before | {"setup.yml": saved}
+    (new.path / "setup.yml").write_text(text, encoding="utf-16")
+    assert "save the file as UTF-8" in new.refusal()
 
 
 @pytest.mark.parametrize("setting, wait", [("", "7s"), ("watch.url-interval: 5s", "7s"), ("watch.url-interval: 10m", "37s")])

@@ -167,10 +167,13 @@ def test_a_file_that_git_should_have_is_not_skipped(checkout):
 
 def test_a_secret_file_reads_the_same_however_it_was_saved(whole):
     path, before = whole.path / "secrets/notify-1.url", whole.text(f"a/{ROUTES}")
-    for saved in [HOOK.encode(), b"\xef\xbb\xbf " + HOOK.encode() + b"\r\n\r\n", HOOK.encode("utf-16"), f"# ours\n- {HOOK}".encode()]:
+    for saved in [HOOK.encode(), b"\xef\xbb\xbf " + HOOK.encode() + b"\r\n\r\n", f"# ours\n- {HOOK}".encode()]:
         path.write_bytes(saved)
         whole.update()
         assert whole.text(f"a/{ROUTES}") == before
+    for encoding in ["utf-16", "utf-16-le"]:
+        path.write_text(HOOK, encoding=encoding)
+        assert "save the file as UTF-8" in whole.refusal()
     path.write_text("opsgenie_configs: [{api_key: s3cret}]")
     assert "opsgenie_configs" in whole.update()
     for text, message in [("", "is empty"), ("hooks.example/s3cret", "notify-1.url is not a URL")]:

@@ -125,7 +125,7 @@ import Testing
     @Test func `a file that is not UTF-8 is named`() {
         let odd = ConfigurationFiles(read: { _ throws(FileProblem) in [0x61, 0xFC] }, folderProblem: { _ in nil })
         #expect(
-            mistakes(["--config.file=x"], files: odd) == ["x:1:2: is a character that is not UTF-8; allowed: UTF-8 or UTF-16"])
+            mistakes(["--config.file=x"], files: odd) == ["x:1:2: is a character that is not UTF-8; save the file as UTF-8"])
     }
 
     @Test(arguments: [

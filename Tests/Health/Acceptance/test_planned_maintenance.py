@@ -278,7 +278,7 @@ def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_p
     assert planned(cluster) == []
 
 
-@pytest.mark.parametrize("encoding, newline", [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n")])
+@pytest.mark.parametrize("encoding, newline", [("utf-8", "\n"), ("utf-8-sig", "\r\n")])
 def test_check_config_prints_the_occurrences_of_the_manuals_example(tmp_path, binary, encoding, newline):
     example = re.search(r"```yaml\n(.*?)```", (ROOT / "docs/maintenance.md").read_text(), re.S)[1]
     (tmp_path / "windows.yml").write_text(example, encoding=encoding, newline=newline)

@@ -100,9 +100,8 @@ def test_probe_without_a_file_guesses_no_module(run, site):
     assert "--probe.config-file" in probe(site, "--module", "tcp_mine")[1]
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_check_config_reads_windows_files_and_warns(run, tmp_path, site, encoding):
-    (tmp_path / "b.yml").write_text(MODULES, encoding=encoding, newline="\r\n")
+def test_check_config_reads_windows_files_and_warns(run, tmp_path, site):
+    (tmp_path / "b.yml").write_text(MODULES, encoding="utf-8-sig", newline="\r\n")
     write_targets(tmp_path, {site: "absent"})
     status, output = run("check-config", "--watch.file", "t.json")
     assert status == 0 and "warning: b.yml:19:" in output and '1 target cannot be probed: module "absent"' in output, output

@@ -11,11 +11,11 @@ import Testing
     private static let text = "- targets: ['db1:5432']\n  labels: {room: Büro}\n"
 
     @Test(arguments: [String.Encoding.utf16LittleEndian, .utf16BigEndian], [true, false])
-    func utf16IsReadWithAndWithoutItsMark(encoding: String.Encoding, hasMark: Bool) throws {
+    func utf16IsRefusedWithAndWithoutItsMark(encoding: String.Encoding, hasMark: Bool) throws {
         let folder = try ListFolder()
         let text = (hasMark ? "\u{FEFF}" : "") + Self.text
         try folder.write(Array(try #require(text.data(using: encoding))), to: "a.yml")
-        #expect(folder.read("a.yml").labels == ["room=Büro"])
+        #expect(folder.read("a.yml").mistakes.map { $0.hasSuffix("save the file as UTF-8") } == [true])
     }
 
     @Test func marksAndForeignLineEndsDoNotMatter() throws {
@@ -34,7 +34,7 @@ import Testing
     @Test func anotherEncodingIsNamedWithItsPlace() throws {
         let folder = try ListFolder()
         try folder.write(Array("# x\n- targets: [B".utf8) + [0xFC, 0x5D], to: "a.yml")
-        #expect(folder.read("a.yml").mistakes == ["a.yml:2:14: is a character that is not UTF-8; allowed: UTF-8 or UTF-16"])
+        #expect(folder.read("a.yml").mistakes == ["a.yml:2:14: is a character that is not UTF-8; save the file as UTF-8"])
     }
 
     /// A file without a list may be about to be written, or its generator may have failed.

@@ -91,7 +91,7 @@ public struct VisibleText: Sendable {
     /// - Returns: whether the text ended in an entity.
     private mutating func replaceEntity() -> Bool {
         guard let start = bytes.suffix(Self.longestWord).lastIndex(of: UInt8(ascii: "&")) else { return false }
-        guard let scalar = WesternText.entity(String(decoding: bytes[(start + 1)...], as: UTF8.self)) else { return false }
+        guard let scalar = HTMLEntity.scalar(named: String(decoding: bytes[(start + 1)...], as: UTF8.self)) else { return false }
         bytes.replaceSubrange(start..., with: String(scalar).utf8)
         return true
     }

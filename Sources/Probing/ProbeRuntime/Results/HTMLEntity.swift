@@ -1,5 +1,5 @@
-/// The characters that pages write in another way than UTF-8: as Windows-1252, or as an entity of HTML.
-public enum WesternText {
+/// The entities of HTML that Western pages use.
+enum HTMLEntity {
     /// The characters of Windows-1252 from 0x80 to 0x9F. From 0xA0 on, the encoding equals Unicode.
     private static let windowsScalars: [Unicode.Scalar] = Array("€�‚ƒ„…†‡ˆ‰Š‹Œ�Ž��‘’“”•–—˜™š›œ�žŸ".unicodeScalars)
     /// The entities from U+00A1 on.
@@ -17,23 +17,10 @@ public enum WesternText {
         "larr": "←", "rarr": "→", "minus": "−",
     ]
 
-    /// Decodes UTF-8, and reads each invalid byte as Windows-1252. A page's declared charset is often missing or wrong.
-    public static func decode(_ bytes: ArraySlice<UInt8>) -> String {
-        var text: String.UnicodeScalarView = String.UnicodeScalarView()
-        var rest: ArraySlice<UInt8> = bytes
-        while let first = rest.first {
-            let length: Int = max(1, (~first).leadingZeroBitCount)
-            let valid: Unicode.Scalar? = String(validating: rest.prefix(length), as: UTF8.self)?.unicodeScalars.first
-            text.append(valid ?? windowsScalar(first))
-            rest = rest.dropFirst(valid == nil ? 1 : length)
-        }
-        return String(text)
-    }
-
     /// Returns the character of a named or numeric HTML entity; nil if the entity is unknown.
     ///
     /// - Parameter name: what stands between the ampersand and the semicolon.
-    static func entity(_ name: String) -> Unicode.Scalar? {
+    static func scalar(named name: String) -> Unicode.Scalar? {
         let lower: String = name.lowercased()
         guard lower.hasPrefix("#") else {
             return latinNames.firstIndex(of: name[...]).map { Unicode.Scalar(UInt8(0xA1 + $0)) } ?? otherNames[name] ?? otherNames[lower]
