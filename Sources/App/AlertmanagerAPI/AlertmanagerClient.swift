@@ -108,7 +108,7 @@ package struct AlertmanagerClient: Sendable {
             options.doubt()
             throw Failure(text: error.description)
         }
-        date = response.date.flatMap(Timestamp.init(httpDate:)).map { WallTime(milliseconds: $0.milliseconds) }
+        date = response.date.flatMap(httpTimestamp).map { WallTime(milliseconds: Int64($0) * 1_000) }
         guard response.status == 200 else {
             options.doubt()
             let hint: String =

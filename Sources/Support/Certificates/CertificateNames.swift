@@ -1,3 +1,5 @@
+import Foundation
+
 /// The URIs that identify a certificate's owner, such as a member, among its subject alternative names.
 ///
 /// Cluster and name are percent-encoded except for letters, digits, `-`, `.`, `_` and `~`.
@@ -20,30 +22,13 @@ public enum CertificateNames {
 
     /// Whether `serve` takes this as the name of a cluster or of a member.
     static func isName(_ text: String) -> Bool {
-        (1...63).contains(text.utf8.count) && text.utf8.allSatisfy { isUnreserved($0) && $0 != UInt8(ascii: "~") }
+        (1...63).contains(text.utf8.count) && text.unicodeScalars.allSatisfy { unreserved.contains($0) && $0 != "~" }
     }
 
     private static let scheme = "quorum://"
 
-    private static func encoded(_ text: String) -> String {
-        var result = ""
-        for byte in text.utf8 {
-            if isUnreserved(byte) {
-                result.unicodeScalars.append(Unicode.Scalar(byte))
-            } else {
-                let digits = String(byte, radix: 16, uppercase: true)
-                result += digits.count == 1 ? "%0" + digits : "%" + digits
-            }
-        }
-        return result
-    }
+    private static let unreserved: CharacterSet = CharacterSet(
+        charactersIn: "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~")
 
-    private static func isUnreserved(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
-            UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"), UInt8(ascii: "~"):
-            true
-        default: false
-        }
-    }
+    private static func encoded(_ text: String) -> String { text.addingPercentEncoding(withAllowedCharacters: unreserved) ?? text }
 }

@@ -33,7 +33,7 @@ public struct MetricsServer: Service {
 
     /// Creates a server that does not listen yet.
     /// - Parameters:
-    ///   - listenAddresses: at least one of `:10310`, `127.0.0.1:0`, `[::1]:9100`; without a host, all IPv6 and IPv4 addresses.
+    ///   - listenAddresses: at least one.
     ///   - routes: the paths and their handlers.
     ///   - limits: maxima and deadlines.
     ///   - hasOwnThread: whether the server gets its own thread, so that its connections delay no other server. The thread lives as long as
@@ -42,17 +42,15 @@ public struct MetricsServer: Service {
     ///   - logger: for failures of handlers and, at debug level, connections cut off.
     ///   - onListening: called once the server listens on all addresses, with the bound addresses in the given order.
     ///   - onRequest: called after each response, from any thread; must be quick.
-    /// - Throws: `MetricsServerError.invalidListenAddress`, `.noListenAddress`, `.repeatedRoute`, `.invalidPath`.
+    /// - Throws: `MetricsServerError.noListenAddress`, `.repeatedRoute`, `.invalidPath`.
     public init(
-        listenAddresses: [String], routes: [Route], limits: WebLimits = WebLimits(), hasOwnThread: Bool = false,
+        listenAddresses: [ListenAddress], routes: [Route], limits: WebLimits = WebLimits(), hasOwnThread: Bool = false,
         security: WebSecurity?, logger: Logger,
         onListening: @escaping @Sendable ([ListenAddress]) -> Void = { _ in },
         onRequest: @escaping @Sendable (WebRequestReport) -> Void = { _ in }
     ) throws(MetricsServerError) {
-        var addresses: [ListenAddress] = []
-        for text in listenAddresses { addresses.append(try ListenAddress(text)) }
-        guard !addresses.isEmpty else { throw .noListenAddress }
-        places = addresses.map { .address($0) }
+        guard !listenAddresses.isEmpty else { throw .noListenAddress }
+        places = listenAddresses.map { .address($0) }
         let table = try RouteTable(routes)
         responder = WebResponder(routes: table, limits: limits, security: security, logger: logger, onRequest: onRequest)
         self.limits = limits
@@ -119,12 +117,10 @@ public struct MetricsServer: Service {
 
     /// Checks that servers could listen on these addresses and on this socket now.
     /// - Throws: the error that such a server would throw.
-    public static func check(listenAddresses: [String], socketPath: String) async throws(MetricsServerError) {
+    public static func check(listenAddresses: [ListenAddress], socketPath: String) async throws(MetricsServerError) {
         let file = try SocketFile(socketPath)
         defer { file.remove() }
-        var places: [Place] = []
-        for text in listenAddresses { places.append(.address(try ListenAddress(text))) }
-        for place in places + [.socket(file)] {
+        for place in listenAddresses.map(Place.address) + [.socket(file)] {
             _ = try await bind(place) { address in
                 try Listener.check(address)
                 return address

@@ -4,8 +4,6 @@ import Streams
 
 /// Why a server cannot be made or cannot start. Each case says what was found; `description` is a one-line startup error.
 public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConvertible {
-    /// A listen address that is not `host:port`, `[host]:port` or `:port`.
-    case invalidListenAddress(String, reason: String)
     /// A path that is not valid for a Unix socket.
     case invalidSocketPath(String, reason: String)
     /// No listen address at all.
@@ -19,7 +17,6 @@ public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConverti
 
     public var description: String {
         switch self {
-        case .invalidListenAddress(let text, let reason): "listen address \"\(text)\": \(reason)"
         case .invalidSocketPath(let path, let reason): "socket \"\(path)\": \(reason)"
         case .noListenAddress: "no listen address"
         case .cannotListen(let address, let reason): "cannot listen on \(address): \(reason)"

@@ -127,7 +127,7 @@ import Testing
     }
 
     @Test(.enabled(if: hasIPv6, "needs IPv6")) func `an address without a host serves IPv6 too`() async throws {
-        try await withServer([Route(.get, "/small") { .text($0.remote) }], listening: [":0"]) { server async throws in
+        try await withServer([Route(.get, "/small") { .text($0.remote) }], listening: [.any()]) { server async throws in
             var client = try await RawClient(port: server.port, from: "::1", to: "::1")
             try await client.send(Self.small)
             #expect(try await client.response().text.hasPrefix("::1:"))

@@ -36,7 +36,7 @@ struct RunningServer: Sendable {
 
 /// Runs a server, then the body, then a graceful shutdown, and returns when the server has ended.
 func withServer(
-    _ routes: [Route], limits: WebLimits = WebLimits(), listening: [String] = ["127.0.0.1:0"],
+    _ routes: [Route], limits: WebLimits = WebLimits(), listening: [ListenAddress] = [.any("127.0.0.1")],
     body: @escaping @Sendable (RunningServer) async throws -> Void
 ) async throws {
     // Under load, a test may take longer than the default between its connection and its request.
@@ -95,4 +95,9 @@ func withSocketServer(_ path: String, _ routes: [Route], body: @escaping @Sendab
 
 func textRoute(_ path: String, _ text: String = "ok", admission: Route.Admission = .counted) -> Route {
     Route(.get, path, admission: admission) { _ in .text(text) }
+}
+
+extension ListenAddress {
+    /// With a port that the system chooses.
+    static func any(_ host: String = "") -> ListenAddress { ListenAddress(host: host, port: 0) }
 }

@@ -40,7 +40,7 @@ struct NodePorts {
     /// Throws unless all servers could listen now.
     static func check(_ configuration: NodeConfiguration) async throws(MetricsServerError) {
         let addresses = configuration.web.listenAddresses + [configuration.web.publicAddress].compactMap(\.self)
-        try await MetricsServer.check(listenAddresses: addresses.map(\.description), socketPath: configuration.adminSocketPath)
+        try await MetricsServer.check(listenAddresses: addresses.map(ListenAddress.init), socketPath: configuration.adminSocketPath)
     }
 
     func webServer() throws -> MetricsServer {
@@ -56,7 +56,7 @@ struct NodePorts {
             routes.append(ProbeRoute.disabled)
         }
         return try MetricsServer(
-            listenAddresses: web.listenAddresses.map(\.description), routes: routes, limits: limits, security: parts.security,
+            listenAddresses: web.listenAddresses.map(ListenAddress.init), routes: routes, limits: limits, security: parts.security,
             logger: parts.logger,
             onListening: { [count, logger = parts.logger] addresses in
                 logger.info(
@@ -85,6 +85,10 @@ struct NodePorts {
         let web = parts.configuration.web
         guard let address = web.publicAddress else { return nil }
         let site = PublicSite(driver: parts.core.driver, documents: parts.documents, look: web.publicLook, logger: parts.logger)
-        return try site.server(at: "\(address)") { [count] in count.opened() }
+        return try site.server(at: ListenAddress(address)) { [count] in count.opened() }
     }
+}
+
+extension ListenAddress {
+    fileprivate init(_ address: HostAndPort) { self.init(host: address.host, port: address.port) }
 }

@@ -37,7 +37,7 @@ actor PublicSite {
         self.logger = logger
     }
 
-    nonisolated func server(at address: String, onListening: @escaping @Sendable () -> Void) throws -> MetricsServer {
+    nonisolated func server(at address: ListenAddress, onListening: @escaping @Sendable () -> Void) throws -> MetricsServer {
         var limits: WebLimits = WebLimits()
         // Keep the limits low, because anonymous clients can exhaust them. Even then, the connections of this port and the web port
         // together need no more file descriptors than the probes leave free.
