@@ -304,10 +304,10 @@ groups:
         keep_firing_for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The leader of cluster {{ or $labels.cluster $labels.job }} is too old for these rules
+          summary: Prometheus lacks metrics of cluster {{ or $labels.cluster $labels.job }} that these rules need
           description: |-
-            The leader of cluster {{ or $labels.cluster $labels.job }} is too old for these rules.
-            They notice no outage. Upgrade all nodes.
+            Prometheus lacks metrics of cluster {{ or $labels.cluster $labels.job }} that these rules need.
+            They may notice no outage. Drop no metric that begins with quorum_, and upgrade all nodes.
           runbook_url: '{{ with query "quorum_web_info" }}{{ first . | label "url" | reReplaceAll "/$" "" }}/runbooks#quorumleadertooold{{ end }}'
 
       - alert: QuorumReservedLabel

@@ -15,7 +15,7 @@ def _faults(title: str, description: str, queries: dict[str, str]) -> Panel:
     return panel.override_by_name("scraped", properties({"custom.hideFrom": {"legend": True, "tooltip": True, "viz": False}}))
 
 
-last_election = label_tile("Last election", "Why the leader last changed. Leaders before version 0.5.0 do not say.", "cause", {
+last_election = label_tile("Last election", "Why the leader last changed.", "cause", {
     "start": ("start", "blue"), "handover": ("handover", "blue"), "leader_exited": ("leader exited", "purple"),
     "slow_link": ("slow link", "purple"), "timeout": ("timeout", "purple"),
 }, "group by(cause)(quorum_view_election_info{@cluster} and on(instance) @leader)").no_value("no data")

@@ -8,7 +8,7 @@ public enum BuildInfo {
     /// The commit of the build, such as `ace37b2`, or `ace37b2.dirty` with uncommitted changes. Empty if the commit is unknown.
     public static let commit = unsafe String(cString: quorum_commit())
 
-    /// The full version, such as `0.2.0+ace37b2`. Source: Semantic Versioning 2.0.0, §10.
+    /// The full version, such as `2.0.0+ace37b2`. Source: Semantic Versioning 2.0.0, §10.
     public static let version = commit.isEmpty ? release : "\(release)+\(commit)"
 
     /// The compiler's version, as far as the source can tell.

@@ -5,8 +5,7 @@ public struct HardState: Equatable, Sendable {
     public var term: Term
     public var votedFor: NodeID?
 
-    /// A reserved value of `votedFor`. It marks a store that was rolled back and has not healed yet. No node has this ID, so versions
-    /// before 1.2, which do not know the mark, read it as a vote for another node.
+    /// A reserved value of `votedFor`. It marks a store that was rolled back and has not healed yet. No node has this ID.
     public static let forgottenVote: NodeID = NodeID(.max)
 
     public init(term: Term = .zero, votedFor: NodeID? = nil) {

@@ -38,9 +38,6 @@ public struct Membership: Equatable, Sendable {
     }
 
     /// A maintenance that an operator has declared for a member.
-    ///
-    /// A maintenance is stored in the Raft configuration, because older versions preserve the configuration's unknown fields in every entry
-    /// and snapshot.
     public struct Maintenance: Equatable, Sendable {
         /// When the maintenance ends, in milliseconds of cluster time.
         public let endMilliseconds: UInt64

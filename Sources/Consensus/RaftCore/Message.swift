@@ -50,7 +50,7 @@ public struct VoteRequest: Equatable, Sendable {
     public var leaderCrashed: Bool
     /// The leader has told the sender to take over, so the receiver may vote even though it still hears that leader.
     public var transfer: Bool
-    /// The sender's store was rolled back and has not healed yet. The flag is only for status reports, and versions before 1.2 ignore it.
+    /// The sender's store was rolled back and has not healed yet. The flag is only for status reports.
     public var isHealing: Bool
 
     public init(lastLogIndex: LogIndex, lastLogTerm: Term, leaderCrashed: Bool = false, transfer: Bool = false, isHealing: Bool = false) {

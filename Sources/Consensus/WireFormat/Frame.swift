@@ -18,15 +18,15 @@ public enum Frame: Equatable, Sendable {
     /// An operator's command, on its way to the leader.
     case operatorRequest(OperatorRequest)
     case operatorReply(OperatorReply)
-    /// Asks a member for its latest probe of a target. Earlier versions skip it.
+    /// Asks a member for its latest probe of a target.
     case measurementRequest(sequence: UInt64, TargetID)
     case measurementReply(sequence: UInt64, TargetMeasurement)
-    /// A frame with this many filler bytes, which is sent only to measure the link's speed. Earlier versions skip the frame.
+    /// A frame with this many filler bytes, which is sent only to measure the link's speed.
     case padding(Int)
-    /// A request for a member's recorded events, or the reply. Earlier versions skip the frame.
+    /// A request for a member's recorded events, or the reply.
     case timeline(TimelineFrame)
     /// Tells the receiver which members have moved. It lists each member that is connected to the sender and announces an address other
-    /// than the one in the cluster's configuration. Earlier versions skip the frame.
+    /// than the one in the cluster's configuration.
     case moves([Move])
 }
 
@@ -62,7 +62,7 @@ public struct Hello: Equatable, Sendable {
     public var isAddressGuessed: Bool = false
     /// The URL of the sender's web port. It may be empty.
     public var webURL: String
-    /// The path of the sender's metrics below `webURL`. Older versions leave it empty.
+    /// The path of the sender's metrics below `webURL`.
     public var telemetryPath = ""
     public var kind: MemberKind
     /// Whether the sender has a cluster ID, or is the only initial member of a cluster that is not bootstrapped yet.

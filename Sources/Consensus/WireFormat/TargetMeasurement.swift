@@ -16,8 +16,7 @@ public struct TargetMeasurement: Equatable, Sendable {
     public var certificateNote: String = ""
     public var recent: RecentProbes = RecentProbes()
     public var lastFailure: Failure?
-    /// The estimated traffic per day, if all probes were like the latest one. Both values are 0 if there is no estimate, for example
-    /// because the prober runs an earlier version.
+    /// The estimated traffic per day, if all probes were like the latest one. Both values are 0 if there is no estimate.
     public var requestsPerDay: UInt64 = 0
     public var bytesPerDay: UInt64 = 0
     /// The result for each IP address of a host. A host with only one address is not listed.

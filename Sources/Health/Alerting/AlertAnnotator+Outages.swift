@@ -38,8 +38,8 @@ extension AlertAnnotator {
     func isAboutPresentOutage(_ alert: Alert) -> Bool {
         guard let outage = presentOutage(of: alert) else { return false }
         guard let start = alert.start, start != outage.since.alertLabel else { return true }
-        // The alert may be about this outage although their start times differ. An earlier version of this program took the alert's start
-        // from the target's `TargetRow`, and an edit of the target list may have replaced that row since.
+        // The alert may be about this outage although their start times differ. An old store has no details, so the alert's start came from
+        // the target's `TargetRow`, and an edit of the target list may have replaced that row since.
         return outage.isAssumed && hasNotRecovered(alert, since: start)
     }
 

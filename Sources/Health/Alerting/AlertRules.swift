@@ -97,8 +97,8 @@ public struct AlertRules: Sendable {
     }
 
     /// The alert that already fires for `outage`. Nil unless the outage's details were reconstructed rather than recorded
-    /// (`Outage.Details.isAssumed`). A leader of an earlier version may have sent such an alert, so the alert keeps firing even if the view
-    /// does not say that it is due.
+    /// (`Outage.Details.isAssumed`). An old store does not say whether its leader has sent such an alert, so the alert keeps firing even if
+    /// the view does not say that it is due.
     private func held(_ name: String, _ member: String, about outage: Outage.Details) -> Alert? {
         guard outage.isAssumed, let alert = entry(about: Alert.Subject(name: name, member: member))?.alert else { return nil }
         return annotator.isAboutPresentOutage(alert) ? alert : nil

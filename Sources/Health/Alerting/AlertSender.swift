@@ -178,7 +178,7 @@ extension AlertSender {
             .pagesAtRisk, ["severity": "warning"],
             texts: [
                 "summary": "A receiver that may get the pages of cluster \(title) fails at every Alertmanager", "page_url": url + "/",
-                "description": "QuorumReceiverFailing names it. With the routes of version 0.5 or later, the heartbeat pauses.",
+                "description": "QuorumReceiverFailing names it. With the bundled routes, the heartbeat pauses.",
             ])
     }
 

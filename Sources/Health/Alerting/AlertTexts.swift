@@ -7,8 +7,8 @@ import StatusDocuments
 extension AlertSender {
     /// - Parameters:
     ///   - target: the target as it is now, which is used for the annotations.
-    ///   - held: the alert that already fires, if the outage's details were reconstructed (`isAssumed`). The result keeps the labels that
-    ///     an earlier version of this program gave to that alert.
+    ///   - held: the alert that already fires, if the outage's details were reconstructed (`isAssumed`). The result keeps that alert's
+    ///     labels.
     func serverDown(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page, held: Alert? = nil) -> Alert {
         let due: DueAlert = DueAlert(target, title, outage, page)
         return alert(

@@ -56,7 +56,7 @@ public struct DueAlerts: Sendable {
     }
 
     /// Whether `time` is a possible value of the label `since` or `incident` for the outage that `alert` is about. The Prometheus rules and
-    /// earlier versions may give the same outage other times than `alert` has.
+    /// an old store may give the same outage other times than `alert` has.
     func mayHaveKept(_ time: String, as label: String, _ alert: Alert) -> Bool {
         guard let outage = annotator.presentOutage(of: alert) else { return time == alert.labels["incident"] }
         if time == outage.since.alertLabel || time == outage.verdictWall.alertLabel { return true }

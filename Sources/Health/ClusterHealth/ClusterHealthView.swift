@@ -36,7 +36,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     /// How many periods without a view are kept.
     public static let maximumUnwatched = 64
 
-    /// Why the leader of `term` was elected. Nil until that leader's first round is applied, or if the leader runs a version before 0.5.0.
+    /// Why the leader of `term` was elected. Nil until that leader's first round is applied.
     public func electionCause(in term: Term) -> ElectionCause? {
         rows.values.compactMap(\.sample?.raft).filter { $0.term == term.rawValue }.compactMap { ElectionCause(rawValue: $0.leadingCause) }
             .first

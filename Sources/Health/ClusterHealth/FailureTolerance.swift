@@ -6,8 +6,7 @@ public struct FailureTolerance: Equatable, Sendable {
     public var ofQuorum: Int
     /// How many probers may fail before targets become unknown. Nil while all probers have results for all their targets.
     public var ofTargets: TargetTolerance?
-    /// What is wrong with the voters, as the leader sees it. `ofQuorum` is computed from this. Nil if the leader runs a version before
-    /// 0.5.0.
+    /// What is wrong with the voters, as the leader sees it. `ofQuorum` is computed from this.
     public var faults: VoterFaults?
 
     public init(ofQuorum: Int, ofTargets: TargetTolerance? = nil, faults: VoterFaults? = nil) {

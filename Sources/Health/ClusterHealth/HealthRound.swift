@@ -23,17 +23,15 @@ public struct HealthRound: Equatable, Sendable {
     public var unwatched: Unwatched?
     /// How much of the log each member is known to have stored.
     public var floors: NodeMap<StoreFloor> = NodeMap()
-    /// How many terms have begun with a leadership transfer. Each round repeats the count, because replicas of earlier versions do not
-    /// store it.
+    /// How many terms have begun with a leadership transfer. Each round repeats the count, because old stores lack it.
     public var handovers: UInt64 = 0
     /// How many leaders were elected without a leadership transfer, not counting the cluster's first leader. Each round repeats the count.
     public var unplannedElections: UInt64 = 0
     /// The part of the round about targets. Nil if nothing about them changes.
     public var targetSet: TargetSetRound?
-    /// The part of the round about outages. Nil while any member is below `FeatureLevel.outages`.
+    /// The part of the round about outages. Nil only in old stores.
     public var outages: OutageRound?
-    /// An uptime history as of the previous round. Version 0.1.0 starts keeping a history only when a round carries one, so a cluster's
-    /// first round carries an empty history.
+    /// An uptime history as of the previous round. Only rounds in old stores have one.
     public var uptime: UptimeHistory?
 
     /// The state that one member has after the round.

@@ -71,8 +71,8 @@ public struct HealthSample: Equatable, Sendable {
         public var electionsStarted: UInt64
         public var electionsWon: UInt64
         public var appliedIndex: UInt64
-        /// For each cause in `ElectionCause.allCases`, how many elections with that cause the member has won. The array is empty for
-        /// versions before 0.5.0, and may be longer for a later version that knows more causes.
+        /// For each cause in `ElectionCause.allCases`, how many elections with that cause the member has won. The array is empty in old
+        /// stores, and may be longer for a later version that knows more causes.
         public var electionCauses: [UInt64] = []
         /// The raw value of the `ElectionCause` that made the member leader of `term`, or 0 if it is not the leader.
         public var leadingCause: UInt32 = 0

@@ -3,7 +3,7 @@
 public struct MemberSetup: Equatable, Sendable {
     /// The release whose `init` wrote the member's files. Empty if the user wrote them.
     public var filesVersion: String = ""
-    /// Whether the member's web port requires a password. Nil if the member runs a version before 0.4.0.
+    /// Whether the member's web port requires a password. Nil in old stores.
     public var hasWebPassword: Bool?
     /// Whether `--watch.protect` keeps the member's target file from being applied. Nil after each start, until the member has found that
     /// out.
@@ -17,6 +17,6 @@ public struct MemberSetup: Equatable, Sendable {
 
     public init() {}
 
-    /// Whether the member's program is new enough to report these fields.
+    /// Whether the sample has these fields. The samples in old stores do not.
     public var isReported: Bool { hasWebPassword != nil }
 }

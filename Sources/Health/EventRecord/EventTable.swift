@@ -37,8 +37,7 @@ final class EventTable {
         "locking_mode=EXCLUSIVE", "auto_vacuum=FULL", "journal_mode=WAL", "synchronous=NORMAL", "wal_autocheckpoint=0",
         "cache_size=-256", "cell_size_check=ON",
     ]
-    /// The triggers keep `marks` and `renames` consistent even if version 0.5.0 writes to the file. That version knows only the table
-    /// `events`.
+    /// The triggers keep `marks` and `renames` consistent with `events`, which is the only table of an old record.
     private static let schema: String = """
         CREATE TABLE IF NOT EXISTS events (
             at INTEGER NOT NULL, owner TEXT NOT NULL, bytes INTEGER NOT NULL, event TEXT NOT NULL, response TEXT, subjects TEXT NOT NULL);

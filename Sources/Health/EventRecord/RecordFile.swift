@@ -13,7 +13,7 @@ public struct RecordFile {
     /// Why nothing is recorded at present.
     public private(set) var problem: String?
     /// The value of `ViewStory.toldThrough` that the file had when it was opened. Nil if the last event was written without that value, as
-    /// by version 0.5.0 or the command `recover`.
+    /// in an old record, or by the command `recover`.
     public private(set) var toldThrough: LogIndex?
     private let node: String
     private var isExpected: Bool

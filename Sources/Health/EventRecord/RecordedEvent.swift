@@ -69,7 +69,7 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         var isPredicate: Bool { [.down, .up, .state, .warning, .maintenance, .member, .leader, .list].contains(self) }
     }
 
-    /// The phrases by which `markRoutine` recognises events, including those that an earlier version recorded.
+    /// The phrases by which `markRoutine` recognises events, including those in old records.
     public static let noLeader: String = "no leader is known"
     public static let resolvedPrefix: String = "resolved: "
     public static let alertResolved: String = "resolved at Alertmanager"

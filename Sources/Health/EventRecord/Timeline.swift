@@ -60,7 +60,7 @@ public struct Timeline {
         // a node's latest observation of a subject.
         var (byContent, observed): ([[String]: Int], [[String]: Int]) = ([:], [:])
         for (node, event) in all.sorted(by: { $0.event.at < $1.event.at }) {
-            // Ignore the detail of an "up" event, because version 0.5.0 words it differently.
+            // Ignore the detail of an "up" event, because old records word it differently.
             let detail: String = event.kind == .up ? "" : event.detail
             // Ignore the subjects of an event about many targets, because each prober sees those targets in a different order.
             let content: [String] = event.count >= Self.crowd ? [event.crowdLikeness] : [event.likeness, detail] + event.subjects

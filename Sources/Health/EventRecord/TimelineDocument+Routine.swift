@@ -71,7 +71,7 @@ extension TimelineDocument {
 extension TimelineDocument.Event {
     fileprivate subscript(field: String) -> String? { fields.labels.first { $0.name == field }?.value }
 
-    /// Whether the event is about a resolved alert. This checks the text, because version 0.5.0 records no `state`.
+    /// Whether the event is about a resolved alert. This checks the text, because old records have no `state`.
     fileprivate var isResolve: Bool { text.hasSuffix(RecordedEvent.alertResolved) }
 
     fileprivate var endsFinding: Bool { text.hasPrefix(RecordedEvent.resolvedPrefix) }

@@ -54,8 +54,8 @@ public struct DueList: Sendable {
     /// - Parameters:
     ///   - titles: the title of each target, by position.
     ///   - isProbed: whether this node has finished a probe of the target at a position.
-    ///   - firesAlready: whether an outage's alert is already firing, because a leader of an earlier version has sent it. The outage is
-    ///     then listed even if the view does not say that its alert is due.
+    ///   - firesAlready: whether an outage's alert is already firing, although an old store has no record of that. The outage is then
+    ///     listed even if the view does not say that its alert is due.
     ///   - listsWaitingPages: whether to also list the outages whose alerts are not due yet.
     /// - Complexity: O(targets), with a small constant for the healthy ones.
     public init(

@@ -3,7 +3,7 @@ public import RaftCore
 public import StatusDocuments
 
 extension SetupDocument {
-    /// Compares the set-ups that the members report. Versions before 0.4.0 report none.
+    /// Compares the set-ups that the members report. The samples in old stores have none.
     public init(comparing view: ClusterHealthView, own: NodeID?, now: WallTime) {
         self.init()
         func some<Item>(_ items: [Item]) -> [Item]? { items.isEmpty ? nil : items }

@@ -27,8 +27,7 @@ extension HeadlineDocument {
         self.init(level: finding.level, title: finding.title, detail: finding.detail, concerns: concerns, runbook: finding.runbook)
     }
 
-    /// The finding that the headline's title reports. Its `detail` is the headline's, without the lines that were appended for `others`. A
-    /// node of version 0.3.0 sends no `others`, so its `detail` is kept whole.
+    /// The finding that the headline's title reports. Its `detail` is the headline's, without the lines that were appended for `others`.
     var worst: FindingDocument {
         var own: Substring = " \(detail ?? "")"
         for other in (others ?? []).reversed() where own.hasSuffix(" \(other.line)") { own.removeLast(" \(other.line)".count) }

@@ -8,7 +8,7 @@ public struct HealingDocument: Codable, Equatable, Sendable {
     /// The running node with the newest data. Present only if there is no leader, and the healing members wait for voters of which none
     /// responds to this node.
     public var newest: String?
-    /// Whether the other voters have a leader. Absent from a node before version 1.3.0.
+    /// Whether the other voters have a leader.
     public var hasLeader: Bool?
 
     enum CodingKeys: String, CodingKey {

@@ -27,8 +27,7 @@ struct MissingConnections {
             guard let since = member.since, let now = view.roundAt,
                 now.milliseconds - since.milliseconds >= MissingConnections.settlingMilliseconds
             else { continue }
-            // Skip a member that waits to heal. Members of an earlier version report that they hear it while the others report it as
-            // silent, which would look like a broken link.
+            // Skip a member that waits to heal. It is silent on purpose, which would look like a broken link.
             if status.peers.contains(where: { $0.id == member.id && $0.waitsToHeal == true }) { continue }
             let lost: [String] = broken.filter { $0.unheard == member.member }.map(\.observer)
             let isNew: Bool = member.role == "learner" && member.sample == nil && lost.contains { $0 == status.leader?.member }

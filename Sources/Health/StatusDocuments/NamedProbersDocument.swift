@@ -15,7 +15,7 @@ public struct NamedProbersDocument: Codable, Equatable, Sendable {
     public var losses: [Loss] = []
     /// The first few names that appear in a `quorum_probers` label but are not the name of a voter, sorted.
     public var notVoters: [String] = []
-    /// Whether the label `quorum_probers` has no effect yet, because a member runs an older version.
+    /// Whether the label `quorum_probers` has no effect yet, because an old store has it as an ordinary label.
     public var isWaiting: Bool = false
 
     public struct Loss: Codable, Equatable, Sendable {

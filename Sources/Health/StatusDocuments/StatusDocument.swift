@@ -18,7 +18,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var term: UInt64
     /// The leader, which may be this node. Absent while this node knows of no leader.
     public var leader: LeaderDocument?
-    /// Why the leader last changed. Absent without a leader, or if the leader is older than 0.5.0.
+    /// Why the leader last changed. Absent without a leader.
     public var election: ElectionDocument?
     public var commitIndex: UInt64
     public var appliedIndex: UInt64
@@ -26,7 +26,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     /// How many more voters may fail without the loss of the quorum. Present only on the leader.
     public var failureTolerance: Int?
     /// The failure tolerance in detail. Unlike `failureTolerance`, it is present on followers too. Absent without a leader, or if the
-    /// leader's version is too old to send it.
+    /// leader has not sent it yet.
     public var tolerance: ToleranceDocument?
     /// When the leader proposed the latest round that this node has applied, by the leader's clock.
     public var roundAt: Timestamp?
@@ -191,8 +191,7 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     public var member: String
     public var id: String
     public var isLinkUp: Bool
-    /// Whether this node hears from the peer. This differs from `isLinkUp`, because the link to a frozen peer stays up. Absent before
-    /// 1.2.0.
+    /// Whether this node hears from the peer. This differs from `isLinkUp`, because the link to a frozen peer stays up.
     public var responds: Bool?
     /// The version of the peer's program, while this node is connected to it.
     public var version: String?

@@ -38,10 +38,9 @@ public struct ListedTargetDocument: Codable, Equatable, Sendable {
 /// What a client must know to read target files as the node does.
 public struct ListSettingsDocument: Codable, Equatable, Sendable {
     public var hasModuleFile: Bool
-    /// The absolute paths of the node's own target files. Absent before version 0.4.0.
+    /// The absolute paths of the node's own target files.
     public var files: [String]?
-    /// The names of the modules in the module file. Absent before version 0.4.0. In those versions, a module file also made the built-in
-    /// modules unavailable.
+    /// The names of the modules in the module file.
     public var modules: [String]?
 
     enum CodingKeys: String, CodingKey {
@@ -65,7 +64,7 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
     public var renamed: Int?
     /// Warnings about targets that the node would be unable to probe. Absent if there are none.
     public var warnings: [String]?
-    /// The names of the affected targets. Absent if the node is older than 0.5.0.
+    /// The names of the affected targets.
     public var names: Names?
 
     /// The names of the added, removed and changed targets, each sorted. A renamed target has its former name in `removed`, and its new one

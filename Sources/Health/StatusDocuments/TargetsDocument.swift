@@ -194,7 +194,7 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
     public var warnings: [WarningDocument]?
     /// The state of the targets with named probers. Absent if no target has the label `quorum_probers`.
     public var namedProbers: NamedProbersDocument?
-    /// True while labels such as `quorum_status` have no effect, because a member runs an older version; otherwise absent.
+    /// True while labels such as `quorum_status` have no effect yet; otherwise absent.
     public var hasWaitingChecks: Bool?
     /// The groups that the down targets have in common, such as a rack. The worst comes first.
     public var groups: [TargetGroupDocument]

@@ -13,9 +13,9 @@ public struct ToleranceDocument: Codable, Equatable, Sendable {
     public var dependentTitles: [String]?
     /// The probers that have no results for some of the `dependent` targets, sorted by name. Absent like `dependentTitles`.
     public var withoutResults: [String]?
-    /// The voters that do not keep up with the leader, sorted by name. Absent if the leader is older than 0.5.0.
+    /// The voters that do not keep up with the leader, sorted by name.
     public var lagging: [String]?
-    /// The pairs of voters that cannot reach each other, sorted by name. Absent if the leader is older than 0.5.0.
+    /// The pairs of voters that cannot reach each other, sorted by name.
     public var brokenLinks: [[String]]?
 
     enum CodingKeys: String, CodingKey {

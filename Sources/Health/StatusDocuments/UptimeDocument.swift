@@ -10,7 +10,7 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     /// The first and the last UTC day, such as `2026-11-30`; absent for a period that ends now.
     public var from: String?
     public var to: String?
-    /// The length of the period. A node of version 0.1.0 does not send it.
+    /// The length of the period.
     public var periodSeconds: Double?
     /// How much of the period the longest history covers. Present only if that is less than the whole period.
     public var coveredSeconds: Double?

@@ -7,7 +7,7 @@ public struct WaitingDocument: Codable, Equatable, Sendable {
     /// Why the wait continues, in plain words such as `connection refused`.
     public var reason: String
     /// The reason in machine-readable form: `pending`, `unreachable` or `name_taken`. With `pending`, the wait may end by itself. With
-    /// `name_taken`, the cluster already has another node with this node's name. Absent before 0.5.0.
+    /// `name_taken`, the cluster already has another node with this node's name.
     public var state: String?
     /// What to do, in sentences, if an address or the clock is the likely cause.
     public var advice: String?

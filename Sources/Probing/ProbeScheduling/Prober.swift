@@ -241,8 +241,7 @@ public struct Prober: Sendable {
     /// Records a probe without a result, caused by trouble at the prober. The prober has no opinion of the target until its next result.
     ///
     /// - Parameters:
-    ///   - isShortage: the machine lacks descriptors or the like. The report is then provisional for a while, because a leader of an
-    ///     earlier version cannot mark single targets unknown, and would keep their last state.
+    ///   - isShortage: the machine lacks descriptors or the like. The report is then provisional for a while.
     ///   - isOverload: the prober had no time for the probe.
     public mutating func endedWithoutResult(
         _ target: TargetID, isShortage: Bool = false, isOverload: Bool = false, at now: MonotonicInstant

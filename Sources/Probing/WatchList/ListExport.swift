@@ -5,7 +5,7 @@ public import ClusterHealth
 ///     let export = ListExport(targetSet.listedTargets, modules: .builtIn)
 ///     print(export.yaml)
 public struct ListExport: Sendable {
-    /// The names of the targets that no file can describe exactly. Only the API and earlier versions make such targets.
+    /// The names of the targets that no file can describe exactly. Such targets come only from the API and from old stores.
     public private(set) var inexact: [String] = []
     /// The groups, ordered by the name of each group's first target.
     private var groups: [(labels: [Target.Label], targets: [String])] = []

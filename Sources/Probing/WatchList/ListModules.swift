@@ -8,8 +8,7 @@ public struct ListModules: Hashable, Sendable {
 
     /// Treats every module as built in, for a node without a module file.
     public static let builtIn: ListModules = ListModules(definedInFile: nil)
-    /// Treats every module as defined in the module file. Use this if the file's module names are unknown. Version 0.3 always behaved like
-    /// this if it had a module file.
+    /// Treats every module as defined in the module file. Use this if the file's module names are unknown.
     public static let allInFile: ListModules = ListModules(hasFile: true, remaining: [])
 
     /// Works out which built-in modules the module file leaves available.

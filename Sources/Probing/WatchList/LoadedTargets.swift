@@ -42,8 +42,8 @@ public struct LoadedTargets: Equatable, Sendable {
     }
 
     /// Guesses which list the same files produced before an upgrade, by reading them again with other modules. If the list now uses a
-    /// built-in module, all modules are taken from the module file, as in version 0.3. Otherwise the guess is that there was no module
-    /// file. Returns nil if the files have changed meanwhile, or are invalid with those modules.
+    /// built-in module, all modules are taken from the module file, as in old stores. Otherwise the guess is that there was no module file.
+    /// Returns nil if the files have changed meanwhile, or are invalid with those modules.
     func likeliestFormerList() -> ListDigest? {
         let modules: ListModules = moduleNames.contains(where: files.modules.isBuiltIn) ? .allInFile : .builtIn
         let other: WatchFiles = WatchFiles(patterns: files.patterns, modules: modules)

@@ -23,7 +23,7 @@ CONDITIONS = {
     "QuorumFinding": "The monitoring itself has a problem.",
     "QuorumLeaderAlive": "Always, for a dead man's switch.",
     "QuorumLeaderFlapping": "The leader changes more often than restarts explain.",
-    "QuorumLeaderTooOld": "The leader's version is too old for the rules.",
+    "QuorumLeaderTooOld": "The scrape lacks metrics that the rules need.",
     "QuorumLogLinesDropped": "A node has dropped log lines in the last 15 minutes.",
     "QuorumMaintenanceFileRefused": "A node's maintenance file has an error.",
     "QuorumMaintenanceFilesDiffer": "The nodes have different maintenance files.",

@@ -190,7 +190,7 @@ def test_urls_in_the_file_work_with_a_warning_if_git_would_take_them(whole):
     whole.edit("setup.yml", "- file: secrets/notify-1.url", f"- {HOOK}")
     assert warning in whole.update() and warning in check(whole)[1] and whole.text(f"a/{ROUTES}") == before
 
-    # As a directory of 0.4 is, whose setup.yml is committed already.
+    # A directory whose setup.yml is committed already.
     (whole.path / ".gitignore").unlink()
     assert warning in whole.update()
     shutil.rmtree(whole.path / ".git")

@@ -114,7 +114,7 @@ class Connection:
         frame = frame_type().FromString(content)
         known = frame_type().FromString(content)
         known.DiscardUnknownFields()
-        # A later field can stand between known ones, where protobuf would not write it again. 0.3.0 reads fields in any order.
+        # A later field can stand between known ones, where protobuf would not write it again. A node reads fields in any order.
         has_later_fields = known.ByteSize() < len(content)
         assert frame.ByteSize() == len(content) if has_later_fields else frame.SerializeToString() == content
         return frame

@@ -25,7 +25,7 @@ import WireFormat
 
         /// A leader asserts itself.
         ///
-        /// - Parameter lagging: the voters that do not keep up with it; nil for a leader before 0.5.0.
+        /// - Parameter lagging: the voters that do not keep up with it; nil if the heartbeat does not say.
         /// - Returns: the answers to the operator.
         @discardableResult
         mutating func hear(term: UInt64, on connection: ConnectionID, lagging: [NodeID]? = nil) -> [OperatorOutcome] {
@@ -146,10 +146,9 @@ import WireFormat
         #expect(follower.pass(.milliseconds(300)) == (follows ? [] : [.done(nil)]))
     }
 
-    /// Without a code, the words are those of version 0.5.0.
     @Test(
         arguments: [
-            ("reworded", .alreadyMember, "c:1", true), ("c is a member already", nil, "c:1", true),
+            ("reworded", .alreadyMember, "c:1", true), ("c is a member already", nil, "c:1", false),
             ("reworded", .alreadyMember, "alias:1", false), ("c is a member already", .other, "c:1", false),
             ("c is a voter already", nil, "c:1", false),
         ] as [(String, RefusalCode?, String, Bool)])

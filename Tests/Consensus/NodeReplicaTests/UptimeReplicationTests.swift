@@ -10,7 +10,7 @@ import WireFormat
         cluster.run(for: limit) { all in all.nodes.values.allSatisfy { $0.replica.view == all.nodes.values[0].replica.view } }
     }
 
-    /// A snapshot of an earlier version has the view without its history.
+    /// A snapshot in an old store has the view without its history.
     @Test(arguments: [[true], [false], [true, false]]) func nodesThatHaveLostTheHistoryGetItBack(areLeaders: [Bool]) throws {
         var cluster = try VirtualCluster(count: 3)
         _ = cluster.run(for: .seconds(30))

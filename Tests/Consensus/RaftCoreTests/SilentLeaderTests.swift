@@ -52,7 +52,7 @@ import Testing
         }
     }
 
-    /// Earlier versions wait for any time between one and two election timeouts.
+    /// The other voters wait for any time between one and two election timeouts.
     @Test(arguments: [1, 2]) func aFollowerThatIgnoresTurnsSeldomSplitsTheVote(position: Int) {
         let splits = (0..<100).count { step in
             let outcome = failover(voters: 3, seed: UInt64(step)) { cluster in

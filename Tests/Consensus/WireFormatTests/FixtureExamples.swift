@@ -25,7 +25,7 @@ enum FixtureExamples {
     /// The rounds in the commands among `contents`.
     static func rounds(_ version: String) -> [HealthRound] { [round, emptyRound] }
 
-    /// Version 0.1.0 told no feature level.
+    /// The pinned bytes have no feature level.
     private static func withoutLevel(_ hello: Hello) -> Hello {
         var hello = hello
         hello.featureLevel = 0

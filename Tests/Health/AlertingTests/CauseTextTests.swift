@@ -12,7 +12,7 @@ import Testing
         return try #require(world.rules.firing.first)
     }
 
-    /// Beside version 0.5.0, the view forgets the last cause.
+    /// A view from an old store forgets the last cause.
     @Test(arguments: [true, false]) mutating func aResolveTellsBothCausesInThePast(keepsDetails: Bool) throws {
         let firing: Alert = try alert(then: "silent")
         #expect(firing.annotations["summary"] == "host at host:22 is down: first connection refused, now times out")

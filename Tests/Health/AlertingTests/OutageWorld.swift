@@ -9,11 +9,11 @@ struct OutageWorld {
     private(set) var rules = AlertRules(Self.sender)
     /// The member of each alert that has begun, with its second; and the words of each resolve.
     private(set) var (pages, resolves): ([String], [String]) = ([], [])
-    /// Nil beside version 0.5.0.
+    /// Nil for rounds as old stores have them.
     var holds: PageHolds? = PageHolds()
-    /// False beside version 0.6.0.
+    /// False for rounds as old stores have them.
     var restsOnProbes = true
-    /// False beside version 1.3.
+    /// False for rounds as old stores have them.
     var appliesOwnHolds: Bool = true
     /// Whether the probers confirm each state as soon as a page asks for that.
     var answers = true

@@ -10,7 +10,7 @@ import Testing
     private let old = TargetList([Target(name: "127.0.21.103:9100", address: "127.0.21.103:9100")])
     private let new = TargetList([Target(name: "127.0.29.108:9100", address: "127.0.29.108:9100")])
 
-    /// With `old` in the files of a and b, as a leader of this version or of 0.2.0 has recorded it.
+    /// With `old` in the files of a and b, as a new store or an old one has it.
     private func cluster(hasSHA256: Bool) -> TargetSetFixture {
         var cluster = TargetSetFixture(voters: 3, list: old)
         for node in [a, b] {

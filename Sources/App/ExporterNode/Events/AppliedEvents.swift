@@ -19,7 +19,7 @@ struct AppliedEvents {
     /// The new leader reports the cause in one of its first rounds.
     private var untold: (term: Term, at: Int64)?
 
-    /// How long an election event waits for its cause. A leader of an earlier version never reports one.
+    /// How long an election event waits for its cause.
     private static let causeWaitMilliseconds: Int64 = 3_000
 
     init(_ story: ViewStory) { self.story = story }

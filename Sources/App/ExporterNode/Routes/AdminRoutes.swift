@@ -40,7 +40,6 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/members/demote", handler: demote),
             Route(.post, "/api/v1/members/maintenance", handler: beginMaintenance),
             Route(.delete, "/api/v1/members/maintenance") { try await endMaintenance($0, onlyPlans: false) },
-            // Planning has a route of its own. An older node would ignore a new parameter, and begin the maintenance at once.
             Route(.post, "/api/v1/maintenance/planned", handler: planMaintenance),
             Route(.delete, "/api/v1/maintenance/planned") { try await endMaintenance($0, onlyPlans: true) },
             Route(.post, "/api/v1/leadership", handler: transfer),

@@ -20,8 +20,7 @@ public struct AlertmanagerClock: Sendable {
             switch alert.name {
             case .heartbeat: Self.heartbeatSeconds
             case .test: 60
-            // Let this alert expire soon. It inhibits the heartbeat, and if the next leader runs version 0.4, that leader will not resolve
-            // it.
+            // Let this alert expire soon, because it inhibits the heartbeat.
             case .pagesAtRisk: 150
             default: 3_600
             }

@@ -1,7 +1,6 @@
 import RaftCore
 
-// Reconstructs `Outage.Details` from the rows of targets and members. This fallback is needed while any member is below
-// `FeatureLevel.outages`, because the uptime history then keeps no details.
+// Reconstructs `Outage.Details` from the rows of targets and members. This is for old stores, whose uptime history has no details.
 //
 // The fallback has one known error. If a target joined another target's incident, and an edit of the list has replaced its row since, the
 // target gets the wrong incident.

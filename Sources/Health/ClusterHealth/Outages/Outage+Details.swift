@@ -3,8 +3,7 @@ extension Outage {
     ///
     ///     if let outage = view.outage(ofTargetAt: position), outage.page == nil { show(outage.wait) }
     ///
-    /// The history keeps details only while all members have `FeatureLevel.outages`. An outage's details are dropped when it ends, unless a
-    /// `ClosedPage` keeps them.
+    /// Old stores have no details. An outage's details are dropped when it ends, unless a `ClosedPage` keeps them.
     public struct Details: Equatable, Sendable {
         /// `since` is the outage's start, and `reason` is its first cause. If a target is removed from the list and added again after more
         /// than `longestAbsenceMilliseconds`, it gets new details with a new start.

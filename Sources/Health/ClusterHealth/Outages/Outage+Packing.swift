@@ -1,9 +1,8 @@
-// Encodes the details of outages. They are stored separately from each `UptimeTrack`, because version 0.5.0 rejects a track with additional
-// fields.
+// Encodes the details of outages. They are stored separately from each `UptimeTrack`, because old stores have tracks without them.
 
 extension Outage.Details {
-    /// The number of flag bits in the first packed number. The higher bits of that number hold `Inquiry.askedAt`. That time has no field of
-    /// its own, because version 0.6.0 rejects additional bytes, whereas it ignores all bits after the ninth.
+    /// The number of flag bits in the first packed number. The higher bits of that number hold `Inquiry.askedAt`. In old stores, all bits
+    /// after the ninth are zero.
     private static let flagCount: Int64 = 14
 
     /// The flags in the order of their bits, lowest first.

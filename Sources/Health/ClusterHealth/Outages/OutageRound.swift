@@ -1,8 +1,7 @@
 /// The part of a round that is about outages. It carries what only the leader knows: the leader's hold times, and what the probers report.
 /// Each replica derives the rest, such as when a page is due.
 ///
-/// Every round has this part while all members have `FeatureLevel.outages`. The state that is derived from this part is left out of the
-/// digests that replicas compare.
+/// Only rounds in old stores lack this part. The state that is derived from this part is left out of the digests that replicas compare.
 ///
 /// A round without this part drops all outage details. The next round that has this part reconstructs the details from the rows of targets
 /// and members. So all replicas have the same details, no matter when each was upgraded.
@@ -10,10 +9,10 @@ public struct OutageRound: Equatable, Sendable {
     public var holds: PageHolds
     /// One note for each down target about which the probers see something new, sorted by target.
     public var notes: [Note]
-    /// Whether pages wait for new probes (see `Inquiry`), which they do if all members have `FeatureLevel.waits`. Otherwise each replica
-    /// decides about pages as version 0.6.0 does, and `answered` and `independent` are empty.
+    /// Whether pages wait for new probes (see `Inquiry`). It is false only in old stores. Timers then decide about pages, and `answered`
+    /// and `independent` are empty.
     public var restsOnProbes: Bool = true
-    /// Whether the targets' `OwnHolds` apply, which they do if all members have `FeatureLevel.ownHolds`.
+    /// Whether the targets' `OwnHolds` apply. It is false only in old stores.
     public var appliesOwnHolds: Bool = true
     /// The targets whose `Inquiry` most probers have answered, ascending.
     public var answered: [TargetID] = []

@@ -1,5 +1,5 @@
-// The page rule of version 0.6.0, which uses timers where the current rule waits for a probe. It applies whenever
-// `OutageRound.restsOnProbes` is false. A replica of version 0.6.0 may then become leader, so all replicas must decide as it does.
+// The page rule for rounds in old stores, which uses timers where the current rule waits for a probe. It applies whenever
+// `OutageRound.restsOnProbes` is false. Replaying those rounds must give the pages that were sent at the time.
 extension PageRule {
     /// A target that fails more than this long after its parent is assumed to have worked without the parent.
     static let dependentMilliseconds: UInt64 = 300_000
@@ -15,7 +15,7 @@ extension PageRule {
 }
 
 extension Outage.Details {
-    /// Clears the fields that version 0.6.0 does not store.
+    /// Clears the fields that the rule with timers does not have.
     mutating func forgetEvidence() {
         inquiry = nil
         isBehind = false

@@ -166,7 +166,7 @@ struct PageRule {
         let hold: UInt64 = hold(of: outage, situation)
         func isWithin(_ milliseconds: UInt64) -> Bool { deadlines.isWithin(milliseconds, of: outage.heldSince) }
         // Report the following reasons even while the hold is still running, because they can delay the page beyond it. Skip these reasons
-        // if the details were reconstructed (`isAssumed`), because an earlier version may already have paged for the outage.
+        // if the details were reconstructed (`isAssumed`), because an old store does not say whether the outage has paged.
         if !outage.isAssumed {
             let awaitsProbes: Bool = outage.inquiry != nil && isWithin(inquiryTimeout(of: outage, hold: hold))
             let awaitsParent: Bool = situation.parent == .down && isWithin(hold + Self.parentMilliseconds)

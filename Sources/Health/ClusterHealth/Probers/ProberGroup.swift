@@ -71,8 +71,8 @@ extension TargetSet {
     /// Whether any target has a label `quorum_probers` that is in effect.
     public var hasNamedProbers: Bool { groupsByProbers.hasNames }
 
-    /// Whether some targets have the label `quorum_probers`, but it has no effect yet. This happens if a leader of version 0.2.0 has
-    /// accepted it as an ordinary label. The label takes effect once all members are upgraded.
+    /// Whether some targets have the label `quorum_probers`, but it has no effect yet. An old store can have it as an ordinary label. It
+    /// takes effect with the leader's next round.
     public var hasWaitingProbers: Bool { groupsByProbers.hasLabel && !hasNamedProbers }
 
     /// The names of a target's probers, ascending; nil for all voters.

@@ -5,8 +5,7 @@ public struct ListDigest: Hashable, Sendable {
     /// A weak checksum of the list: two small edits can cancel each other out. This is the value that users see. `TargetSet.chain` includes
     /// this checksum, and does not include `sha256`.
     public var checksum: UInt64
-    /// The SHA-256 of the list. Nil if a node of version 0.2.0 has passed the digest on, because that version drops this field. So some
-    /// replicas may have the field while others do not.
+    /// The SHA-256 of the list. Old stores lack it. So some replicas may have the field while others do not.
     public var sha256: [UInt8]?
 
     public init(checksum: UInt64, sha256: [UInt8]? = nil) { (self.checksum, self.sha256) = (checksum, sha256) }

@@ -98,7 +98,7 @@ extension TargetSet {
 extension ClusterHealthView {
     /// Adds to `change` the maintenance that targets inherit from a twin (see `Succession`), or from a removed target of the same name.
     ///
-    /// The leader writes the inherited maintenance into the log entry, so that replicas of earlier versions reach the same view.
+    /// The leader writes the inherited maintenance into the log entry, because replicas do not derive it.
     public func handOnMaintenance(in change: inout TargetSetChange, at time: ClusterTime) {
         var renames: [(former: String, new: String)] = []
         let leaving = change.removed.compactMap { id in

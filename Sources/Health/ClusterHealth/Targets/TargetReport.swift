@@ -10,7 +10,7 @@ public struct TargetReport: Equatable, Sendable {
     public var isFit: Bool
     /// Whether the prober has valid results although `isFit` is false. That is the case if its only problem is that it has recently reached
     /// almost no target, or lacked a resource. `ProberPanel` decides whether the results count. Such a prober cannot simply set `isFit`,
-    /// because a leader of an earlier version would then always count its results.
+    /// because the leader would then always count its results.
     public var isProvisional: Bool
     /// The highest target ID that the prober knows. The prober has no opinion of newer targets.
     public var knownThrough: TargetID
@@ -19,10 +19,10 @@ public struct TargetReport: Equatable, Sendable {
     public var skipped: [TargetID] = []
     /// The targets that fail, have no result, or have not yet recovered, sorted by ID. Empty unless `isReady`.
     public var exceptions: [TargetException]
-    /// The prober's intervals and timeouts. Nil if the report has no exceptions, or comes from an earlier version. Without this value, the
-    /// leader assumes its own `--watch.interval` and `--watch.timeout`, no separate interval for URLs, and the default timeout for modules.
+    /// The prober's intervals and timeouts. Nil if the report has no exceptions. Without this value, the leader assumes its own
+    /// `--watch.interval` and `--watch.timeout`, no separate interval for URLs, and the default timeout for modules.
     public var timing: ProberTiming?
-    /// The warnings that the prober sees. Nil unless `isReady`, and always nil from a prober of version 0.1.0.
+    /// The warnings that the prober sees. Nil unless `isReady`.
     public var opinions: WarningOpinions?
     /// Whether probes have had no result for some time, because the prober lacks CPU or file descriptors.
     public var isOverloaded: Bool = false

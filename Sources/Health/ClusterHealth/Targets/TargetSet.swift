@@ -2,8 +2,7 @@ public import RaftCore
 
 /// The target set with the state of each target, as a part of the replicated view.
 ///
-/// Until a round changes the target set, its `requiredLevel` is 0. So a cluster without targets can include old versions that have no
-/// target set.
+/// Until a round changes the target set, its `requiredLevel` is 0.
 public struct TargetSet: Equatable, Sendable {
     /// The state of each target, sorted by target ID.
     public private(set) var rows: [TargetRow] = []
@@ -145,8 +144,7 @@ public struct TargetSet: Equatable, Sendable {
         }
         events += outcome.events
         outcome.events += apply(round.verdicts, history, at: time, wallTime: wallTime, &checksum)
-        // `chain` leaves out the no-data marks, the warnings and the incidents, because earlier versions ignore them and must compute the
-        // same digest.
+        // `chain` leaves out the no-data marks, the warnings and the incidents, because the digests in old stores do not cover them.
         for position in round.dataLost.compactMap(position(of:)) { rows[position].hasNoData = true }
         for position in round.dataRegained.compactMap(position(of:)) { rows[position].hasNoData = false }
         if round.warnings != nil || round.change != nil {

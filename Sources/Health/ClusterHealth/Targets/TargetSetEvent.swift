@@ -12,10 +12,10 @@ public struct TargetSetEvent: Equatable, Sendable {
     /// Why the first target is down. Nil unless the event is about targets that went down.
     public var problem: TargetProblem?
     /// For a `list` event, how many names of the former list are missing from the new one. The digests that replicas compare leave this
-    /// count out, because earlier versions drop it.
+    /// count out, because old stores lack it.
     public var removed: UInt32 = 0
     /// The reasons why the targets went down, in order of first appearance, if there are several targets. At most `maximumCauses` are kept.
-    /// Versions before 0.4.0 recorded none.
+    /// Old stores have none.
     public var causes: [Cause] = []
     public var clusterTime: ClusterTime
     public var wallTime: WallTime

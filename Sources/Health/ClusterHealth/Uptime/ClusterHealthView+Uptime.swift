@@ -18,7 +18,7 @@ extension ClusterHealthView {
     /// - Returns: whether the earlier history was adopted.
     @discardableResult
     public mutating func keepOlderHistory(of earlier: ClusterHealthView) -> Bool {
-        // Do not let these two counters fall. This view may come from the snapshot of a leader whose older version leaves them out.
+        // Do not let these two counters fall. This view may come from the snapshot of an old store, which lacks them.
         handovers = max(handovers, earlier.handovers)
         unplannedElections = max(unplannedElections, earlier.unplannedElections)
         guard var history = earlier.uptime, history.nodes.timeline.now > uptime?.nodes.timeline.now ?? -1, let clusterTime, let wallTime

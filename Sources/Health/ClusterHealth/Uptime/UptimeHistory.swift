@@ -4,8 +4,8 @@ import RaftCore
 ///
 ///     view.uptime?.targets.totals(of: UInt64(row.id.rawValue), last: UptimeWindow.month.milliseconds).ratio
 ///
-/// Every round extends the history, whichever version proposed the round. Earlier versions drop all or part of the history, so replicas may
-/// differ. A replica with less `coverage` then fetches the history from another replica. No verdict and no digest depends on the history.
+/// Every round extends the history. Old stores lack all or part of it, so replicas may differ. A replica with less `coverage` then fetches
+/// the history from another replica. No verdict and no digest depends on the history.
 ///
 /// A wall clock that jumps by more than 5 s changes dates, but not durations. A suspension of all machines counts as no data, if the kernel
 /// reports it. If all nodes were down and the new leader boots with its clock in the past, the length of that gap is not recorded. If the
@@ -21,8 +21,8 @@ public struct UptimeHistory: Equatable, Sendable {
     /// How many rounds with an `OutageRound` the history has applied. The count is part of `coverage`. So a node that has missed such
     /// rounds while it was downgraded falls behind, and fetches another replica's history.
     ///
-    /// A round with `OutageRound.restsOnProbes` counts twice. Version 0.6.0 applies such a round differently, and counts it only once. So a
-    /// replica of that version falls behind too. `OutageRound.appliesOwnHolds` adds a third count, which does the same for version 1.3.
+    /// A round with `OutageRound.restsOnProbes` counts twice. An old store may have applied such a round differently, and counted it only
+    /// once, so its replica falls behind too. `OutageRound.appliesOwnHolds` adds a third count for the same reason.
     private var detailedRounds: Int64 = 0
     /// The recent mass failures, oldest first. Only the last one can still be ongoing.
     public private(set) var massFailures: [MassFailure] = []
@@ -83,7 +83,7 @@ public struct UptimeHistory: Equatable, Sendable {
         self.init(encoded: Array(present), departed: Array(archive[reader.position...]), details: Array(details))
     }
 
-    /// The encoded history in the form that version 0.1.0 can read, without removed targets and nodes, and without outage details.
+    /// The encoded history, without removed targets and nodes, and without outage details.
     public var encoded: [UInt8] {
         var bytes: [UInt8] = []
         bytes.pack(UptimeHistory.format)
@@ -103,7 +103,7 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// The encoded outage details, which version 0.5.0 cannot read. Empty if the history has never kept details.
+    /// The encoded outage details. Empty if the history has never kept details.
     public var encodedDetails: [UInt8] {
         var bytes: [UInt8] = []
         if detailedRounds > 0 || keepsDetails { bytes.pack(detailedRounds) }
@@ -127,8 +127,7 @@ public struct UptimeHistory: Equatable, Sendable {
     /// A measure of how complete the history is. Of two copies at the same log index, the one with more coverage is the more complete.
     ///
     /// The value is how many milliseconds the history reaches back, summed over all targets and nodes. `detailedRounds` is added only while
-    /// `keepsDetails` is true. At other times a member may run an earlier version, which does not count those rounds and so could never
-    /// catch up.
+    /// `keepsDetails` is true. At other times the history is from an old store, which has not counted those rounds.
     ///
     /// - Complexity: O(targets)
     public var coverage: UInt64 { nodes.coverage &+ targets.coverage &+ (keepsDetails ? UInt64(detailedRounds) : 0) }

@@ -159,7 +159,7 @@ public struct UptimeLedger: Equatable, Sendable {
     private static func keys(of name: String) -> [UInt64] { [NameKey.of(name), checksum(of: name)] }
 
     /// The value of `UptimeTrack.nameChecksum` for a target or node that has not been removed. Similar names can have the same checksum,
-    /// which `NameKey` avoids. This checksum is still used because version 0.1.0 relies on it.
+    /// which `NameKey` avoids. This checksum is still used because stores have it.
     private static func checksum(of name: String) -> UInt64 {
         var checksum = WordChecksum(purpose: 0x7570_7469_6d65)
         checksum.add(Array(name.utf8))

@@ -46,7 +46,7 @@ public struct TargetModules {
         }
         func refusal(_ reason: String) -> Checked { (.failure(ModuleUnavailable(isDefined: true, description: reason)), unusable) }
         // A bad check makes only an imported target unusable. Files and `watch apply` refuse bad values, so any other target got its value
-        // from an older version that ignored the label.
+        // from an old store, in which it was an ordinary label.
         if isImported, let error = checks.errors.first { return refusal(error) }
         // An imported target may not turn off TLS verification for a module with credentials. Otherwise anybody who can add a target to
         // service discovery could collect those credentials.

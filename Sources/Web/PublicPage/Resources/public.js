@@ -125,10 +125,9 @@ function drawPast(ended, targets) {
   $("past").replaceChildren(...days.length > 0 ? [el("h2", {}, "Past notices"), ...days] : []);
 }
 
-/** Its length is its downtime, as in the bars. A node of version 0.2.0 tells only its start and end. */
+/** Its length is its downtime, as in the bars. */
 function outageText({ start, end, down_seconds: down }) {
-  const length = down === undefined ? end && duration(start, end) : span(down);
-  return [moment(start), length && `for ${length}`, !end && "not yet resolved"].filter(Boolean).join(", ");
+  return [moment(start), `for ${span(down)}`, !end && "not yet resolved"].filter(Boolean).join(", ");
 }
 
 function headline(targets) {

@@ -15,7 +15,7 @@ function eventText(names, { from, to, reason }) {
   }
 }
 
-/** An event of an older version knows only the reason of its first target. */
+/** An event from an old store has only the reason of its first target. */
 function causesText(count, reason, causes = []) {
   if (causes.length === 0) return `${count > 1 ? ", the first one" : ""}: ${reasonText(reason)}`;
   if (causes[0].count === count) return `: ${reasonText(causes[0].reason)}`;

@@ -28,7 +28,7 @@ struct ChatMessage {
             self.isFiring = isFiring
         }
 
-        /// As Prometheus and version 0.2.0 send it.
+        /// As Prometheus sends it.
         var bare: Item {
             var item: Item = self
             item.annotations = annotations.filter {

@@ -9,7 +9,7 @@ import Testing
         try night.notify().map { try Claims.check($0, in: night, isBare: isBare).words }
     }
 
-    /// Every fourth night has only the annotations of Prometheus and of version 0.2.0.
+    /// Every fourth night has only the annotations of Prometheus.
     @Test(arguments: UInt64(1)...8) func eachClaimAboutOverlappingOutagesIsTrue(seed: UInt64) throws {
         var (night, random, count): (Night, RandomSource, Int) = (Night(), RandomSource(seed: seed), 0)
         func number(below limit: Int) -> Int { Int(random.next() % UInt64(limit)) }

@@ -111,7 +111,7 @@ struct World {
     var keepsDetails = false
     /// The latest view, whose history goes on.
     var history: ClusterHealthView?
-    /// Metrics that the nodes lack, as those of an earlier release do.
+    /// Metrics that the scrape lacks.
     var lacks: Set<String> = []
     /// Why the cluster lets a page wait beyond its hold, by member or target.
     var waits: [String: String] = [:]
