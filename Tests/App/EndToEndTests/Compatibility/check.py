@@ -16,6 +16,17 @@ def rule_names(directory: Path) -> set[str]:
     return {f"alert {name}" for name in re.findall(r"(?m)^ *- alert: (\w+)", (directory / "quorum.rules.yml").read_text())}
 
 
+def is_shown(line: str, manual: str) -> bool:
+    """The manual shows the documents' keys through the doc comments that it links to."""
+    kind, *words = line.split()
+    if kind in ("json", "exit"):
+        return True
+    if kind.endswith("route"):
+        return words[1] in manual or f"…/{words[1].rpartition('/')[2]}" in manual
+    names = {"command": " ".join(words), "metric": words[0], "label": words[0], "web-key": words[0].rpartition(".")[2]}
+    return names.get(kind, words[-1]) in manual
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=Path)
@@ -35,8 +46,9 @@ def main() -> int:
             seen.update(Cluster(program).exercise(released))
         finally:
             program.kill_all()
+    manual = "".join(page.read_text() for page in (Path(__file__).resolve().parents[4] / "docs").glob("*.md"))
     if arguments.new:
-        print("\n".join(sorted(seen - released)))
+        print("\n".join(sorted(line for line in seen - released if is_shown(line, manual))))
     for line in sorted(released - seen):
         print(f"released, and now missing: {line}", file=sys.stderr)
     return 0 if released <= seen else 1
