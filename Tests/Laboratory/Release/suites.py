@@ -96,6 +96,7 @@ SUITES: dict[str, Suite] = {
     "test-mixed-versions": Suite(
         0.3, (*python("check_membership check_spanning_outage check_former_defaults check_former_rules check_upgraded_lists"),
               *python("test_default_warnings test_sites"))),
+    "test-older-cluster": Suite(0.2, python("check_older_cluster check_spanning_outage")),
     "test-tokens": Suite(0.2, python("check_tokens")),
     "test-returns": Suite(0.3, python("check_returns")),
     "test-returns-newest": Suite(0.3, python("check_returns")),
