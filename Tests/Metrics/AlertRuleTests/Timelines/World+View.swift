@@ -82,7 +82,7 @@ extension World {
             warnings: warnings)
         let targetSet: TargetSet = try #require(stored)
         var recorder: ClusterHealthView = ClusterHealthView(
-            membership: nil, rows: keepsDetails ? rows : NodeMap(), clusterTime: former?.clusterTime, wallTime: former?.wallTime,
+            membership: keepsDetails ? membership(members) : nil, rows: rows, clusterTime: former?.clusterTime, wallTime: former?.wallTime,
             transitions: [], targetSet: targetSet, uptime: former?.uptime)
         var round: HealthRound = HealthRound(
             clusterTime: now, wallTime: wall(clock), ruleVersion: 0, settings: VerdictSettings())
