@@ -80,7 +80,7 @@ struct TargetDetailText {
     }
 
     private var windows: [String] {
-        guard let history = detail.history else { return ["The uptime history starts once all members support it."] }
+        guard let history = detail.history else { return ["The uptime history starts once the cluster has a leader."] }
         return UptimeText.table("LAST", history.windows.map { UptimeDocument.Row(name: $0.window, uptime: $0.uptime) })
     }
 

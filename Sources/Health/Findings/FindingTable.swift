@@ -313,7 +313,7 @@ extension Finding {
         case .labelsWaiting:
             FindingRow(
                 scope: .cluster, title: "Labels such as \(Words.list(names)) have no effect yet.",
-                advice: "They are ignored until every member is upgraded.", alert: nil)
+                advice: "They take effect once the cluster has a leader.", alert: nil)
         case .advice: FindingRow(scope: .member, level: .advice, title: "Something may not be meant as it is written.", alert: nil)
         }
     }

@@ -24,7 +24,7 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var hint: String?
     /// The hold that the target gets by its label `quorum_alert_for`, in words. Absent without the label.
     public var hold: String?
-    /// The uptime history. Absent until all members support it.
+    /// The uptime history. Absent before the first round.
     public var history: HistoryDocument?
     /// The next plan or recurring window that will cover the target or node.
     public var planned: PlannedMaintenanceDocument?

@@ -24,7 +24,7 @@ extension Documents {
             detail.checks = target.checkLabels.map { "\($0.name): \($0.value)" }
             detail.hint =
                 view.targetSet.hasWaitingChecks
-                ? "Its checks have no effect until every member is upgraded." : explainer?.ignoredChecks(of: target)
+                ? "Its checks take effect once the cluster has a leader." : explainer?.ignoredChecks(of: target)
         }
         guard let measurements else { return detail }
         let voters = view.rows.filter { $1.role == .voter }

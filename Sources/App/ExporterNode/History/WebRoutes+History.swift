@@ -55,7 +55,7 @@ extension WebRoutes {
         let listsOutages: Bool = request.queryValue("outages") == "true"
         let snapshot = driver.snapshot
         guard var document = documents.uptime(snapshot.view, question, period: period, order: order, listsOutages: listsOutages) else {
-            let message = "there is no uptime history yet: it starts once all members run a version that supports it"
+            let message = "there is no uptime history yet: it starts once the cluster has a leader"
             return try json(ErrorDocument(error: "no_history", message: message), status: 503)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness(of: snapshot)
