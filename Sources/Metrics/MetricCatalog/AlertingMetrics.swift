@@ -39,7 +39,7 @@ extension Catalog {
             .value { $0.alerting?.settingsDiffer }),
         .gauge(
             "quorum_alert_warnings_enabled",
-            help: "Whether --alert.warnings is in effect; if so, the bundled rules raise no warnings while the leader posts alerts",
+            help: "Whether --alert.warnings is in effect; if so, the bundled rules leave its warnings to the leader",
             .value { $0.postsWarnings }),
         .gauge(
             "quorum_alertmanager_up",

@@ -44,7 +44,7 @@ def test_three_nodes_start_and_the_leader_serves_its_view_with_gzip(cleanup: Exi
 
 
 def test_the_readme_warns_of_the_watchdog_before_it_loads_rules_and_names_no_receiver() -> None:
-    """Both bundled rule files have an alert that always fires, and an example target would page."""
+    """The bundled rules have an alert that always fires, and an example target would page."""
     found = re.findall(r"route-the-watchdog|rule_files|--notify|--alertmanager|--alert\.alertmanager", bundled("README.md", {}))
     assert found == ["route-the-watchdog", "rule_files"]
 

@@ -209,7 +209,7 @@ def test_the_teams_own_routes_decide(binary, tmp_path):
     path.write_text(addition.replace("\nroute:\n", "\nroute:\n  receiver: ops\n")
                     .replace("# Your routes go here.", "- {matchers: [team=db], receiver: db}")
                     .replace("\nreceivers:\n", "\nreceivers:\n  - name: ops\n  - name: db\n"))
-    expect_routes(path, {"ServerDown team=db": "db", "ServerSlow team=db": "db", "NodeDown": "ops", "AtRisk team=db": "", "PagesAtRisk": "",
+    expect_routes(path, {"ServerDown team=db": "db", "ServerSlow team=db": "db", "NodeDown": "ops", "PagesAtRisk": "",
                          "LeaderAlive team=db": "quorum-heartbeat", "Watchdog": "quorum-watchdog"})
     subprocess.run(["amtool", "config", "routes", "test", f"--config.file={path}", "--verify.receivers=db", "alertname=Disk", "team=db"],
                    check=True)
