@@ -64,6 +64,7 @@ public struct ProbeResult: Sendable {
     public var withoutLastPhase: ProbeResult {
         var shortened: ProbeResult = self
         shortened.phases = phases.dropLast()
+        shortened.duration = shortened.phases.reduce(.zero) { $0 + $1.duration }
         return shortened
     }
 
@@ -71,7 +72,8 @@ public struct ProbeResult: Sendable {
     /// timeout. A response that only fails a check has ended its phase.
     public var endedPhases: [ProbePhase] {
         let hasResponse: Bool = problem.map { $0.kind == .status || $0.kind == .malformed } ?? true
-        return metrics?.phases(of: hasResponse ? self : withoutLastPhase).filter { $0.duration > .zero } ?? []
+        let begun: [ProbePhase] = metrics?.phases(of: self).filter { $0.duration > .zero } ?? []
+        return hasResponse ? begun : begun.filter((metrics?.phases(of: withoutLastPhase) ?? []).contains)
     }
 
     /// One phase with the time in all phases of that name, and in those named `other`.
