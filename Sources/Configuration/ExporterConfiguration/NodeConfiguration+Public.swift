@@ -33,7 +33,7 @@ extension NodeConfiguration {
             guard let path = reader.value(of: OptionTable.webPublicLogo) else { return nil }
             do throws(FileProblem) {
                 let bytes: [UInt8] = try files.read(path.value)
-                guard bytes.count <= maximumBytes else { throw FileProblem("is too large") }
+                guard bytes.count <= maximumBytes else { throw FileProblem("is too large: the limit is \(maximumBytes) bytes") }
                 guard let type = type(of: bytes) else { throw FileProblem("is no such image") }
                 if type == "svg+xml", let root = rootElement(of: bytes), !declaresNamespace(root) {
                     reader.warnings.append(

@@ -1,6 +1,7 @@
 public import ClusterHealth
 import DocumentFiles
 public import JSONConditions
+public import RegularExpressions
 
 /// What a target's labels say about a healthy response. Where a property is nil, the target's module decides.
 ///
@@ -15,13 +16,13 @@ public struct TargetChecks: Sendable {
     /// One error for each label with a bad value. Such a label sets no check.
     public private(set) var errors: [String] = []
 
-    public init(_ labels: [Target.Label] = []) {
+    public init(_ labels: [Target.Label] = [], patterns: PatternBudget = PatternBudget()) {
         for label in labels {
             if label.check == .status, label.value.hasSuffix(Self.tooLong) {
                 errors.append("the label \(label.value.dropLast(Self.tooLong.count).description.quoted)\(Self.tooLong)")
                 continue
             }
-            guard let check = label.check, let flaw = take(label.value, for: check) else { continue }
+            guard let check = label.check, let flaw = take(label.value, for: check, patterns) else { continue }
             errors.append("the label \(label.name) is \(label.value.quoted); \(flaw)")
         }
     }
@@ -35,7 +36,7 @@ public struct TargetChecks: Sendable {
     }
 
     /// Parses a label's value and stores it as the given check. Returns what is wrong with the value, or nil if it is valid.
-    private mutating func take(_ value: String, for check: Target.Check) -> String? {
+    private mutating func take(_ value: String, for check: Target.Check, _ patterns: PatternBudget) -> String? {
         let flag: Bool? = Bool(value.lowercased())
         switch check {
         case .status:
@@ -45,7 +46,7 @@ public struct TargetChecks: Sendable {
         case .forbiddenBody: forbiddenBody = value
         case .json:
             do {
-                let condition: JSONCondition = try JSONCondition(value)
+                let condition: JSONCondition = try JSONCondition(value, patterns: patterns)
                 guard condition.mayBeBoolean else { return "it is neither true nor false, so compare it with something" }
                 json = (value, condition)
             } catch {

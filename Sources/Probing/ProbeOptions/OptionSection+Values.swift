@@ -129,11 +129,11 @@ extension OptionSection {
     public var patterns: PatternBudget { file.patterns }
 
     private func compile(_ pattern: String, _ key: String, at place: TextPlace?) throws(OptionError) -> RegularExpression {
-        let problem: String = patterns.isExhausted ? "cannot be compiled" : "is not a regular expression in RE2 syntax"
         do {
             return try patterns.compile(pattern)
         } catch {
-            throw file.error(place, "\(key) \(problem): \(error)")
+            guard !patterns.isExhausted, !error.isTooLarge else { throw file.error(place, "\(key): \(PatternBudget.exhaustion)") }
+            throw file.error(place, "\(key) is not a regular expression in RE2 syntax: \(error)")
         }
     }
 }

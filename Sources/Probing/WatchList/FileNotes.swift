@@ -1,4 +1,5 @@
 import DocumentFiles
+import RegularExpressions
 import Remarks
 
 /// The errors and warnings about one file.
@@ -6,6 +7,8 @@ struct FileNotes {
     private let path: String
     private(set) var mistakes = NoteLines()
     private(set) var warnings = NoteLines()
+    /// Compiles the patterns in the file's conditions.
+    let patterns: PatternBudget = PatternBudget()
 
     /// Creates empty notes for a file. Messages show `path`, so pass it as the user would write it.
     init(path: String) { self.path = path }

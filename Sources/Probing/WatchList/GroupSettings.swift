@@ -92,7 +92,7 @@ struct GroupSettings {
                 notes.warn(value.place, "the label \(written.quoted) is called \(name) in the metrics")
             }
             let label: Target.Label = Target.Label(name: name, value: value.text)
-            if let error = SettingLabel.error(in: label) {
+            if let error = SettingLabel.error(in: label, patterns: notes.patterns) {
                 notes.refuse(value.place, error)
             } else if let complaint = SettingLabel.complaint(about: label) {
                 notes.ignore(value.place, complaint)

@@ -1,6 +1,7 @@
 import CheckLabels
 public import ClusterHealth
 import DocumentFiles
+public import RegularExpressions
 
 /// The labels that configure a target, such as `quorum_title`. Files and imports check theirs here.
 public enum SettingLabel {
@@ -12,8 +13,10 @@ public enum SettingLabel {
 
     /// The error for a setting that does not exist, or for a check with a bad value; nil otherwise. A warning would not be enough, because a
     /// target without its check would look healthy.
-    public static func error(in label: Target.Label) -> String? {
-        label.check == nil ? unknownSetting(label) : TargetChecks([label]).errors.first
+    ///
+    /// - Parameter patterns: the budget of the whole list.
+    public static func error(in label: Target.Label, patterns: PatternBudget = PatternBudget()) -> String? {
+        label.check == nil ? unknownSetting(label) : TargetChecks([label], patterns: patterns).errors.first
     }
 
     /// The warning about a label that looks like a setting and has no effect; nil for any other label.

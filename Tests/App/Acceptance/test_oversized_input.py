@@ -38,6 +38,21 @@ def test_the_patterns_of_a_file_share_a_budget(binary, tmp_path):
     assert "fewer counted repetitions" in refusal(binary, tmp_path, "check-config", "--probe.config-file=modules.yml")
 
 
+def conditions(patterns):
+    return json.dumps([{"targets": [f"http://web{number}/"], "labels": {"quorum_json": f"body.a.matches(r'{pattern}')"}}
+                       for number, pattern in enumerate(patterns)])
+
+
+def test_the_patterns_of_a_target_file_share_a_budget(binary, tmp_path):
+    (tmp_path / "list.json").write_text(conditions([rf"{number}\pL{{1,200}}" for number in range(100)]))
+    assert "fewer counted repetitions" in refusal(binary, tmp_path, "check-config", "--watch.file=list.json")
+
+
+def test_a_repeated_pattern_is_compiled_once(binary, tmp_path):
+    (tmp_path / "list.json").write_text(conditions([r"\pL{1,200}"] * 500))
+    subprocess.run(["prlimit", "--cpu=10", binary, "check-config", "--watch.file=list.json"], cwd=tmp_path, check=True, capture_output=True)
+
+
 def test_many_ordinary_patterns_and_one_large_one_are_accepted(binary, tmp_path):
     patterns = [rf"(?i)error {number}: \w+ [0-9a-f]{{8}}" for number in range(2000)] + [r"\pL{1,100}"]
     (tmp_path / "modules.yml").write_text(modules(patterns))

@@ -6,6 +6,7 @@ import NodeReplica
 import ProbeKinds
 import RaftCore
 import Redaction
+import RegularExpressions
 import StatusDocuments
 import TargetAudits
 import ViewDocuments
@@ -122,6 +123,7 @@ extension AdminRoutes {
         }
         var targets: [Target] = []
         targets.reserveCapacity(document.targets.count)
+        let patterns: PatternBudget = PatternBudget()
         for item in document.targets {
             if Target.hasUser(item.address) {
                 return .failure(Mistake(text: "\(Redaction.invalidValue(item.address)) has a user name in it; allowed: a URL without one"))
@@ -130,7 +132,9 @@ extension AdminRoutes {
                 return .failure(Mistake(text: "\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp"))
             }
             let labels = item.labels.labels.map { Target.Label(name: $0.name, value: $0.value) }
-            if let error = labels.compactMap(SettingLabel.error).first { return .failure(Mistake(text: "\(item.name): \(error)")) }
+            if let error = labels.compactMap({ SettingLabel.error(in: $0, patterns: patterns) }).first {
+                return .failure(Mistake(text: "\(item.name): \(error)"))
+            }
             var target = Target(name: item.name, address: item.address, probe: probe, labels: labels)
             (target.module, target.hostname) = (item.module ?? "", item.hostname ?? "")
             (target.intervalMilliseconds, target.timeoutMilliseconds) = (item.intervalMilliseconds ?? 0, item.timeoutMilliseconds ?? 0)

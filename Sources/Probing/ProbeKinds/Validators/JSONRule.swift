@@ -1,5 +1,6 @@
 import JSONConditions
 import ProbeOptions
+import RegularExpressions
 
 /// A condition on a JSON body, from a module or from a target's label.
 struct JSONRule: Sendable {
@@ -18,6 +19,7 @@ struct JSONRule: Sendable {
             case .success(let condition):
                 rules.append(JSONRule(condition: condition, mustHold: mustHold, expectation: "\(key) is \(mustHold)"))
             case .failure(let error):
+                guard !options.patterns.isExhausted else { throw options.error(key, "cannot be compiled: \(PatternBudget.exhaustion)") }
                 guard error.isUnsupported else { throw options.error(key, "is no valid CEL: \(error)") }
                 options.unusable(key, "is outside the supported subset of CEL: \(error)")
             }
