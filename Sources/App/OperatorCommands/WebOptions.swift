@@ -52,6 +52,7 @@ extension AskedNode {
 
     /// Explains an HTTP status with which the web port demands TLS or a password. Returns nil for any other status.
     func explanation(ofStatus status: Int) -> String? {
+        if status == 503 { return "\(name): responds with 503, as a node does that has too many requests; try again" }
         guard !isSocket, status == 401 || status == 400 && endpoint.origin.hasPrefix("http:") else { return nil }
         if status == 401, endpoint.client.options.authorization != nil { return "\(name): refuses the credentials of --http.config.file" }
         let need = status == 400 ? "TLS; use https://" : "a password; give basic_auth in --http.config.file"

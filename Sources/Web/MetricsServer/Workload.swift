@@ -4,15 +4,18 @@ import Dispatch
 public enum Workload: Sendable {
     /// A scrape or a health check. It runs on Swift's shared pool, which has only one thread for each CPU.
     case urgent
+    /// A request for the cluster's status. It has a thread of its own, because it awaits many actors, and would queue again after each.
+    case status
     /// Any other request of a usual size. A server builds these responses on one thread.
     case document
-    /// A request for thousands of targets or events, or with such a body. A server builds these one at a time, on a further thread.
+    /// A request for thousands of targets, or with such a body. A server builds these one at a time, on a further thread.
     case largeDocument
 }
 
 /// The threads and the limits of one server's workloads.
 struct Workers: Sendable {
     private let urgent: RequestGate
+    private let status: (gate: RequestGate, thread: QueueExecutor)
     private let documents: (gate: RequestGate, thread: QueueExecutor)
     private let largeDocuments: (gate: RequestGate, thread: QueueExecutor)
 
@@ -21,6 +24,7 @@ struct Workers: Sendable {
 
     init(limits: WebLimits) {
         urgent = RequestGate(maximum: limits.requests)
+        status = (RequestGate(maximum: limits.requests), QueueExecutor(name: "status"))
         documents = (RequestGate(maximum: limits.requests), QueueExecutor(name: "documents"))
         largeDocuments = (RequestGate(maximum: min(limits.requests, Self.maximumLargeDocuments)), QueueExecutor(name: "large documents"))
     }
@@ -30,6 +34,7 @@ struct Workers: Sendable {
         let (gate, thread): (RequestGate, QueueExecutor?) =
             switch workload {
             case .urgent: (urgent, nil)
+            case .status: status
             case .document: documents
             case .largeDocument: largeDocuments
             }

@@ -16,7 +16,8 @@ import Testing
     @Test(arguments: [
         (HTTPOutcome.failed("Connection refused"), "no node responds there. --url or --storage.path says where another one is"),
         (.failed("no response"), "no response"), (.answered(status: 200, body: []), "something other than quorum-exporter responds there"),
-        (.answered(status: 503, body: []), "responds with 503"),
+        (.answered(status: 502, body: []), "responds with 502"),
+        (.answered(status: 503, body: []), "responds with 503, as a node does that has too many requests; try again"),
     ]) func `a node that gives no status is named as it was typed`(outcome: HTTPOutcome, text: String) throws {
         let node = try AskedNode.at(url: "127.0.0.1:10310")
         #expect(StatusUnavailable(node: node, outcome: outcome).description == "127.0.0.1:10310: " + text)

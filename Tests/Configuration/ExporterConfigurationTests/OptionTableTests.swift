@@ -49,7 +49,7 @@ import Testing
         #expect(
             rows.contains(
                 "| `--web.max-requests` | `QUORUM_WEB_MAX_REQUESTS` | `40` | "
-                    + "Number of requests in flight at the same time. Further ones get status 503. |"))
+                    + "Number of scrapes in flight at the same time, and also of other requests. Further ones get status 503. |"))
     }
 
     @Test(arguments: [

@@ -18,14 +18,16 @@ import Testing
         }
         let scrape = Route(.get, "/metrics", always: .urgent) { _ in .text("scraped") }
         let other = Route(.get, "/other", always: flooded == .document ? .largeDocument : .document) { _ in .text("other") }
+        let status = Route(.get, "/status", always: .status) { _ in .text("status") }
         let admitted = flooded == .document ? 40 : 16
-        try await withServer([slow, scrape, other]) { server async throws in
+        try await withServer([slow, scrape, other, status]) { server async throws in
             try await withThrowingTaskGroup(of: Int.self) { group in
                 for _ in 0..<50 { group.addTask { try await server.get("/slow").status } }
                 await begun.wait()
                 for _ in admitted..<50 { #expect(try await group.next() == 503) }
                 #expect(try await server.get("/metrics").text == "scraped\n")
                 #expect(try await server.get("/other").text == "other\n")
+                #expect(try await server.get("/status").text == "status\n")
                 #expect(begun.count == 1)
                 for _ in 0..<admitted { release.signal() }
                 for try await status in group { #expect(status == 200) }

@@ -22,14 +22,9 @@ struct TimelineRoute: Sendable {
     /// The size limit of a query. A limit is needed because the query is sent to every peer.
     private static let maximumQueryBytes: Int = 2_560
 
-    var route: Route { route(at: "/api/v1/timeline", withResponses: false) }
+    var route: Route { Route(.get, "/api/v1/timeline") { try await respond(to: $0, withResponses: false) } }
     /// The timeline with the targets' error responses. It has a path of its own, so that no parameter can make the web port show them.
-    var adminRoute: Route { route(at: "/api/v1/timeline/responses", withResponses: true) }
-
-    private func route(at path: String, withResponses: Bool) -> Route {
-        Route(
-            .get, path, workload: { Workload(rows: $0.rowLimit) }, handler: { try await respond(to: $0, withResponses: withResponses) })
-    }
+    var adminRoute: Route { Route(.get, "/api/v1/timeline/responses") { try await respond(to: $0, withResponses: true) } }
 
     private func respond(to request: WebRequest, withResponses: Bool) async throws -> WebResponse {
         let view: ClusterHealthView = await exchange.latestView()

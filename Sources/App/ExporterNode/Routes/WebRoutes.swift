@@ -44,8 +44,8 @@ struct WebRoutes: Sendable {
             Route(.get, "/http_sd", always: .urgent, handler: discovery),
             Route(.get, "/-/healthy", admission: .uncounted, always: .urgent) { _ in .text("healthy") },
             Route(.get, "/-/ready", admission: .uncounted, always: .urgent, handler: ready),
-            Route(.get, "/api/v1/status", handler: status),
-            Route(.get, "/api/v1/view", handler: view),
+            Route(.get, "/api/v1/status", always: .status, handler: status),
+            Route(.get, "/api/v1/view", always: .status, handler: view),
             Route(.get, "/api/v1/events", handler: events),
             Route(.get, "/api/v1/targets", workload: workloadOfTargets, handler: targets),
             Route(.get, "/runbooks") { _ in .html(Array(RunbookPage.html.utf8)) },
@@ -55,7 +55,8 @@ struct WebRoutes: Sendable {
 
     /// The workload of a request for a list of targets.
     func workloadOfTargets(_ request: WebRequest) -> Workload {
-        Workload(rows: min(request.rowLimit, driver.snapshot.view.targetSet.rows.count))
+        let limit: Int = request.query.compactMap { $0.name == "limit" ? Int($0.value) : nil }.max() ?? 0
+        return Workload(rows: min(limit, driver.snapshot.view.targetSet.rows.count))
     }
 
     // MARK: Scrapes
