@@ -12,7 +12,7 @@ extension Node {
         if let warning = ownList.takeWarning(in: published) { emit(.tell(.warning, warning)) }
         if let order = probeOrders.newOrder(for: own.id, in: published.view) { emit(.watch(order)) }
         let holds: PageHolds = replica.appliedHolds ?? replica.configuration.holds
-        if let wishes = probeOrders.newWishes(in: published.view, holds: holds) { emit(.requestProbes(wishes)) }
+        if let wishes = probeOrders.newWishes(in: published, holds: holds) { emit(.requestProbes(wishes)) }
     }
 
     // MARK: The node's files

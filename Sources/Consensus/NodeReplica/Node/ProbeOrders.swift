@@ -5,6 +5,8 @@ import RaftCore
 struct ProbeOrders: Sendable {
     private var last: WatchOrder = WatchOrder(targetSet: TargetSet(), turn: 0, proberCount: 1)
     private var lastWishes: ProbeWishes = ProbeWishes()
+    /// The applied index at which `lastWishes` were computed.
+    private var wishesIndex: LogIndex?
 
     /// The targets to probe and the node's position among the voters, if they have changed. A node that is not a voter probes nothing.
     mutating func newOrder(for node: NodeID, in view: ClusterHealthView) -> WatchOrder? {
@@ -20,9 +22,12 @@ struct ProbeOrders: Sendable {
         return order.isSame(as: last) ? nil : order
     }
 
-    /// The extra probes that the view requests, if those requests have changed.
-    mutating func newWishes(in view: ClusterHealthView, holds: PageHolds) -> ProbeWishes? {
-        let wishes = ProbeWishes(of: view, holds: holds)
+    /// The extra probes that the view requests, if those requests have changed. They are computed once for each applied entry, because that
+    /// reads every open outage.
+    mutating func newWishes(in state: ReplicaSnapshot, holds: PageHolds) -> ProbeWishes? {
+        guard state.appliedIndex != wishesIndex else { return nil }
+        wishesIndex = state.appliedIndex
+        let wishes = ProbeWishes(of: state.view, holds: holds)
         guard wishes != lastWishes else { return nil }
         lastWishes = wishes
         return wishes
