@@ -2,6 +2,7 @@ extension Unicode.Scalar {
     /// Whether a terminal might act on this scalar instead of showing it. That holds for control characters, line separators and
     /// bidirectional controls.
     public var isControl: Bool {
+        guard !isASCII else { return value < 0x20 || value == 0x7F }
         let category = properties.generalCategory
         return category == .control || category == .lineSeparator || category == .paragraphSeparator
             || (0x202A...0x202E).contains(value) || (0x2066...0x2069).contains(value)
