@@ -21,8 +21,7 @@ struct TargetSpelling {
         let all: [TargetSpelling] = Self.addresses(of: target).flatMap { address in
             selectors.map { TargetSpelling(text: address.text, labels: $0 + address.labels + common) }
         }
-        let digest: ListDigest = TargetList([target]).digest
-        if let exact = all.first(where: { $0.read(context).map { TargetList([$0]).digest } == digest }) {
+        if let exact = all.first(where: { $0.read(context) == target }) {
             self = exact
         } else {
             self = all.first { $0.read(context)?.address == target.address && $0.read(context)?.name == target.name } ?? all[all.count - 1]
