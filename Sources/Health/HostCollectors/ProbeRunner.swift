@@ -46,22 +46,47 @@ public final class ProbeRunner: Sendable {
     /// kernel has counted a clock tick (10 ms) after that call. The CPU probe still succeeds then. If two calls overlap, the later one
     /// reports the probes that are still running as failed.
     public func measure() async -> ProbeRound {
-        async let cpu = cpu.run()
-        async let load = load.run()
-        async let memory = memory.run()
-        async let bootTime = bootTime.run()
-        async let filesystem = filesystem.run()
-        var resources = HealthSample.Resources()
-        resources.cpuUsageMillionths = await cpu.value.flatMap { $0 }
-        resources.load1Thousandths = await load.value
-        resources.memoryTotalBytes = await memory.value?.machine.totalBytes
-        resources.memoryAvailableBytes = await memory.value?.machine.availableBytes
-        resources.bootTime = await bootTime.value
-        resources.filesystems = await filesystem.value.map { [$0.filesystem] } ?? []
-        var headroom: Headroom = await memory.value?.headroom ?? Headroom()
-        if let space = await filesystem.value { (headroom.inodes, headroom.isPooled) = (space.inodes, space.isPooled) }
-        let results = await [cpu.result, load.result, memory.result, bootTime.result, filesystem.result]
-        return ProbeRound(resources: resources, results: results, headroom: headroom)
+        var draft: Draft = Draft()
+        var results: [ProbeResult] = []
+        await withTaskGroup(of: Step.self) { group in
+            group.addTask { await Self.step(self.cpu) { $0.resources.cpuUsageMillionths = $1 } }
+            group.addTask { await Self.step(self.load) { $0.resources.load1Thousandths = $1 } }
+            group.addTask {
+                await Self.step(self.memory) { draft, memory in
+                    draft.resources.memoryTotalBytes = memory.machine.totalBytes
+                    draft.resources.memoryAvailableBytes = memory.machine.availableBytes
+                    draft.headroom = memory.headroom
+                }
+            }
+            group.addTask { await Self.step(self.bootTime) { $0.resources.bootTime = $1 } }
+            group.addTask { await Self.step(self.filesystem) { $0.space = $1 } }
+            for await step in group {
+                results.append(step.result)
+                step.store(&draft)
+            }
+        }
+        if let space = draft.space {
+            draft.resources.filesystems = [space.filesystem]
+            draft.headroom.inodes = space.inodes
+            draft.headroom.isPooled = space.isPooled
+        }
+        let ordered: [ProbeResult] = Self.probeNames.compactMap { name in results.first { $0.name == name } }
+        return ProbeRound(resources: draft.resources, results: ordered, headroom: draft.headroom)
+    }
+
+    /// What the probes have measured so far.
+    private struct Draft {
+        var resources: HealthSample.Resources = HealthSample.Resources()
+        var headroom: Headroom = Headroom()
+        var space: FilesystemSpace?
+    }
+
+    /// One probe's result, and how to store the value that it has measured.
+    private typealias Step = (result: ProbeResult, store: @Sendable (inout Draft) -> Void)
+
+    private static func step<Value>(_ lane: ProbeLane<Value>, store: @escaping @Sendable (inout Draft, Value) -> Void) async -> Step {
+        let outcome: ProbeLane<Value>.Outcome = await lane.run()
+        return (outcome.result, { draft in if let value = outcome.value { store(&draft, value) } })
     }
 }
 

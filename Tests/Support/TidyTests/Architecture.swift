@@ -62,6 +62,12 @@ enum Architecture {
         return file.violations(of: pattern(#"\b(async|await|actor)\b"#), "waits, or holds an actor")
     }
 
+    /// Before Swift 6.4, the runtime can read the task of an `async let` after its parent has freed it. Source: swiftlang/swift#89883.
+    static func theProgramHasNoAsyncLet(_ file: SourceFile) -> [Violation] {
+        guard file.isProgram else { return [] }
+        return file.violations(of: pattern(#"\basync\s+let\b"#), "async let can crash the process; use a task group")
+    }
+
     /// Log lines are written where bytes move, never where decisions are made.
     static func logLinesOnlyInTargetsThatDoInputAndOutput(_ file: SourceFile) -> [Violation] {
         guard file.isProgram, let target = file.target, !logging.contains(target) else { return [] }

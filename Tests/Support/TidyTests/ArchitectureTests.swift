@@ -11,6 +11,10 @@ struct ArchitectureTests {
     @Test func logLinesComeOnlyFromTargetsThatDoInputAndOutput() throws {
         try expectClean(Architecture.logLinesOnlyInTargetsThatDoInputAndOutput)
     }
+    @Test func theProgramHasNoAsyncLet() throws {
+        try expectClean(Architecture.theProgramHasNoAsyncLet)
+        expectFound(Architecture.theProgramHasNoAsyncLet, "Sources/App/ExporterNode/A.swift", "async let a = b()")
+    }
     @Test func theServerKnowsNeitherRaftNorHealth() throws { try expectClean(Architecture.theServerKnowsNeitherRaftNorHealth) }
     @Test func onlyTheNodeStartsTasks() throws { try expectClean(Architecture.onlyTheNodeStartsTasks) }
 
