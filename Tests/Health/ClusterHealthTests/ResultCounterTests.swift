@@ -173,7 +173,8 @@ extension ProbedWorld {
     fileprivate mutating func watch(maintained: [TargetID], _ timing: ResultCounterTests.Timing) {
         let ids = counters.keys.sorted()
         prober.watch(
-            ids, timings: ids.map { _ in timing.ofTarget }, maintained: maintained, knownThrough: ids[ids.count - 1], turn: 0, of: 1, at: now,
+            ids, timings: ids.map { _ in timing.ofTarget }, maintained: maintained, knownThrough: ids[ids.count - 1], turn: 0, of: 1,
+            at: now,
             wall: wall)
     }
 
