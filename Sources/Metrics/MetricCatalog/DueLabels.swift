@@ -15,7 +15,9 @@ public struct DueLabels: Sendable {
 
     private var sender: Sender?
     private var outages: Kept<DueList.TargetDown> = Kept()
-    private var warnings: Kept<Warning> = Kept()
+    private var warnings: Kept<DueList.Warning> = Kept()
+    /// The figures that `warnings` were made with.
+    private var figures: [WarningFigures] = []
 
     /// What the labels of all alerts depend on.
     private struct Sender: Equatable {
@@ -25,25 +27,23 @@ public struct DueLabels: Sendable {
         let sendsWarnings: Bool
     }
 
-    private struct Warning: Equatable {
-        let warning: DueList.Warning
-        let figures: WarningFigures?
-    }
-
-    /// The labels of one view's alerts, each with all that it was made from.
+    /// The labels of one view's alerts, and all that they were made from.
     private struct Kept<Source: Equatable & Sendable> {
-        private var entries: [(position: Int, source: Source, labels: Labels)] = []
+        private var sources: [Source] = []
+        private var labels: [Labels] = []
 
-        /// - Parameter sources: sorted by `position`, which is that of the alert's target.
-        mutating func labels(of sources: [Source], position: (Source) -> Int, make: (Source) -> Labels) -> [Labels] {
+        /// - Parameter present: sorted by `position`, which is that of the alert's target.
+        mutating func labels(of present: [Source], position: (Source) -> Int, make: (Source) -> Labels) -> [Labels] {
+            guard present != sources else { return labels }
             var next: Int = 0
-            entries = sources.map { source in
+            labels = present.map { source in
                 let place: Int = position(source)
-                while next < entries.count, entries[next].position < place { next += 1 }
-                let known: Int? = entries.indices[next...].prefix { entries[$0].position == place }.first { entries[$0].source == source }
-                return known.map { entries[$0] } ?? (place, source, make(source))
+                while next < sources.count, position(sources[next]) < place { next += 1 }
+                let known: Int? = sources.indices[next...].prefix { position(sources[$0]) == place }.first { sources[$0] == source }
+                return known.map { labels[$0] } ?? make(source)
             }
-            return entries.map(\.labels)
+            sources = present
+            return labels
         }
     }
 
@@ -62,13 +62,12 @@ public struct DueLabels: Sendable {
         let titles: [String] = facts.targetTitles.count == targetSet.targets.count ? facts.targetTitles : targetSet.targets.map(\.name)
         let due: DueList = DueList(
             view, TargetSetOverview(targetSet, at: time), open, titles: titles, isProbed: { facts.isProbed(targetSet.rows[$0].id) })
-        let warned: [Warning] = due.warnings.map { warning in
-            let known: Int? = decisions.warningFigures.position(of: targetSet.rows[warning.position].id, by: \.target)
-            return Warning(warning: warning, figures: known.map { decisions.warningFigures[$0] })
-        }
+        if decisions.warningFigures != figures { warnings = Kept() }
+        figures = decisions.warningFigures
         let ofOutages: [Labels] = outages.labels(of: due.targets, position: \.item.position) { DueAlert($0).labels(facts) }
-        let ofWarnings: [Labels] = warnings.labels(of: warned, position: \.warning.position) {
-            DueAlert($0.warning, figures: $0.figures).labels(facts)
+        let ofWarnings: [Labels] = warnings.labels(of: due.warnings, position: \.position) { warning in
+            let known: Int? = decisions.warningFigures.position(of: targetSet.rows[warning.position].id, by: \.target)
+            return DueAlert(warning, figures: known.map { decisions.warningFigures[$0] }).labels(facts)
         }
         let ofMembers: [DueAlert] = due.members.map { DueAlert(member: $0.member.name, $0.outage, isBack: $0.isBack) }
         let ofCluster: [DueAlert] = due.losses + [due.unwatched, view.uptime?.massFailure.map(DueAlert.init)].compactMap(\.self)
