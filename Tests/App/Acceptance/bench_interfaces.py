@@ -174,7 +174,8 @@ class Bench:
         rows["`check-config`"] = self.median(self.check_list)
         rows["`watch apply --dry-run`, a misspelt parent"] = self.median(self.apply_misspelt_parent)
         rows["`watch apply`, one change"] = self.median(self.apply_one_change)
-        rows |= {f"`/api/v1/status`, {names:,} more label names": self.status_with_label_names(names) for names in (1000, 1)}
+        rows |= {f"`/api/v1/status`, tags with {text}": self.status_with_label_names(names)
+                 for names, text in [(1000, "1,000 label names"), (1, "one label name")]}
         rows["a restart, until ready"] = self.restart()
         return rows
 
